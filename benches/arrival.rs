@@ -51,5 +51,8 @@ fn measure_and_print(site: &Site, label: &str, throttle: impl Fn(&Page)) {
         visits[2][index] / 1000.0
     };
     let (first_paint_secs, ready_secs) = (median_secs(0), median_secs(1));
-    let _ = writeln!(std::io::stdout(), "{label}: still after {first_paint_secs:.2} s, motion after {ready_secs:.2} s");
+    let _ = writeln!(
+        std::io::stdout(),
+        "{label}: still after {first_paint_secs:.2} s, motion after {ready_secs:.2} s"
+    );
 }

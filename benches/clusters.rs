@@ -8,8 +8,12 @@ use ringside::sim::{GoDuration, Options, PodGroup, Simulation, Target};
 
 /// Options for `node_count` ingesters that all join through the first three.
 pub(crate) fn cluster_options(node_count: usize) -> Options {
-    let ingesters =
-        PodGroup { name: "ingester".into(), count: node_count, target: Target::Ingester, ..PodGroup::default() };
+    let ingesters = PodGroup {
+        name: "ingester".into(),
+        count: node_count,
+        target: Target::Ingester,
+        ..PodGroup::default()
+    };
     let mut options = Options { groups: vec![ingesters], ..Options::default() };
     options.lifecycler.rings.clear();
     options.deployment.readiness_period = GoDuration::ZERO;

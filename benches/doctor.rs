@@ -27,7 +27,8 @@ fn generate_ring_log(bytes: usize) -> String {
         if log.len() >= bytes {
             break;
         }
-        let (minute, second, millis) = (line_index / 6000 % 60, line_index / 100 % 60, line_index * 10 % 1000);
+        let (minute, second, millis) =
+            (line_index / 6000 % 60, line_index / 100 % 60, line_index * 10 % 1000);
         let timestamp =
             format!("ts=2026-11-22T{:02}:{minute:02}:{second:02}.{millis:03}Z", 10 + line_index / 360_000);
         let peer = (line_index % 7).to_string();
@@ -62,5 +63,5 @@ fn bench_log_analysis(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, decode);
+criterion_group!(benches, bench_log_analysis);
 criterion_main!(benches);

@@ -13,7 +13,7 @@ use ringside::dskit::ring::{
     SpreadMinimizingTokenGenerator, wire,
 };
 use ringside::loki::{Labels, token_for};
-use workloads::{NOW, NOW_SECS, generate_token_sets, desc, keys, ring};
+use workloads::{NOW, NOW_SECS, desc, generate_token_sets, keys, ring};
 
 fn bench_ring_get(c: &mut Criterion) {
     for zones in [0, 3] {
@@ -29,7 +29,8 @@ fn bench_ring_get(c: &mut Criterion) {
                     |b| {
                         b.iter(|| {
                             key_index = (key_index + 1) % keys.len();
-                            let set = ring.get(keys[key_index], Operation::WRITE_NO_EXTEND, health, &mut buffer);
+                            let set =
+                                ring.get(keys[key_index], Operation::WRITE_NO_EXTEND, health, &mut buffer);
                             set.map(|set| set.instances.len()).unwrap_or(0)
                         });
                     },
@@ -43,8 +44,13 @@ fn bench_merge(c: &mut Criterion) {
     let base = desc(100, 128, 0);
     let one_newer: Desc = with_newer_heartbeats(&base).ingesters.into_iter().take(1).collect();
     let conflicting: Desc = {
-        let conflicting_tokens = base.ingesters.values().take(10).flat_map(|entry| entry.tokens.iter().copied().take(13));
-        let entry = InstanceDesc { timestamp: NOW_SECS, tokens: conflicting_tokens.collect(), ..InstanceDesc::default() };
+        let conflicting_tokens =
+            base.ingesters.values().take(10).flat_map(|entry| entry.tokens.iter().copied().take(13));
+        let entry = InstanceDesc {
+            timestamp: NOW_SECS,
+            tokens: conflicting_tokens.collect(),
+            ..InstanceDesc::default()
+        };
         [("new", entry)].into_iter().collect()
     };
     for (name, target, other) in [
@@ -82,8 +88,9 @@ fn bench_token_generation(c: &mut Criterion) {
         });
         let last_index = instances - 1;
         group.bench_function(format!("spread_minimizing/instance_{last_index}_of_{instances}"), |b| {
-            let generator = SpreadMinimizingTokenGenerator::new(&format!("i-{last_index}"), "z", &["z"], false)
-                .expect("a valid name");
+            let generator =
+                SpreadMinimizingTokenGenerator::new(&format!("i-{last_index}"), "z", &["z"], false)
+                    .expect("a valid name");
             b.iter(|| generator.generate_tokens(512, &BTreeSet::new()));
         });
     }
@@ -115,7 +122,8 @@ fn bench_other_operations(c: &mut Criterion) {
         });
         group.bench_function(format!("CountTokens/{size_label}"), |b| b.iter(|| desc.count_tokens()));
         group.bench_function(format!("encode_proto_snappy/{size_label}"), |b| b.iter(|| wire::encode(&desc)));
-        group.bench_function(format!("decode_proto_snappy/{size_label}"), |b| b.iter(|| wire::decode(&bytes)));
+        group
+            .bench_function(format!("decode_proto_snappy/{size_label}"), |b| b.iter(|| wire::decode(&bytes)));
     }
     let ring = ring(&desc(100, 128, 0), 0);
     let health = ring.health_at(NOW);
@@ -146,5 +154,5 @@ fn with_newer_heartbeats(desc: &Desc) -> Desc {
     desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), advance(entry))).collect()
 }
 
-criterion_group!(engine, get, merge, tokens, shuffle_shard, miscellaneous);
+criterion_group!(engine, bench_ring_get, bench_merge, bench_token_generation, bench_shuffle_shard, bench_other_operations);
 criterion_main!(engine);

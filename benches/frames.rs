@@ -42,7 +42,8 @@ fn measure_drag(page: &Page) -> Vec<f64> {
     );
     let (x, y) = (center[0].as_f64().unwrap(), center[1].as_f64().unwrap());
     let send_mouse_event = |event_type: &str, x: f64, y: f64| {
-        let event = json!({ "type": event_type, "x": x, "y": y, "button": "left", "buttons": 1, "clickCount": 1 });
+        let event =
+            json!({ "type": event_type, "x": x, "y": y, "button": "left", "buttons": 1, "clickCount": 1 });
         page.devtools("Input.dispatchMouseEvent", event);
     };
     send_mouse_event("mousePressed", x, y);
@@ -52,7 +53,8 @@ fn measure_drag(page: &Page) -> Vec<f64> {
     }
     send_mouse_event("mouseReleased", x, y);
     let frame_times = page.eval("return window.__ringside_frames", &[]);
-    let mut frame_times: Vec<f64> = frame_times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
+    let mut frame_times: Vec<f64> =
+        frame_times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
     frame_times.sort_by(f64::total_cmp);
     frame_times
 }
@@ -60,7 +62,11 @@ fn measure_drag(page: &Page) -> Vec<f64> {
 /// Prints percentiles of frame times, which must be sorted and in milliseconds.
 fn print_percentiles(name: &str, frame_times: &[f64]) {
     let percentile = |fraction: f64| {
-        frame_times.get((frame_times.len() as f64 * fraction) as usize).or(frame_times.last()).copied().unwrap_or(0.0)
+        frame_times
+            .get((frame_times.len() as f64 * fraction) as usize)
+            .or(frame_times.last())
+            .copied()
+            .unwrap_or(0.0)
     };
     let _ = writeln!(
         std::io::stdout(),

@@ -19,8 +19,9 @@ fn bench_simulated_second(c: &mut Criterion) {
         // cluster, because a fresh copy would not be in the CPU cache.
         let mut cluster = None;
         group.bench_function(format!("{node_count} nodes"), |b| {
-            let cluster =
-                cluster.get_or_insert_with(|| if node_count > 1000 { settled(node_count) } else { warmed_up(node_count) });
+            let cluster = cluster.get_or_insert_with(|| {
+                if node_count > 1000 { settled(node_count) } else { warmed_up(node_count) }
+            });
             b.iter(|| cluster.run_until(cluster.now() + Duration::from_secs(1)));
         });
     }
@@ -90,5 +91,5 @@ fn bench_seek(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, run, join, open, checkpoint, seek);
+criterion_group!(benches, bench_simulated_second, bench_join, bench_settled_start, bench_checkpoint, bench_seek);
 criterion_main!(benches);

@@ -90,7 +90,13 @@ fn bench_fast_forward(page: &Page) {
 
 /// Opens a healthy cluster with one diagram, at the given second.
 fn open_cluster(page: &Page, node_count: u32, diagram: &str, second: u64) {
-    open_cluster_with_target(page, node_count, if node_count < 1000 { "all" } else { "ingester" }, diagram, second);
+    open_cluster_with_target(
+        page,
+        node_count,
+        if node_count < 1000 { "all" } else { "ingester" },
+        diagram,
+        second,
+    );
 }
 
 /// Opens a healthy cluster whose pods all run this Loki `target`. With the target `ingester`, there is no

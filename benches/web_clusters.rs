@@ -21,7 +21,7 @@ mod web {
             c.bench_function(&format!("50 ms of {nodes} nodes"), |b| {
                 b.iter(|| {
                     cluster.run_until(cluster.now() + Duration::from_millis(50));
-                    cluster.steps()
+                    cluster.event_count()
                 });
             });
         }

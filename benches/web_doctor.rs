@@ -17,7 +17,7 @@ mod web {
         let log = logs::generate_log(4 << 20, 100);
         c.bench_function("decode 4 MiB, 1% matches", |b| {
             b.iter(|| {
-                let mut decoder = LogDecoder::new();
+                let mut decoder = LogAnalyzer::new();
                 log.as_bytes().chunks(256 << 10).for_each(|chunk| decoder.feed(chunk));
                 decoder.finish().totals.lines
             });

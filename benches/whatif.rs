@@ -32,5 +32,5 @@ fn bench_answers(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, answers);
+criterion_group!(benches, bench_answers);
 criterion_main!(benches);

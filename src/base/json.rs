@@ -30,8 +30,14 @@ pub fn parse<'t, T: Deserialize<'t>>(text: &'t str) -> Result<T, JsonError> {
 /// An object or array that has been opened but not yet closed.
 enum OpenContainer {
     /// `key` is the most recent key, and `is_in_value` is true from the colon after it until the next comma.
-    Object { key: String, is_in_value: bool },
-    Array { index: usize, has_items: bool },
+    Object {
+        key: String,
+        is_in_value: bool,
+    },
+    Array {
+        index: usize,
+        has_items: bool,
+    },
 }
 
 /// The path of the field that the parser was reading at `line` and `column`. For a missing field or an

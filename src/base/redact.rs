@@ -32,7 +32,8 @@ fn is_url_terminator(c: char) -> bool {
 /// The offset just after the next `://`. Also matches `:\/\/`, because some JSON encoders escape slashes.
 fn find_scheme_end(text: &str) -> Option<usize> {
     text.match_indices(':').find_map(|(offset, _)| {
-        let separator = ["://", r":\/\/"].into_iter().find(|separator| text[offset..].starts_with(separator))?;
+        let separator =
+            ["://", r":\/\/"].into_iter().find(|separator| text[offset..].starts_with(separator))?;
         Some(offset + separator.len())
     })
 }

@@ -20,12 +20,18 @@ pub(crate) fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl
     let (mut expected_files, mut differing_cases) = (BTreeSet::new(), Vec::new());
     for (case, text) in cases {
         let case = case.as_ref();
-        assert!(expected_files.insert(format!("{}.snap", file_stem(case))), "{area} has two cases named {case:?}");
+        assert!(
+            expected_files.insert(format!("{}.snap", file_stem(case))),
+            "{area} has two cases named {case:?}"
+        );
         if catch_unwind(|| assert_snapshot(area, case, &text)).is_err() {
             differing_cases.push(case.to_owned());
         }
     }
-    assert!(differing_cases.is_empty(), "these cases of {area} differ from their snapshots: {differing_cases:#?}");
+    assert!(
+        differing_cases.is_empty(),
+        "these cases of {area} differ from their snapshots: {differing_cases:#?}"
+    );
     // Check for snapshots without a case, so that a case can't be dropped unnoticed.
     let stale_files: Vec<_> = std::fs::read_dir(snapshot_dir(area))
         .unwrap()

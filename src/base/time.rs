@@ -147,7 +147,9 @@ impl DurationStyle {
                 let (number, _, symbol) = round_to_unit(time);
                 format!("{number}\u{202f}{symbol}")
             }
-            Self::Approximate if time.as_secs() < 100 => plural_without_separators(time.as_secs() as usize, "second"),
+            Self::Approximate if time.as_secs() < 100 => {
+                plural_without_separators(time.as_secs() as usize, "second")
+            }
             Self::Approximate => format!("about {:.0} minutes", time.as_secs_f64() / 60.0),
             Self::Decimal => format_decimal(time),
             Self::Exact => format_exact(time),

@@ -40,7 +40,8 @@ impl NewestEntry {
 
 /// The newest entry of each instance across all copies, sorted by ID.
 pub fn newest_entries<'f>(frames: impl IntoIterator<Item = &'f RingFrame>) -> Vec<NewestEntry> {
-    let mut newest_by_id: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, DisplayedState)> = BTreeMap::new();
+    let mut newest_by_id: BTreeMap<&Arc<str>, (i64, InstanceState, WallTime, DisplayedState)> =
+        BTreeMap::new();
     for frame in frames {
         for (index, entry) in frame.roster.entries().iter().enumerate() {
             let state = frame.state(index);

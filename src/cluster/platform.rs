@@ -209,7 +209,8 @@ pub(crate) fn neutralize_commands(text: &str) -> Cow<'_, str> {
     if memchr::memchr(b'`', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
-    let replace_backtick = |text: String, prefix: &&str| text.replace(&format!("`{prefix}"), &format!("'{prefix}"));
+    let replace_backtick =
+        |text: String, prefix: &&str| text.replace(&format!("`{prefix}"), &format!("'{prefix}"));
     Cow::Owned(COMMAND_PREFIXES.iter().fold(text.to_owned(), replace_backtick))
 }
 

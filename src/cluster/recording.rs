@@ -270,9 +270,9 @@ fn parse_source(
             return Err(frame_error(format!("at {} is earlier than the frame before it", frame.at)));
         }
         let server_now = frame.now.as_deref().map(parse_time).transpose()?;
-        let roster = rosters
-            .get(frame.roster)
-            .ok_or_else(|| frame_error(format!("roster {} of {} does not exist", frame.roster, rosters.len())))?;
+        let roster = rosters.get(frame.roster).ok_or_else(|| {
+            frame_error(format!("roster {} of {} does not exist", frame.roster, rosters.len()))
+        })?;
         let roster =
             roster.as_ref().map_err(|id| frame_error(format!("instance {id:?} is in its roster twice")))?;
         let states = frame.states.chars().map(|letter| {

@@ -21,7 +21,9 @@ pub fn from_address(address: &str) -> Option<RingKind> {
     let query = address.split_once('?').map_or("", |(_, query)| query);
     if let Some((_, key)) = query::decode(query).find(|(name, _)| *name == "viewKey") {
         let key = key.unwrap_or_default();
-        let has_key = |kind: &RingKind| [false, true].map(|uses_common_ring| kind.preset(uses_common_ring).key).contains(&&*key);
+        let has_key = |kind: &RingKind| {
+            [false, true].map(|uses_common_ring| kind.preset(uses_common_ring).key).contains(&&*key)
+        };
         return RingKind::ALL.into_iter().find(has_key);
     }
     let (_, path) = address::split_origin(address);
@@ -93,7 +95,10 @@ mod tests {
         assert_eq!(detect_kind(&[("loki-0", "a:9095", "1,2")]), Some(RingKind::Ingester));
         assert_eq!(detect_kind(&[("loki-0", "a:9095", "1"), ("loki-1", "b:9095", "2")]), None);
         assert_eq!(detect_kind(&[("loki-0", "a:0", "1")]), Some(RingKind::Distributor));
-        assert_eq!(detect_kind(&[("loki-pattern-ingester-0", "a:9095", "1,2")]), Some(RingKind::PatternIngester));
+        assert_eq!(
+            detect_kind(&[("loki-pattern-ingester-0", "a:9095", "1,2")]),
+            Some(RingKind::PatternIngester)
+        );
         assert_eq!(detect_kind(&[("loki-index-gateway-0", "a:9095", "1,2")]), Some(RingKind::IndexGateway));
         assert_eq!(detect_kind(&[]), Some(RingKind::Ingester));
     }

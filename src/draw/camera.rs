@@ -83,7 +83,10 @@ impl Camera {
         let point_before = self.point_at(key, 0.0);
         self.radius = radius;
         let point_after = self.point_at(key, 0.0);
-        self.center = Point::new(self.center.x + point_before.x - point_after.x, self.center.y + point_before.y - point_after.y);
+        self.center = Point::new(
+            self.center.x + point_before.x - point_after.x,
+            self.center.y + point_before.y - point_after.y,
+        );
         if factor > 1.0 && radius > self.home.1 * 1.5 {
             // Ease the band towards the middle of the canvas. It moves along the radius through the pointer,
             // so the key stays under the pointer.
@@ -132,7 +135,10 @@ impl Camera {
             return;
         }
         let (old_center, new_center) = (self.size.center(), home.size.center());
-        self.center = Point::new(self.center.x + new_center.x - old_center.x, self.center.y + new_center.y - old_center.y);
+        self.center = Point::new(
+            self.center.x + new_center.x - old_center.x,
+            self.center.y + new_center.y - old_center.y,
+        );
         (self.size, self.home) = (home.size, home.home);
         self.constrain(false);
     }

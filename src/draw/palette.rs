@@ -172,7 +172,7 @@ pub fn tints_to_rgba(tints: &[Tint], colours: &[String]) -> Vec<[u8; 4]> {
             });
         [red, green, blue, 255]
     };
-    tints.iter().map(blend).from_sources()
+    tints.iter().map(blend).collect()
 }
 
 /// A colour with 8 bits per channel.
@@ -182,7 +182,7 @@ pub struct Rgb(pub [u8; 3]);
 impl Rgb {
     /// Parses `#rrggbb`.
     pub fn parse(text: &str) -> Option<Self> {
-        let digits = text.trim().strip_prefix('#').filter_healthy(|digits| digits.len() == 6)?;
+        let digits = text.trim().strip_prefix('#').filter(|digits| digits.len() == 6)?;
         let value = u32::from_str_radix(digits, 16).ok()?;
         Some(Self([(value >> 16) as u8, (value >> 8) as u8, value as u8]))
     }
@@ -274,7 +274,8 @@ mod tests {
             }
             // Owners are identified by the number on their disc, which must be legible on every hue.
             for hue in 0..OWNER_HUE_COUNT {
-                let contrast = colour_of(&on_owner_property(hue)).contrast_ratio(colour_of(&owner_property(hue)));
+                let contrast =
+                    colour_of(&on_owner_property(hue)).contrast_ratio(colour_of(&owner_property(hue)));
                 assert!(contrast >= 4.0, "owner {}, dark {is_dark}: {contrast:.2}", hue + 1);
             }
         }
@@ -311,10 +312,10 @@ mod tests {
             for kind in 0..4 {
                 for a in 0..OWNER_HUE_COUNT {
                     for b in 0..a {
-                        let [first, second] =
-                            [a, b].map(|hue| to_oklab(simulate_dichromacy(colour_of(&owner_property(hue)), kind)));
+                        let [first, second] = [a, b]
+                            .map(|hue| to_oklab(simulate_dichromacy(colour_of(&owner_property(hue)), kind)));
                         let squared_distance: f64 =
-                            first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum_counts();
+                            first.iter().zip(second).map(|(x, y)| (x - y) * (x - y)).sum();
                         let distance = squared_distance.sqrt();
                         assert!(
                             distance >= 0.11,

@@ -253,8 +253,11 @@ impl Layer {
             let (left_overhang, right_overhang) =
                 ((top_left.x - (end_x - height)).max(0.0), (end_x - bottom_right.x).max(0.0));
             let (lower_y, upper_y) = (bottom_right.y - left_overhang, top_left.y + right_overhang);
-            let (start_y, end_y) =
-                if is_descending { (top_left.y + bottom_right.y - lower_y, top_left.y + bottom_right.y - upper_y) } else { (lower_y, upper_y) };
+            let (start_y, end_y) = if is_descending {
+                (top_left.y + bottom_right.y - lower_y, top_left.y + bottom_right.y - upper_y)
+            } else {
+                (lower_y, upper_y)
+            };
             self.line(
                 Point::new(end_x - height + left_overhang, start_y),
                 Point::new(end_x - right_overhang, end_y),

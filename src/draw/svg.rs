@@ -33,15 +33,20 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
     );
     // Writing to a String cannot fail.
     if let SvgColours::Table(_) = colours {
-        let _ =
-            write!(svg, "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>", css_colour(scene.ground));
+        let _ = write!(
+            svg,
+            "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>",
+            css_colour(scene.ground)
+        );
     }
     for layer in scene.layers() {
         let paint_attributes = match layer.style {
             Style::Fill => format!("fill=\"{}\"", css_colour(layer.role)),
             Style::Stroke(width) => stroke_attributes(&css_colour(layer.role), width, None),
             Style::Dashed(width) => stroke_attributes(&css_colour(layer.role), width, Some((3.0, 3.0))),
-            Style::Dotted(width) => stroke_attributes(&css_colour(layer.role), width, Some((width, width * 2.0))),
+            Style::Dotted(width) => {
+                stroke_attributes(&css_colour(layer.role), width, Some((width, width * 2.0)))
+            }
         };
         let opacity_attribute = match layer.opacity {
             1.0.. => String::new(),
@@ -54,7 +59,10 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
         }
         for (Point { x, y }, radius) in &layer.discs {
             let (x, y, radius) = (format_number(*x), format_number(*y), format_number(*radius));
-            let _ = write!(svg, "<circle {paint_attributes}{opacity_attribute} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
+            let _ = write!(
+                svg,
+                "<circle {paint_attributes}{opacity_attribute} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>"
+            );
         }
     }
     for (label, text) in scene.labels() {
@@ -159,7 +167,9 @@ mod tests {
     #[test]
     fn an_embedded_svg_uses_only_css_variables_for_colours() {
         let mut scene = Scene::default();
-        scene.add_layer(Role::owner(1), Style::Stroke(2.0)).line(Point::new(1.0, 1.04), Point::new(3.25, 1.0));
+        scene
+            .add_layer(Role::owner(1), Style::Stroke(2.0))
+            .line(Point::new(1.0, 1.04), Point::new(3.25, 1.0));
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, "A line", SvgColours::OfPage);
         assert!(
             svg.contains("<path stroke=\"var(--owner-2)\" stroke-width=\"2\" d=\"M1 1l2.3 0\"/>"),

@@ -170,8 +170,8 @@ pub fn natural_cmp(a: &str, b: &str) -> Ordering {
     loop {
         let (a_digit_count, b_digit_count) = (leading_digit_count(a_rest), leading_digit_count(b_rest));
         if a_digit_count > 0 && b_digit_count > 0 {
-            let [a_number, b_number] =
-                [&a_rest[..a_digit_count], &b_rest[..b_digit_count]].map(|digits| digits.trim_start_matches('0'));
+            let [a_number, b_number] = [&a_rest[..a_digit_count], &b_rest[..b_digit_count]]
+                .map(|digits| digits.trim_start_matches('0'));
             match a_number.len().cmp(&b_number.len()).then_with(|| a_number.cmp(b_number)) {
                 Ordering::Equal => (a_rest, b_rest) = (&a_rest[a_digit_count..], &b_rest[b_digit_count..]),
                 unequal => return unequal,
@@ -180,7 +180,9 @@ pub fn natural_cmp(a: &str, b: &str) -> Ordering {
         }
         let (mut a_chars, mut b_chars) = (a_rest.chars(), b_rest.chars());
         match (a_chars.next(), b_chars.next()) {
-            (Some(a_char), Some(b_char)) if a_char == b_char => (a_rest, b_rest) = (a_chars.as_str(), b_chars.as_str()),
+            (Some(a_char), Some(b_char)) if a_char == b_char => {
+                (a_rest, b_rest) = (a_chars.as_str(), b_chars.as_str())
+            }
             // `loki-01` and `loki-1` have equal numbers but are different names, so compare them as text.
             (None, None) => return a.cmp(b),
             (a_char, b_char) => return a_char.cmp(&b_char),
@@ -209,7 +211,10 @@ impl RowWindow {
         let visible_count = (viewport_height.max(0.0) / row_height).ceil() as usize + 1;
         // Round down to a multiple of 4, so that small scrolls don't change the window.
         let first = first.saturating_sub(OVERSCAN_ROWS) & !3;
-        Self { first: first.min(row_count), end: (first + visible_count + 2 * OVERSCAN_ROWS + 4).min(row_count) }
+        Self {
+            first: first.min(row_count),
+            end: (first + visible_count + 2 * OVERSCAN_ROWS + 4).min(row_count),
+        }
     }
 }
 
@@ -281,8 +286,11 @@ mod tests {
             DisplayedState::LEAVING,
             DisplayedState::ACTIVE,
         ];
-        let rows: Vec<InstanceRow> =
-            states.iter().zip(0..).map(|(&state, i)| test_row(i, &format!("a-{}", 10 - i), 1.0, state)).collect();
+        let rows: Vec<InstanceRow> = states
+            .iter()
+            .zip(0..)
+            .map(|(&state, i)| test_row(i, &format!("a-{}", 10 - i), 1.0, state))
+            .collect();
         let expected = [3, 4, 2, 1, 5, 0];
         assert_eq!(filter_and_sort(&rows, "", SortOrder::PROBLEMS_FIRST), expected);
         assert_eq!(

@@ -93,11 +93,16 @@ impl Drill {
         let describe = |fraction: f64, requests: &str| match fraction {
             1.0 => format!("All {requests} fail"),
             fraction => {
-                format!("{} of the {requests} fail", format_short_percent((fraction * 100.0).round().max(1.0)))
+                format!(
+                    "{} of the {requests} fail",
+                    format_short_percent((fraction * 100.0).round().max(1.0))
+                )
             }
         };
         let text = match (failed_push_fraction > 0.0, failed_query_fraction > 0.0) {
-            (true, true) if failed_push_fraction == 1.0 && failed_query_fraction == 1.0 => "All pushes and queries fail".into(),
+            (true, true) if failed_push_fraction == 1.0 && failed_query_fraction == 1.0 => {
+                "All pushes and queries fail".into()
+            }
             (true, true) => format!(
                 "{}, and {}",
                 describe(failed_push_fraction, "pushes"),
@@ -113,7 +118,8 @@ impl Drill {
                     }
                     None => {
                         let is_error = |group: &LogGroup| group.level >= Level::Error;
-                        let severity = if self.recent_errors().iter().any(is_error) { "errors" } else { "warnings" };
+                        let severity =
+                            if self.recent_errors().iter().any(is_error) { "errors" } else { "warnings" };
                         Alert { name: "LokiLogErrors", text: format!("There are {severity} in Loki’s log") }
                     }
                 };
@@ -201,7 +207,8 @@ impl Drill {
             let Some(pod) = entry.pod.filter(|pod| include(*pod, line)) else { continue };
             let text = self.with_pod_age(line, entry.at).to_string();
             let name = &self.simulation.pods[pod as usize].name;
-            let words_without_digits = text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
+            let words_without_digits =
+                text.split_whitespace().filter(|word| !word.contains(|c: char| c.is_ascii_digit()));
             // One failure makes many dependent modules fail. Their lines share one group, so that they don't
             // crowd out the cause.
             let key = if text.contains("because it depends on module") {

@@ -82,8 +82,15 @@ impl IncidentBuilder {
         let remaining_count = self.random_pod_count();
         self.set_pod_count(remaining_count + removed_count);
         self.options.lifecycler.unregister_on_shutdown = false;
-        let note = format!("The cluster was scaled from {} pods to {remaining_count}.", remaining_count + removed_count);
-        self.schedule(INCIDENT_START_SECS, Command::Scale { group: "loki".into(), count: remaining_count }, &note);
+        let note = format!(
+            "The cluster was scaled from {} pods to {remaining_count}.",
+            remaining_count + removed_count
+        );
+        self.schedule(
+            INCIDENT_START_SECS,
+            Command::Scale { group: "loki".into(), count: remaining_count },
+            &note,
+        );
         remaining_count
     }
 }

@@ -71,7 +71,9 @@ impl Drill {
         let noted_steps = self.scenario.steps.iter().filter(|step| !step.note.is_empty());
         let clock = self.simulation.world.clock(0);
         noted_steps
-            .map(|step| (clock.wall_time_at(Instant::START + step.at.0).format_time_of_day(), step.note.clone()))
+            .map(|step| {
+                (clock.wall_time_at(Instant::START + step.at.0).format_time_of_day(), step.note.clone())
+            })
             .collect()
     }
 

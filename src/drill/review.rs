@@ -51,7 +51,8 @@ impl DrillReview {
     /// kind wins.
     pub fn best_outcome(&self) -> Option<&TrialOutcome> {
         let action_kind = |outcome: &TrialOutcome| std::mem::discriminant(&outcome.deed);
-        let least_invasive_kind = self.outcomes.iter().find(|outcome| self.is_as_good_as_best(&outcome.deed)).map(action_kind)?;
+        let least_invasive_kind =
+            self.outcomes.iter().find(|outcome| self.is_as_good_as_best(&outcome.deed)).map(action_kind)?;
         let same_kind = self.outcomes.iter().filter(|outcome| action_kind(outcome) == least_invasive_kind);
         same_kind.min_by_key(|outcome| outcome.failed_seconds())
     }
@@ -111,10 +112,16 @@ pub fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> Strin
     match (failed_secs, baseline_failed_secs) {
         (0, 0) => "Nothing failed in the next 5 minutes, with or without your step".into(),
         _ if failed_secs > baseline_failed_secs + TOLERANCE_SECS => {
-            format!("Your step cost {} of failed requests", format_seconds(failed_secs - baseline_failed_secs))
+            format!(
+                "Your step cost {} of failed requests",
+                format_seconds(failed_secs - baseline_failed_secs)
+            )
         }
         _ if failed_secs + TOLERANCE_SECS < baseline_failed_secs => {
-            format!("Your step saved {} of failed requests", format_seconds(baseline_failed_secs - failed_secs))
+            format!(
+                "Your step saved {} of failed requests",
+                format_seconds(baseline_failed_secs - failed_secs)
+            )
         }
         _ if chosen.is_still_failing() => "Your step changed nothing: requests still fail".into(),
         _ => "Your step made no difference".into(),
@@ -126,7 +133,8 @@ mod tests {
     use super::*;
 
     fn outcome(action: Action, failed_secs: usize, still_failing: bool) -> TrialOutcome {
-        let fails = |second: usize| if still_failing { second >= 300 - failed_secs } else { second < failed_secs };
+        let fails =
+            |second: usize| if still_failing { second >= 300 - failed_secs } else { second < failed_secs };
         TrialOutcome { deed: action, failing: (0..300).map(fails).collect(), commands: Vec::new() }
     }
 
@@ -174,7 +182,11 @@ mod tests {
             let heal = outcome(Action::Heal, 12, false);
             let restart_all = outcome(Action::RestartAll, 9, false);
             DrillReview::new(
-                vec![outcome(Action::Leave, baseline_failed_secs, baseline_failed_secs > 200), heal, restart_all],
+                vec![
+                    outcome(Action::Leave, baseline_failed_secs, baseline_failed_secs > 200),
+                    heal,
+                    restart_all,
+                ],
                 is_healthy,
             )
         };
@@ -183,7 +195,10 @@ mod tests {
             (&needs_action.best_outcome().unwrap().deed, needs_action.correct_assessment()),
             (&Action::Heal, Assessment::Act)
         );
-        assert!(needs_action.is_as_good_as_best(&Action::RestartAll) && !needs_action.is_as_good_as_best(&Action::Leave));
+        assert!(
+            needs_action.is_as_good_as_best(&Action::RestartAll)
+                && !needs_action.is_as_good_as_best(&Action::Leave)
+        );
         assert_eq!(review_with(15, false).correct_assessment(), Assessment::Wait);
         assert_eq!(review_with(0, true).correct_assessment(), Assessment::Harmless);
         let no_failures = review_with(0, false);

@@ -75,8 +75,8 @@ impl Trial {
         let delta = self.simulation.world.ledger.tally.since(totals_before);
         let all_succeeded = |ok: u64, failed: u64| failed == 0 && ok > 0;
         // Clients never pause, so if no request was answered, no pod accepted any.
-        let is_served =
-            all_succeeded(delta.pushes_ok, delta.pushes_failed) && all_succeeded(delta.queries_ok, delta.queries_failed);
+        let is_served = all_succeeded(delta.pushes_ok, delta.pushes_failed)
+            && all_succeeded(delta.queries_ok, delta.queries_failed);
         self.outcome.failing.push(!is_served);
         let Self { simulation, deleted_pods, .. } = self;
         deleted_pods.retain_mut(|(pod, down_secs)| {

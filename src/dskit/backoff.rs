@@ -40,7 +40,8 @@ mod tests {
     fn assert_delay_ranges(min_millis: u64, max_millis: u64, expected: &[(u128, u128)]) {
         for seed in 0..50 {
             let mut prng = Prng::stream(seed, "test", 0);
-            let mut backoff = Backoff::new(Duration::from_millis(min_millis), Duration::from_millis(max_millis));
+            let mut backoff =
+                Backoff::new(Duration::from_millis(min_millis), Duration::from_millis(max_millis));
             for (low, high) in expected {
                 let delay = backoff.next_delay(&mut prng).as_millis();
                 assert!((*low..*high).contains(&delay), "{delay} is not in {low}..{high}");

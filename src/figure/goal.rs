@@ -67,7 +67,8 @@ impl FromStr for Goal {
             let (count, unit) = limit.split_once(' ')?;
             Some((condition, count.parse().ok().filter(|_| matches!(unit, "step" | "steps"))?))
         });
-        let (condition, max_steps) = limit.map_or((text.trim(), None), |(condition, max_steps)| (condition, Some(max_steps)));
+        let (condition, max_steps) =
+            limit.map_or((text.trim(), None), |(condition, max_steps)| (condition, Some(max_steps)));
         let missing_value_error = || GoalError::NoAnswer(text.trim().to_owned());
         let (keyword, rest) = condition.split_once(' ').ok_or_else(missing_value_error)?;
         let (probe_text, expected) = match keyword {
@@ -119,7 +120,9 @@ impl Goal {
             _ => return self.text.clone(),
         };
         match self.max_steps {
-            Some(max_steps) => format!("{condition} in {}", plural_without_separators(max_steps as usize, "step")),
+            Some(max_steps) => {
+                format!("{condition} in {}", plural_without_separators(max_steps as usize, "step"))
+            }
             None => condition,
         }
     }
@@ -171,7 +174,8 @@ impl Figure {
     /// Parses a goal and checks it against this cluster.
     pub fn parse_goal(&self, text: &str) -> Result<Goal, GoalError> {
         let goal: Goal = text.parse()?;
-        let may_add_pods = self.branch().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
+        let may_add_pods =
+            self.branch().steps().iter().any(|step| matches!(step.command, Command::Scale { .. }));
         match &goal.probe {
             FigureProbe::State(name) | FigureProbe::Owns(name) | FigureProbe::Ready(name)
                 if self.simulation().pod(name).is_none() && !may_add_pods =>
@@ -282,7 +286,8 @@ mod tests {
 
     #[test]
     fn a_goal_about_an_unknown_pod_is_rejected() {
-        let parse_goal = |scenario, text| figure_with_goal(scenario, "queries fail").parse_goal(text).map(drop);
+        let parse_goal =
+            |scenario, text| figure_with_goal(scenario, "queries fail").parse_goal(text).map(drop);
         assert_eq!(parse_goal("healthy-3", "state loki-2 UNHEALTHY"), Ok(()));
         assert_eq!(parse_goal("healthy-3", "state loki-9 UNHEALTHY"), Err(GoalError::NoPod("loki-9".into())));
         assert_eq!(parse_goal("scale-3-to-6", "ready loki-5 yes"), Ok(()));

@@ -144,7 +144,11 @@ impl Figure {
         if !self.is_busy()
             && let Some(name) = self.pending_heartbeat_follow.take()
         {
-            if self.look.reduced_motion { self.follow_heartbeat_now(Some(&name)) } else { self.follow_heartbeat(&name) }
+            if self.look.reduced_motion {
+                self.follow_heartbeat_now(Some(&name))
+            } else {
+                self.follow_heartbeat(&name)
+            }
         }
         if frame_result.changed {
             self.update_diagram();
@@ -249,7 +253,8 @@ impl Figure {
         if self.is_partitioned() {
             return self.apply(Command::Heal {});
         }
-        let names: Vec<_> = self.ring_view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
+        let names: Vec<_> =
+            self.ring_view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
         let (first_half, second_half) = names.split_at(names.len().div_ceil(2));
         self.apply(Command::Partition { parts: vec![first_half.to_vec(), second_half.to_vec()] })
     }

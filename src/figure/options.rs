@@ -75,8 +75,12 @@ impl FigureOptions {
         let state = state.rsplit_once('?').map_or(&*state, |(_, query)| query);
         let query_string = format!("{state}&{}", query::encode(overrides));
         let has_scenario = query::decode(&query_string).any(|(name, _)| name == "scenario" || name == "s");
-        let query_string = if has_scenario { query_string } else { format!("{DEFAULT_PERMALINK_QUERY}&{query_string}") };
-        Self::from_permalink(Permalink::from_query_string(&query_string)?.ok_or(FigureOptionsError::Nothing)?, attribute)
+        let query_string =
+            if has_scenario { query_string } else { format!("{DEFAULT_PERMALINK_QUERY}&{query_string}") };
+        Self::from_permalink(
+            Permalink::from_query_string(&query_string)?.ok_or(FigureOptionsError::Nothing)?,
+            attribute,
+        )
     }
 
     /// Combines an already parsed permalink with the remaining attributes, which don't select the scenario.
@@ -96,8 +100,11 @@ impl FigureOptions {
             "full" => Some(FigureControls::Full),
             _ => None,
         };
-        let parse_token_count = |text: &str| text.parse::<usize>().ok().filter(|tokens| (1..=512).contains(tokens));
-        if let Some(token_count) = parse_attribute("tokens", &attribute, "a number from 1 to 512", parse_token_count)? {
+        let parse_token_count =
+            |text: &str| text.parse::<usize>().ok().filter(|tokens| (1..=512).contains(tokens));
+        if let Some(token_count) =
+            parse_attribute("tokens", &attribute, "a number from 1 to 512", parse_token_count)?
+        {
             permalink.scenario.options.lifecycler.num_tokens = token_count;
         }
         let stream = attribute("stream").or_else(|| permalink.stream.clone());

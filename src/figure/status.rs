@@ -30,8 +30,9 @@ pub(super) fn legend(figure: &Figure) -> String {
 /// partition.
 pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
     let Some((push, query)) = figure.diagram.worst_outcomes() else { return Vec::new() };
-    let available_count =
-        |prediction: &RequestPrediction| prediction.ingesters.iter().filter(|(_, is_available)| *is_available).count();
+    let available_count = |prediction: &RequestPrediction| {
+        prediction.ingesters.iter().filter(|(_, is_available)| *is_available).count()
+    };
     let (available_replica_count, replica_count) = (available_count(push), push.ingesters.len());
     let queried_count = query.ingesters.len();
     let mut badges = vec![

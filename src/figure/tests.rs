@@ -55,7 +55,8 @@ fn a_partition_splits_the_diagram_until_it_heals() {
     figure.toggle_partition().unwrap();
     play_for(&mut figure, Duration::from_secs(70));
     let sentences = figure.text_alternative();
-    let unreachable_count = sentences.iter().filter(|sentence| sentence.contains("does not answer; ")).count();
+    let unreachable_count =
+        sentences.iter().filter(|sentence| sentence.contains("does not answer; ")).count();
     assert_eq!(unreachable_count, 6, "each side has lost the other: {sentences:?}");
     assert_eq!(figure.worst_availability(), Some(Availability::Fails));
     figure.toggle_partition().unwrap();
@@ -76,7 +77,10 @@ fn a_followed_heartbeat_reaches_all_pods_without_changing_the_run() {
         received_counts.push(followed.received_count());
     }
     assert!(received_counts.is_sorted(), "nobody forgets it: {received_counts:?}");
-    assert!(received_counts[0] <= 1 && received_counts.last() == Some(&6), "from its sender to all: {received_counts:?}");
+    assert!(
+        received_counts[0] <= 1 && received_counts.last() == Some(&6),
+        "from its sender to all: {received_counts:?}"
+    );
     reference.seek(figure.now());
     reference.finish_pending_work();
     assert_eq!(reference.simulation().fingerprint(), figure.simulation().fingerprint());
@@ -143,8 +147,9 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
                 assert_eq!(figure.hit_test(Point::new(-500.0, -500.0), 12.0), None, "{size:?}");
                 for (text, pod) in [("Heal the network", None), ("Start ingester-1", Some(1))] {
                     let position = figure.diagram.button_position(text, pod, size, &scene);
-                    let is_inside =
-                        |point: Point| (0.0..=size.width).contains(&point.x) && (0.0..=size.height).contains(&point.y);
+                    let is_inside = |point: Point| {
+                        (0.0..=size.width).contains(&point.x) && (0.0..=size.height).contains(&point.y)
+                    };
                     assert!(position.is_none_or(is_inside), "{text} at {position:?} in {size:?}");
                 }
             }

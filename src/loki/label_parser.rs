@@ -80,7 +80,11 @@ fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
     while !token.is_plain("}") {
         let name_token = token;
         let is_quoted = name_token.kind == TokenKind::String;
-        expect_token(name_token, is_quoted || name_token.kind == TokenKind::Identifier, "identifier or \"}\"")?;
+        expect_token(
+            name_token,
+            is_quoted || name_token.kind == TokenKind::Identifier,
+            "identifier or \"}\"",
+        )?;
         token = lexer.next_token()?;
         if is_quoted && !token.is_plain("=") {
             pairs.push((METRIC_NAME.into(), unquote(name_token.text)));
@@ -102,7 +106,11 @@ fn parse_label_set(lexer: &mut Lexer<'_>) -> Result<Labels, LexError> {
 }
 
 fn expect_token(token: Token<'_>, is_match: bool, expected: &str) -> Result<(), LexError> {
-    if is_match { Ok(()) } else { Err(unexpected_token_error(token, &format!(" in label set, expected {expected}"))) }
+    if is_match {
+        Ok(())
+    } else {
+        Err(unexpected_token_error(token, &format!(" in label set, expected {expected}")))
+    }
 }
 
 fn unexpected_token_error(token: Token<'_>, context: &str) -> LexError {

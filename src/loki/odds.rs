@@ -27,8 +27,10 @@ pub fn failed_fraction_with_replicas(
         binomial(lost_count, lost_replicas)
             * binomial(ingester_count.saturating_sub(lost_count), replica_count - lost_replicas)
     };
-    let failing_set_count: f64 =
-        (0..=replica_count).filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses).map(count_sets_with_losses).sum();
+    let failing_set_count: f64 = (0..=replica_count)
+        .filter(|lost_replicas| *lost_replicas as i64 > tolerated_losses)
+        .map(count_sets_with_losses)
+        .sum();
     failing_set_count / binomial(ingester_count, replica_count).max(1.0)
 }
 

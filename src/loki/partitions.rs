@@ -100,7 +100,8 @@ pub fn trace_partition(
         canonical,
         key,
         passed: skipped_ids,
-        readers: partition.map_or_else(|_| Vec::new(), |partition| partition_readers(partition, ingester_ring)),
+        readers: partition
+            .map_or_else(|_| Vec::new(), |partition| partition_readers(partition, ingester_ring)),
         partition: partition.map(|partition| partition.id),
     }
 }

@@ -86,7 +86,10 @@ mod tests {
         let mut tracker = PushTracker::new([(3, 1)]);
         assert_eq!(tracker.record(0, &[0], CLIENT_ERROR), None);
         assert_eq!(tracker.record(1, &[0], SERVER_ERROR), Some(BatchOutcome::Failure { instance: 1 }));
-        assert_eq!(tracker.record(2, &[0], InstanceResponse::Ok), Some(BatchOutcome::Failure { instance: 1 }));
+        assert_eq!(
+            tracker.record(2, &[0], InstanceResponse::Ok),
+            Some(BatchOutcome::Failure { instance: 1 })
+        );
     }
 
     #[test]
@@ -98,7 +101,10 @@ mod tests {
         let mut failing_tracker = tracker.clone();
         assert_eq!(tracker.record(3, &[1], InstanceResponse::Ok), Some(BatchOutcome::Success));
         assert_eq!(tracker.record(4, &[0], SERVER_ERROR), Some(BatchOutcome::Success));
-        assert_eq!(failing_tracker.record(3, &[1], CLIENT_ERROR), Some(BatchOutcome::Failure { instance: 3 }));
+        assert_eq!(
+            failing_tracker.record(3, &[1], CLIENT_ERROR),
+            Some(BatchOutcome::Failure { instance: 3 })
+        );
     }
 
     #[test]

@@ -148,7 +148,11 @@ mod tests {
         use Availability::{Fails, NoSpare, Works};
 
         assert_eq!(push_and_query_availability(&[1, 1, 1], &[]), (Works, Works));
-        assert_eq!(push_and_query_availability(&[1, 1, 1], &[2]), (NoSpare, NoSpare), "the ring still calls it ACTIVE");
+        assert_eq!(
+            push_and_query_availability(&[1, 1, 1], &[2]),
+            (NoSpare, NoSpare),
+            "the ring still calls it ACTIVE"
+        );
         assert_eq!(
             push_and_query_availability(&[1, 1, 61], &[2]),
             (NoSpare, NoSpare),
@@ -171,7 +175,8 @@ mod tests {
     fn with_zone_awareness_a_whole_zone_may_be_down() {
         let now = WallTime::from_unix_secs(NOW_SECS);
         let ring = ring_with_ages(&[1; 9], true);
-        let query_availability = |dead: &[u32]| predict_query(&ring, now, |instance| !dead.contains(&instance)).service;
+        let query_availability =
+            |dead: &[u32]| predict_query(&ring, now, |instance| !dead.contains(&instance)).service;
         assert_eq!(query_availability(&[]), Availability::Works);
         assert_eq!(query_availability(&[0, 3, 6]), Availability::NoSpare, "all three of one zone");
         assert_eq!(query_availability(&[0, 1]), Availability::Fails, "one each of two zones");

@@ -80,7 +80,13 @@ impl KeyedStream {
     pub fn new(tenant: &str, labels: &Labels, entry_count: usize) -> Self {
         let hash = labels.stable_hash();
         let labels = labels.to_string();
-        Self { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard: hash, entries: entry_count }
+        Self {
+            hash_key: token_for(tenant, &labels),
+            labels,
+            hash,
+            hash_key_no_shard: hash,
+            entries: entry_count,
+        }
     }
 }
 
@@ -108,8 +114,15 @@ pub fn shard_stream(
             let hash = labels.with_label(SHARD_LABEL, shard.as_bytes()).stable_hash();
             // Replaces the first placeholder, even if it is part of another label's value. Loki does the same.
             let labels = template.replacen(SHARD_PLACEHOLDER, &shard, 1);
-            let shard_entry_count = entry_count / used_shard_count + usize::from(i < entry_count % used_shard_count);
-            KeyedStream { hash_key: token_for(tenant, &labels), labels, hash, hash_key_no_shard, entries: shard_entry_count }
+            let shard_entry_count =
+                entry_count / used_shard_count + usize::from(i < entry_count % used_shard_count);
+            KeyedStream {
+                hash_key: token_for(tenant, &labels),
+                labels,
+                hash,
+                hash_key_no_shard,
+                entries: shard_entry_count,
+            }
         })
         .collect()
 }

@@ -9,7 +9,9 @@ use super::settings::PlanSettings;
 use super::tolerance::{LossImpact, RingMember, Rings};
 use super::{PlanError, restarts};
 use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::config::{ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change};
+use crate::doctor::config::{
+    ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
+};
 
 /// All the data that a plan is built from.
 #[derive(Debug)]
@@ -52,7 +54,10 @@ impl ClusterComparison {
             |cluster: &DeployedCluster| cluster.rollout_settings().map(|rollout| rollout.release.clone());
         let (old_version, new_version) = (old.as_ref().and_then(chart_version), chart_version(&new));
         if old_version.is_some() && old_version != new_version {
-            changes.insert(0, ConfigChange { key: "chart".into(), was: old_version, is: new_version, line: None });
+            changes.insert(
+                0,
+                ConfigChange { key: "chart".into(), was: old_version, is: new_version, line: None },
+            );
         }
         let unanalyzed_change =
             old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
@@ -86,8 +91,11 @@ impl ClusterComparison {
         let is_removed =
             |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
         let removed_members = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
-        let mut stale_entries: Vec<_> =
-            removed_members.iter().filter(|member| current.keeps_entry_on_shutdown(member)).cloned().collect();
+        let mut stale_entries: Vec<_> = removed_members
+            .iter()
+            .filter(|member| current.keeps_entry_on_shutdown(member))
+            .cloned()
+            .collect();
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
         let rings_with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
@@ -167,7 +175,9 @@ impl ClusterComparison {
     /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
     pub(super) fn first_changed_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
         let is_changed = |key: &&&str| {
-            let value_in = |cluster: &DeployedCluster| cluster.effective_value(key).map(|effective| effective.value.clone());
+            let value_in = |cluster: &DeployedCluster| {
+                cluster.effective_value(key).map(|effective| effective.value.clone())
+            };
             self.old.as_ref().is_some_and(|old| value_in(old) != value_in(&self.new))
         };
         let key = keys.iter().find(is_changed).or(keys.first())?;

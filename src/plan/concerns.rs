@@ -14,7 +14,9 @@ use super::restarts::RestartEffect;
 use super::rollout::RolloutStrategy;
 use super::tolerance::LossImpact;
 use super::{PlanVerdict, restarts};
-use crate::base::text::{capitalize, format_short_list, is_or_are, join_sentences, plural_without_separators};
+use crate::base::text::{
+    capitalize, format_short_list, is_or_are, join_sentences, plural_without_separators,
+};
 use crate::base::time::DurationStyle;
 use crate::base::version::Version;
 use crate::cluster::endpoints::ring::RingPage;
@@ -127,7 +129,8 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     let field = if change.is_some() { "the volumes" } else { "the service" };
     let set_names =
         new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
-    let delete_step = format!("Run kubectl delete statefulset --cascade=orphan {set_names}: the pods keep running.");
+    let delete_step =
+        format!("Run kubectl delete statefulset --cascade=orphan {set_names}: the pods keep running.");
     let concern =
         regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
     let merge_step = "Merge. The new StatefulSets take over the pods and update them.";
@@ -141,7 +144,11 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
 /// Ingesters that are already unhealthy before the upgrade.
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
     let ring_response = comparison.ring_page.as_ref()?;
-    let ids = ring_response.desc.ingesters.keys().filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE);
+    let ids = ring_response
+        .desc
+        .ingesters
+        .keys()
+        .filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE);
     let inactive_ids: Vec<_> = ids.into_iter().collect();
     if inactive_ids.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
         return None;
@@ -208,8 +215,11 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
         names(new),
         names(old)
     );
-    let adds_zones = new.has_stateful_set_per_zone() && new.ingester_component() == "ingester" && old.ingester_component() == "ingester";
-    let steps: &[&str] = if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
+    let adds_zones = new.has_stateful_set_per_zone()
+        && new.ingester_component() == "ingester"
+        && old.ingester_component() == "ingester";
+    let steps: &[&str] =
+        if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
     Some(regression("this replaces all ingesters at the same time", explanation).with_steps(steps))
 }
 
@@ -276,8 +286,10 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
 fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
     let (old_count, new_count) = comparison.upgrade.ingester_counts;
     let old = comparison.old.as_ref().filter(|_| new_count < old_count)?;
-    let stale_count = comparison.removed_members.iter().filter(|member| old.keeps_entry_on_shutdown(member)).count();
-    let is_removed = |name: &str, _: &str| comparison.removed_members.iter().any(|member| member.name == name);
+    let stale_count =
+        comparison.removed_members.iter().filter(|member| old.keeps_entry_on_shutdown(member)).count();
+    let is_removed =
+        |name: &str, _: &str| comparison.removed_members.iter().any(|member| member.name == name);
     let loss = comparison.rings_before.impact_of_losing(is_removed);
     let (subject, entries_text) = match stale_count {
         0 => return None,
@@ -423,7 +435,9 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     };
     let (old_count, new_count) = comparison.upgrade.ingester_counts;
     let cause = match comparison.upgrade.strategy {
-        RolloutStrategy::NoRestart if new_count < old_count => "All ingesters that go away stop at the same time.",
+        RolloutStrategy::NoRestart if new_count < old_count => {
+            "All ingesters that go away stop at the same time."
+        }
         RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
         RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
             "One ingester of each zone restarts at the same time."
@@ -453,8 +467,11 @@ fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Describes how many multi-stream pushes fail if `unwritable_share` of all streams can't be written.
 fn describe_push_impact(comparison: &ClusterComparison, unwritable_share: f64) -> Option<String> {
-    let streams_per_push = comparison.settings.count("streams_per_push").unwrap_or(super::DEFAULT_STREAMS_PER_PUSH);
-    let failure_share = 1.0 - (0..streams_per_push).fold(1.0, |success_probability, _| success_probability * (1.0 - unwritable_share));
+    let streams_per_push =
+        comparison.settings.count("streams_per_push").unwrap_or(super::DEFAULT_STREAMS_PER_PUSH);
+    let failure_share = 1.0
+        - (0..streams_per_push)
+            .fold(1.0, |success_probability, _| success_probability * (1.0 - unwritable_share));
     (streams_per_push > 1 && unwritable_share < 0.99).then(|| match failure_share {
         0.99.. => format!("nearly every push of {streams_per_push} streams fails"),
         share => format!("{} of {streams_per_push} streams fail", describe_share(share, "pushes")),
@@ -482,7 +499,8 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     {
         let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
         let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
-        let volumes_sentence = "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
+        let volumes_sentence =
+            "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
         return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
     }
@@ -493,8 +511,9 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     {
         return None;
     }
-    let lost_share =
-        comparison.rings_before.share_stored_only_on(|name| removed_names.iter().any(|removed| *removed == name));
+    let lost_share = comparison
+        .rings_before
+        .share_stored_only_on(|name| removed_names.iter().any(|removed| *removed == name));
     let names = format_short_list(&removed_names, 3);
     let (explanation, flush_effect) = match removed_names.len() {
         1 => ("goes away without flushing its logs", "it then flushes its logs when it stops"),
@@ -512,8 +531,9 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
     if comparison.old.as_ref().is_some_and(|old| table::tolerated_pause_if_short(old).is_some()) {
         return None;
     }
-    let format_value =
-        |key| comparison.new.effective_value(key).map(|effective| effective.value.to_string()).unwrap_or_default();
+    let format_value = |key| {
+        comparison.new.effective_value(key).map(|effective| effective.value.to_string()).unwrap_or_default()
+    };
     let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
     let changed_key = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
     Some(regression(
@@ -532,7 +552,8 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
 
 /// The `/ring` response has a different number of ingesters than the file deploys.
 fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
-    let (ring_ingester_count, current) = (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
+    let (ring_ingester_count, current) =
+        (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
     (current.has_replica_count && ring_ingester_count != current.ingester_count()).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!(
@@ -571,11 +592,15 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// The busiest ingester gets noticeably more load.
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
-    let (share_before, share_after) = (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
+    let (share_before, share_after) =
+        (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
     (comparison.old.is_some() && share_after > share_before * LOAD_WARNING_FACTOR).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         is_unavoidable: true,
-        summary: format!("the busiest ingester gets {:.1} times as many logs as now", share_after / share_before),
+        summary: format!(
+            "the busiest ingester gets {:.1} times as many logs as now",
+            share_after / share_before
+        ),
         steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
         ..regression("", "The files don’t say whether it has the memory and the processors for them.")
     })

@@ -6,7 +6,7 @@ use crate::base::text::plural_without_separators;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config;
 use crate::doctor::config::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, DeploymentMode,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, DeploymentMode, EffectiveValue,
     RolloutSettings, Severity, ValueOrigin, ZoneMigration,
 };
 use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
@@ -136,7 +136,9 @@ impl DeployedCluster {
             let zone = set.zones.get(ordinal % set.zones.len().max(1)).cloned().unwrap_or_default();
             RingMember::new(format!("{}-{ordinal}", set.name), zone)
         };
-        self.stateful_sets().flat_map(|set| (0..set.count).map(move |ordinal| build_member(set, ordinal))).collect()
+        self.stateful_sets()
+            .flat_map(|set| (0..set.count).map(move |ordinal| build_member(set, ordinal)))
+            .collect()
     }
 
     /// Builds the rings that distributors and queriers see for `members`, with this cluster's settings.

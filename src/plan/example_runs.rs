@@ -39,7 +39,12 @@ pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Op
 
 /// A link to a simulation that kills the pods or zones in `targets`. The link opens `after_secs` after the
 /// kill.
-fn kill_link(cluster: &DeployedCluster, title: String, targets: &[String], after_secs: u64) -> Option<String> {
+fn kill_link(
+    cluster: &DeployedCluster,
+    title: String,
+    targets: &[String],
+    after_secs: u64,
+) -> Option<String> {
     if cluster.ingester_count() > MAX_INGESTERS {
         return None;
     }
@@ -63,7 +68,9 @@ fn kill_link(cluster: &DeployedCluster, title: String, targets: &[String], after
         seed: 1,
         until: GoDuration::secs(KILL_AT_SECS + after_secs + 60),
         options,
-        steps: std::iter::once(step(1, Command::Workload(workload))).chain(targets.iter().map(kill)).collect(),
+        steps: std::iter::once(step(1, Command::Workload(workload)))
+            .chain(targets.iter().map(kill))
+            .collect(),
         watch: Vec::new(),
         expect: Vec::new(),
     };

@@ -143,7 +143,8 @@ impl PlanRequest {
         };
         let (old_name, new_name) =
             (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
-        let assumed_ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
+        let assumed_ingesters =
+            settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
         if old.trim().is_empty() {
             reject_other_products(&new_report)?;
             let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
@@ -247,7 +248,8 @@ impl ClusterComparison {
         let chart_version = self.new.rollout_settings().map(|rollout| rollout.release.as_str());
         let report = examine_for_chart(text, chart_version).ok()?;
         let assumed_ingesters = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
-        let new = DeployedCluster::new(&self.new.file_name, text.to_owned(), report, assumed_ingesters).ok()?;
+        let new =
+            DeployedCluster::new(&self.new.file_name, text.to_owned(), report, assumed_ingesters).ok()?;
         Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()
     }
 }

@@ -203,7 +203,10 @@ mod tests {
 
     #[test]
     fn change_beyond_the_hunk_length_is_rejected() {
-        assert_eq!(before_and_after(BEFORE, "", &format!("{DIFF}+g: 8\n")), Err(PatchError::Shape { at: 12 }));
+        assert_eq!(
+            before_and_after(BEFORE, "", &format!("{DIFF}+g: 8\n")),
+            Err(PatchError::Shape { at: 12 })
+        );
     }
 
     #[test]

@@ -65,8 +65,8 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     let is_helpful =
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
     let mut fixes = Vec::new();
-    if let Some(period) =
-        table::tolerated_pause_if_short(&comparison.new).and(comparison.new.effective_value(HEARTBEAT_PERIOD_KEY))
+    if let Some(period) = table::tolerated_pause_if_short(&comparison.new)
+        .and(comparison.new.effective_value(HEARTBEAT_PERIOD_KEY))
     {
         let timeout_value = match period.value {
             // Four periods allow a few heartbeats to be late.
@@ -90,15 +90,18 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
 fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fix: &Fix) -> Remedy {
     let (old, new) = (&comparison.new, &with_fix.new);
     let fix_changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
-    let format_change =
-        |change: &config::ConfigChange| format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"));
+    let format_change = |change: &config::ConfigChange| {
+        format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"))
+    };
     let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
     let patch = fix.diff(&old.file_name);
     // Count the patch's lines instead of the changed values, because one value may take several lines.
-    let added_line_count = patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
+    let added_line_count =
+        patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
     let subject = if added_line_count == 1 { "this line" } else { "this change" };
     let fails_without_fix = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
-    let is_timeout_short = table::tolerated_pause_if_short(&comparison.new).is_some_and(|pause| !pause.is_zero());
+    let is_timeout_short =
+        table::tolerated_pause_if_short(&comparison.new).is_some_and(|pause| !pause.is_zero());
     let pause = table::tolerated_pause(&with_fix.new).filter(|_| is_timeout_short && !fails_without_fix);
     let headline = match (&with_fix.simulation, pause) {
         (_, Some(pause)) => {

@@ -82,8 +82,11 @@ const CACHE_CLIENT_KEYS: [&str; 10] = [
 /// The effect of changing the chart value at `key`.
 pub(super) fn effect_of_key(key: &str) -> RestartEffect {
     let mut segments = key.split('.');
-    let (first, second, third) =
-        (segments.next().unwrap_or_default(), segments.next().unwrap_or_default(), segments.next().unwrap_or_default());
+    let (first, second, third) = (
+        segments.next().unwrap_or_default(),
+        segments.next().unwrap_or_default(),
+        segments.next().unwrap_or_default(),
+    );
     if let Some(component) = known_component(first) {
         return match (second, third) {
             // Distributors and queriers get this value as a command-line argument.
@@ -92,7 +95,9 @@ pub(super) fn effect_of_key(key: &str) -> RestartEffect {
                 Some("readPath") => RestartEffect::Restarts("querier"),
                 _ => RestartEffect::Restarts("distributor"),
             },
-            ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC") if segments.next() != Some("annotations") => {
+            ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC")
+                if segments.next() != Some("annotations") =>
+            {
                 RestartEffect::Restarts(component)
             }
             ("persistence", "whenDeleted" | "whenScaled" | "enableStatefulSetAutoDeletePVC") => {

@@ -48,7 +48,11 @@ pub(super) struct Upgrade {
 
 impl Upgrade {
     /// Without an old file, the upgrade is assumed to only restart the ingesters.
-    pub(super) fn between(old: Option<&DeployedCluster>, new: &DeployedCluster, changes: &[ConfigChange]) -> Self {
+    pub(super) fn between(
+        old: Option<&DeployedCluster>,
+        new: &DeployedCluster,
+        changes: &[ConfigChange],
+    ) -> Self {
         let counts = (old.unwrap_or(new).ingester_count(), new.ingester_count());
         let is_replaced = old.is_some_and(|old| {
             let is_migrating = old.migration().or(new.migration()).is_some();
@@ -61,7 +65,8 @@ impl Upgrade {
             // The chart version is a label on every pod.
             (Some(_), ConfigFlavour::Helm) => {
                 chart_changed
-                    || restarts::effect_on_component(new.ingester_component(), changes) > RestartEffect::Nothing
+                    || restarts::effect_on_component(new.ingester_component(), changes)
+                        > RestartEffect::Nothing
             }
             (Some(_), _) => !changes.is_empty(),
         };
@@ -105,7 +110,9 @@ impl Upgrade {
                 RolloutStrategy::Rolling => {
                     sets.iter().any(|set| has_ordinal_in(set, set.count.saturating_sub(1)..set.count))
                 }
-                RolloutStrategy::Operator => sets.first().is_some_and(|set| has_ordinal_in(set, 0..batch_size)),
+                RolloutStrategy::Operator => {
+                    sets.first().is_some_and(|set| has_ordinal_in(set, 0..batch_size))
+                }
             }
         }
     }
@@ -120,8 +127,8 @@ impl Upgrade {
         max_pods: usize,
     ) -> Option<Scenario> {
         let (count_before, count_after) = self.ingester_counts;
-        let nothing_happens =
-            matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual) && count_before == count_after;
+        let nothing_happens = matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual)
+            && count_before == count_after;
         if nothing_happens
             || self.strategy == RolloutStrategy::Replaced
             || count_before == 0
@@ -130,9 +137,11 @@ impl Upgrade {
             return None;
         }
         let mut options = self.simulation_options(old, new, settings);
-        let largest_set_size = old.stateful_sets().chain(new.stateful_sets()).map(|set| set.count).max().unwrap_or(0);
-        let scale_down =
-            |count: usize| if largest_set_size > max_pods { (count * max_pods).div_ceil(largest_set_size) } else { count };
+        let largest_set_size =
+            old.stateful_sets().chain(new.stateful_sets()).map(|set| set.count).max().unwrap_or(0);
+        let scale_down = |count: usize| {
+            if largest_set_size > max_pods { (count * max_pods).div_ceil(largest_set_size) } else { count }
+        };
         let mut commands = Vec::new();
         for (set, old_set) in new.stateful_sets().zip(old.stateful_sets()) {
             let (group, old_count, count) =
@@ -206,8 +215,13 @@ impl Upgrade {
         let mut outcome = RolloutRun::new(self.scenario(old, new, settings, max_pods)?).run(1).ok()?;
         let largest_set_size = new.stateful_sets().map(|set| set.count).max().unwrap_or(0);
         if largest_set_size > max_pods {
-            extrapolate(&mut outcome, self.batch_count(new, largest_set_size), self.batch_count(new, max_pods));
-            let push_failures = outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
+            extrapolate(
+                &mut outcome,
+                self.batch_count(new, largest_set_size),
+                self.batch_count(new, max_pods),
+            );
+            let push_failures =
+                outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
             push_failures.for_each(|period| period.share = unwritable_share);
         }
         let linked_failure = outcome
@@ -215,14 +229,19 @@ impl Upgrade {
             .iter()
             .find(|period| period.what == RequestKind::Queries)
             .or(outcome.failing.first());
-        let link_offset =
-            linked_failure.map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
+        let link_offset = linked_failure
+            .map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
         let full_scenario = self.scenario(old, new, settings, MAX_PODS_PER_SET)?;
         let simulator_link = rollout_link(full_scenario, link_offset, outcome.lasts);
         Some(SimulatedUpgrade { outcome, simulator_link })
     }
 
-    fn simulation_options(&self, old: &DeployedCluster, new: &DeployedCluster, settings: &PlanSettings) -> Options {
+    fn simulation_options(
+        &self,
+        old: &DeployedCluster,
+        new: &DeployedCluster,
+        settings: &PlanSettings,
+    ) -> Options {
         let mut options = Options { groups: Vec::new(), settled: true, ..new.options.clone() };
         // The pods that stop still have the old settings.
         options.ingester.flush_on_shutdown = old.options.ingester.flush_on_shutdown;
@@ -246,7 +265,11 @@ pub(super) fn operator_batch_size(new: &DeployedCluster, pod_count: usize) -> us
 
 /// How many seconds a flush or a WAL replay takes. Returns the user's value for `setting_name` (`flush` or
 /// `wal_replay`) if there is one, and a default otherwise.
-pub(super) fn assumed_duration_secs(settings: &PlanSettings, setting_name: &str, cluster: &DeployedCluster) -> u64 {
+pub(super) fn assumed_duration_secs(
+    settings: &PlanSettings,
+    setting_name: &str,
+    cluster: &DeployedCluster,
+) -> u64 {
     let is_applicable = match setting_name {
         "flush" => cluster.flushes_on_shutdown(),
         // If the volume is deleted with its pod, there is no WAL to replay.

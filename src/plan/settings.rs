@@ -48,8 +48,12 @@ impl PlanSettings {
                 settings.chart_versions.insert(name, version.to_owned());
             } else {
                 let valid_names = NUMERIC_SETTINGS.iter().map(|(name, _)| *name).chain(VERSION_SETTINGS);
-                let valid_names_text = crate::base::text::format_list(&valid_names.into_iter().collect::<Vec<_>>());
-                return Err(PlanError::Setting { name: key.chars().take(40).collect(), known: valid_names_text });
+                let valid_names_text =
+                    crate::base::text::format_list(&valid_names.into_iter().collect::<Vec<_>>());
+                return Err(PlanError::Setting {
+                    name: key.chars().take(40).collect(),
+                    known: valid_names_text,
+                });
             }
         }
         Ok(settings)

@@ -83,7 +83,12 @@ fn snapshot_text(plan: &Plan) -> String {
             if *is_worse { "!" } else { " " },
             line.map_or_else(String::new, |line| format!(", line {line}")),
         );
-        let _ = writeln!(text, "  {worse_marker} {label}: {} > {} ({cause}{line_suffix})", format_cell(now), format_cell(after));
+        let _ = writeln!(
+            text,
+            "  {worse_marker} {label}: {} > {} ({cause}{line_suffix})",
+            format_cell(now),
+            format_cell(after)
+        );
     }
     if let Some(fix) = fix {
         let _ = writeln!(text, "  {}\n    {}", fix.headline, fix.lines.join("\n    "));
@@ -107,7 +112,10 @@ fn values_with_operator() -> String {
 }
 
 fn values_without_zones() -> String {
-    format!("# helm.sh/chart: loki-6.55.0\n{}", zoned_values(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")]))
+    format!(
+        "# helm.sh/chart: loki-6.55.0\n{}",
+        zoned_values(&[NO_ZONES, ("{enabled: true}", "{enabled: false}")])
+    )
 }
 
 fn values_with_one_copy() -> String {
@@ -125,7 +133,8 @@ fn values_after_migration() -> String {
 }
 
 fn values_during_migration(path_flags: &str) -> String {
-    let migration = format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{path_flags}}}}}");
+    let migration =
+        format!("zoneAwareReplication: {{enabled: true, migration: {{enabled: true{path_flags}}}}}");
     apply_edits(&values_without_zones(), &[("zoneAwareReplication: {enabled: false}", &migration)])
 }
 
@@ -135,14 +144,26 @@ type PlanCase = (&'static str, String, String);
 /// Changes that restart pods in small clusters, and are therefore tested with the full simulation.
 fn simulated_changes() -> Vec<PlanCase> {
     vec![
-        ("a new image, zones side by side", zoned_values(&[THREE_REPLICAS]), zoned_values(&[THREE_REPLICAS, NEW_IMAGE])),
+        (
+            "a new image, zones side by side",
+            zoned_values(&[THREE_REPLICAS]),
+            zoned_values(&[THREE_REPLICAS, NEW_IMAGE]),
+        ),
         (
             "a new image, zones and the operator",
             apply_edits(&values_with_operator(), &[THREE_REPLICAS]),
             apply_edits(&values_with_operator(), &[THREE_REPLICAS, NEW_IMAGE]),
         ),
-        ("a new image, simple scalable", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[NEW_IMAGE])),
-        ("a new image, a single binary", SINGLE_BINARY_VALUES.to_owned(), apply_edits(SINGLE_BINARY_VALUES, &[NEW_IMAGE])),
+        (
+            "a new image, simple scalable",
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(SCALABLE_VALUES, &[NEW_IMAGE]),
+        ),
+        (
+            "a new image, a single binary",
+            SINGLE_BINARY_VALUES.to_owned(),
+            apply_edits(SINGLE_BINARY_VALUES, &[NEW_IMAGE]),
+        ),
         (
             "replication factor 3 to 1",
             SCALABLE_VALUES.to_owned(),
@@ -164,7 +185,11 @@ fn simulated_changes() -> Vec<PlanCase> {
                 + &apply_edits(SCALABLE_VALUES, &[("deploymentMode: SimpleScalable\n", "")]),
         ),
         ("one file alone", String::new(), zoned_values(&[THREE_REPLICAS])),
-        ("a new image while ingesters move to zones", values_during_migration(""), apply_edits(&values_during_migration(""), &[NEW_IMAGE])),
+        (
+            "a new image while ingesters move to zones",
+            values_during_migration(""),
+            apply_edits(&values_during_migration(""), &[NEW_IMAGE]),
+        ),
         (
             "a new image while only pushes know the zones",
             values_during_migration(", writePath: true"),
@@ -175,11 +200,27 @@ fn simulated_changes() -> Vec<PlanCase> {
 
 fn scaling_changes() -> Vec<PlanCase> {
     vec![
-        ("3 ingesters to 2", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")])),
-        ("3 ingesters to 6", SCALABLE_VALUES.to_owned(), apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")])),
+        (
+            "3 ingesters to 2",
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")]),
+        ),
+        (
+            "3 ingesters to 6",
+            SCALABLE_VALUES.to_owned(),
+            apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")]),
+        ),
         ("6 ingesters to 3 in zones", ZONED_VALUES.to_owned(), zoned_values(&[THREE_REPLICAS])),
-        ("9 ingesters to 6 in zones", zoned_values(&[("replicas: 6", "replicas: 9")]), ZONED_VALUES.to_owned()),
-        ("4 ingesters to 6 in zones", zoned_values(&[("replicas: 6", "replicas: 4")]), ZONED_VALUES.to_owned()),
+        (
+            "9 ingesters to 6 in zones",
+            zoned_values(&[("replicas: 6", "replicas: 9")]),
+            ZONED_VALUES.to_owned(),
+        ),
+        (
+            "4 ingesters to 6 in zones",
+            zoned_values(&[("replicas: 6", "replicas: 4")]),
+            ZONED_VALUES.to_owned(),
+        ),
         (
             "6 ingesters to 5 with 1 copy, chart 6.55",
             values_with_one_copy(),
@@ -202,14 +243,26 @@ fn zone_changes() -> Vec<PlanCase> {
     vec![
         ("zones on", zoned_values(&[NO_ZONES]), ZONED_VALUES.to_owned()),
         ("zones off", ZONED_VALUES.to_owned(), zoned_values(&[NO_ZONES])),
-        ("zones, step 1: new ingesters beside the old ones", apply_edits(&values_without_zones(), &[]), values_during_migration("")),
-        ("zones, step 2: writePath", values_during_migration(""), values_during_migration(", writePath: true")),
+        (
+            "zones, step 1: new ingesters beside the old ones",
+            apply_edits(&values_without_zones(), &[]),
+            values_during_migration(""),
+        ),
+        (
+            "zones, step 2: writePath",
+            values_during_migration(""),
+            values_during_migration(", writePath: true"),
+        ),
         (
             "zones, step 3: readPath",
             values_during_migration(", writePath: true"),
             values_during_migration(", writePath: true, readPath: true"),
         ),
-        ("zones, step 4: only those in zones", values_during_migration(", writePath: true, readPath: true"), values_after_migration()),
+        (
+            "zones, step 4: only those in zones",
+            values_during_migration(", writePath: true, readPath: true"),
+            values_after_migration(),
+        ),
         ("zones, from step 1 to the end", values_during_migration(""), values_after_migration()),
     ]
 }
@@ -295,7 +348,10 @@ fn other_changes() -> Vec<PlanCase> {
         ),
         (
             "a new image, chart 6.55, volumes that go with their pods",
-            format!("# helm.sh/chart: loki-6.55.0\n{}", zoned_values(&[("{enabled: true}", "{enabled: false}")])),
+            format!(
+                "# helm.sh/chart: loki-6.55.0\n{}",
+                zoned_values(&[("{enabled: true}", "{enabled: false}")])
+            ),
             format!(
                 "# helm.sh/chart: loki-6.55.0\n{}",
                 zoned_values(&[("{enabled: true}", "{enabled: false}"), NEW_IMAGE])
@@ -361,7 +417,8 @@ fn a_diff_gives_the_same_plan_as_two_files() {
 
 #[test]
 fn invalid_input_gives_an_error_with_advice() {
-    let error_message = |old: &str, new: &str| plan_request(old, new).preliminary_plan().unwrap_err().to_string();
+    let error_message =
+        |old: &str, new: &str| plan_request(old, new).preliminary_plan().unwrap_err().to_string();
     assert!(error_message(SCALABLE_VALUES, "a: [1").starts_with("new: "));
     assert!(error_message("groups: []\n", SCALABLE_VALUES).starts_with("old: "));
     assert!(error_message("", "@@ -1 +1 @@\n-a\n+b\n").contains("the whole file"));
@@ -386,8 +443,9 @@ fn damaged_files_do_not_cause_a_panic() {
     for end in (0..ZONED_VALUES.len()).step_by(41) {
         let _ = plan_request(&ZONED_VALUES[..end], ZONED_VALUES).preliminary_plan();
         let _ = plan_request(SCALABLE_VALUES, &ZONED_VALUES[end..]).preliminary_plan();
-        let _ = plan_request(&ZONED_VALUES[end..], &ZONED_VALUES.replace("replicas: 6", "replicas: 99999999"))
-            .preliminary_plan();
+        let _ =
+            plan_request(&ZONED_VALUES[end..], &ZONED_VALUES.replace("replicas: 6", "replicas: 99999999"))
+                .preliminary_plan();
     }
     let _ = respond(r#"{"plan": {"link": "x"}}"#);
 }
@@ -416,16 +474,20 @@ fn ring_status_reveals_unhealthy_ingesters_and_a_size_mismatch() {
     };
     let new_values = apply_edits(SCALABLE_VALUES, &[NEW_IMAGE]);
     let plan_with_last_state = |last_state: &str| {
-        PlanRequest { ring: ring_json(last_state), ..plan_request(SCALABLE_VALUES, &new_values) }.preliminary_plan().unwrap()
+        PlanRequest { ring: ring_json(last_state), ..plan_request(SCALABLE_VALUES, &new_values) }
+            .preliminary_plan()
+            .unwrap()
     };
     assert_eq!(plan_with_last_state("ACTIVE").verdict, PlanVerdict::Safe);
     let unhealthy_plan = plan_with_last_state("UNHEALTHY");
     assert!(unhealthy_plan.headline.contains("write-2 is not ACTIVE"), "{}", unhealthy_plan.headline);
     let larger_values = apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 6")]);
-    let mismatched_plan =
-        PlanRequest { ring: ring_json("ACTIVE"), ..plan_request(&larger_values, &apply_edits(&larger_values, &[NEW_IMAGE])) }
-            .preliminary_plan()
-            .unwrap();
+    let mismatched_plan = PlanRequest {
+        ring: ring_json("ACTIVE"),
+        ..plan_request(&larger_values, &apply_edits(&larger_values, &[NEW_IMAGE]))
+    }
+    .preliminary_plan()
+    .unwrap();
     assert_eq!(mismatched_plan.verdict, PlanVerdict::Unknown, "{}", mismatched_plan.headline);
 }
 
@@ -464,8 +526,10 @@ fn ring_status_shows_whether_new_zones_are_ready_for_pushes() {
 
 #[test]
 fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
-    let new = apply_edits(SCALABLE_VALUES, &[NEW_IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
-    let request = PlanRequest { new_name: "](http://evil) <b>.yaml".into(), ..plan_request(SCALABLE_VALUES, &new) };
+    let new =
+        apply_edits(SCALABLE_VALUES, &[NEW_IMAGE, ("ruler: b", "ruler: \"<img src=x> @team hunter2\"")]);
+    let request =
+        PlanRequest { new_name: "](http://evil) <b>.yaml".into(), ..plan_request(SCALABLE_VALUES, &new) };
     let plan = request.preliminary_plan().unwrap();
     let markdown = plan.to_markdown("https://ringside.example/");
     assert!(
@@ -475,7 +539,11 @@ fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
     let full_markdown = request.plan().unwrap().to_markdown("https://ringside.example/");
     assert!(full_markdown.contains("(https://ringside.example/whatif/plan.html#"), "{full_markdown}");
     let decoded_request = PlanRequest::from_link(&request.to_link().unwrap()).unwrap();
-    assert!(!decoded_request.new.contains("hunter2") && decoded_request.new.contains("3.7.6"), "{}", decoded_request.new);
+    assert!(
+        !decoded_request.new.contains("hunter2") && decoded_request.new.contains("3.7.6"),
+        "{}",
+        decoded_request.new
+    );
     assert_eq!(decoded_request.preliminary_plan().unwrap().headline, plan.headline);
     assert!(PlanRequest::from_link("AAAA").unwrap_err().to_string().contains("damaged"));
 }
@@ -499,7 +567,8 @@ fn worker_request_returns_the_plan_as_json() {
 
 #[test]
 fn linked_simulations_show_the_failures_that_their_rows_predict() {
-    let plan = plan_request(ZONED_VALUES, &apply_edits(ZONED_VALUES, &[NEW_IMAGE])).preliminary_plan().unwrap();
+    let plan =
+        plan_request(ZONED_VALUES, &apply_edits(ZONED_VALUES, &[NEW_IMAGE])).preliminary_plan().unwrap();
     for row in plan.rows.iter().filter(|row| row.key.starts_with("lose")) {
         let permalink = Permalink::from_query_string(row.watch.as_ref().unwrap()).unwrap().unwrap();
         let mut simulation = Simulation::from_scenario(&permalink.scenario).unwrap();
@@ -529,12 +598,20 @@ fn terraform_release() -> String {
 #[test]
 fn unanalyzed_difference_is_reported_and_never_safe() {
     for (old, edit, expected_location) in [
-        (format!("{SCALABLE_VALUES}---\nwrite: {{replicas: 5}}\n"), ("5}", "1}"), "write.replicas in document 2"),
+        (
+            format!("{SCALABLE_VALUES}---\nwrite: {{replicas: 5}}\n"),
+            ("5}", "1}"),
+            "write.replicas in document 2",
+        ),
         (format!("{SCALABLE_VALUES}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
         (flux_release("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
         (flux_release("loki", "6.x"), ("6.x", "7.x"), "spec.chart.spec.version"),
         (terraform_release(), ("\"a\"", "\"b\""), "line 4"),
-        (format!("{SCALABLE_VALUES}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"), ("if .a", "if .b"), "line 10"),
+        (
+            format!("{SCALABLE_VALUES}{{{{ if .a }}}}\ntest: {{}}\n{{{{ end }}}}\n"),
+            ("if .a", "if .b"),
+            "line 10",
+        ),
         (format!("{SCALABLE_VALUES}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
     ] {
         let new = apply_edits(&old, &[edit]);
@@ -576,8 +653,10 @@ fn comments_layout_and_chart_version_changes_are_safe() {
 fn loki_values_are_found_among_those_of_other_charts() {
     let tempo_release = flux_release("tempo-distributed", "1.0.0")
         .replace("    write:\n      replicas: 3\n", "    ingester: {replicas: 2}\n");
-    let structured_config_values =
-        apply_edits(SCALABLE_VALUES, &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")]);
+    let structured_config_values = apply_edits(
+        SCALABLE_VALUES,
+        &[("  useTestSchema", "  structuredConfig: {limits_config: {}}\n  useTestSchema")],
+    );
     for old in [
         format!("{tempo_release}---\n{}", flux_release("loki", "6.55.0")),
         structured_config_values + "compactor: {enabled: true}\n",

@@ -127,9 +127,14 @@ impl Rings {
     /// The impact on requests while the ingesters that match `is_lost(name, zone)` don't respond.
     pub(super) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
         let is_down = |index: u32| is_lost(self.0.id(index), &self.0.instance(index).zone);
-        let failing_key_count = estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
+        let failing_key_count =
+            estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
         let mut buffer = LookupBuffer::default();
-        let set = self.read_ring().replication_set_for_operation(Operation::READ, self.heartbeat_health(), &mut buffer);
+        let set = self.read_ring().replication_set_for_operation(
+            Operation::READ,
+            self.heartbeat_health(),
+            &mut buffer,
+        );
         let queries_fail = set.map_or(true, |set| {
             let lost = set.instances.iter().copied().filter(|index| is_down(*index));
             if set.zone_awareness_enabled {
@@ -199,17 +204,27 @@ mod tests {
     use super::*;
 
     fn build_rings(ingester_count: usize, zone_count: usize, replication_factor: usize) -> Rings {
-        let zone = |index: usize| if zone_count == 0 { String::new() } else { format!("zone-{}", index % zone_count) };
+        let zone = |index: usize| {
+            if zone_count == 0 { String::new() } else { format!("zone-{}", index % zone_count) }
+        };
         let members: Vec<_> =
             (0..ingester_count).map(|index| RingMember::new(format!("loki-{index}"), zone(index))).collect();
-        let config =
-            RingConfig { replication_factor, zone_awareness_enabled: zone_count > 0, ..RingConfig::default() };
+        let config = RingConfig {
+            replication_factor,
+            zone_awareness_enabled: zone_count > 0,
+            ..RingConfig::default()
+        };
         Rings::new(&members, config, 16)
     }
 
     /// Tries every way to lose `lost_count` of `unit_count` ingesters (or zones, if `units_are_zones`).
     /// Returns whether any of them fails pushes, and whether any fails queries.
-    fn any_loss_fails(rings: &Rings, unit_count: usize, lost_count: usize, units_are_zones: bool) -> (bool, bool) {
+    fn any_loss_fails(
+        rings: &Rings,
+        unit_count: usize,
+        lost_count: usize,
+        units_are_zones: bool,
+    ) -> (bool, bool) {
         let loss_masks = (0_u32..1 << unit_count).filter(|mask| mask.count_ones() as usize == lost_count);
         loss_masks.fold((false, false), |(pushes_fail, queries_fail), mask| {
             let is_lost = |name: &str, zone: &str| {
@@ -242,8 +257,9 @@ mod tests {
             let rings = build_rings(ingester_count, zone_count, replication_factor);
             let unit_count = if zone_count == 0 { ingester_count } else { zone_count };
             let max_tolerated = |select: fn((bool, bool)) -> bool| {
-                let tolerated =
-                    (0..=unit_count).take_while(|lost_count| !select(any_loss_fails(&rings, unit_count, *lost_count, zone_count > 0)));
+                let tolerated = (0..=unit_count).take_while(|lost_count| {
+                    !select(any_loss_fails(&rings, unit_count, *lost_count, zone_count > 0))
+                });
                 tolerated.last()
             };
             let computed = (rings.push_tolerance(), rings.query_tolerance());

@@ -39,7 +39,11 @@ impl Simulation {
     fn enqueue_command(&mut self, index: usize) {
         let at = crate::base::time::Instant::START + self.commands[index].at.0;
         let command_index = index as u32;
-        let event = super::events::event::Event { pod: WORLD_POD_INDEX, epoch: 0, what: EventKind::Command(command_index) };
+        let event = super::events::event::Event {
+            pod: WORLD_POD_INDEX,
+            epoch: 0,
+            what: EventKind::Command(command_index),
+        };
         self.world.scheduler.schedule_first(at, command_index, event);
     }
 
@@ -53,7 +57,8 @@ impl Simulation {
     pub(super) fn replace_commands(&mut self, commands: &[TimedCommand]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
         self.commands = commands.to_vec();
-        let pending: Vec<_> = execution_order(commands).into_iter().skip(self.executed_command_count).collect();
+        let pending: Vec<_> =
+            execution_order(commands).into_iter().skip(self.executed_command_count).collect();
         pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
@@ -381,7 +386,12 @@ impl Simulation {
         }
     }
 
-    fn start(&mut self, index: u32, new_name: Option<&str>, address: Option<&str>) -> Result<(), CommandError> {
+    fn start(
+        &mut self,
+        index: u32,
+        new_name: Option<&str>,
+        address: Option<&str>,
+    ) -> Result<(), CommandError> {
         let group = self.pods[index as usize].group;
         self.groups[group as usize].scaled_down.retain(|pod| *pod != index);
         if self.pods[index as usize].is_up() {

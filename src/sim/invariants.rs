@@ -167,7 +167,9 @@ impl Simulation {
             let empty_desc = Desc::default();
             let ring_view_of = |pod: &u32| {
                 let process = self.pods[*pod as usize].process.as_ref();
-                process.and_then(|process| process.ring_view(RingKind::Ingester)).unwrap_or(DescView::new(&empty_desc))
+                process
+                    .and_then(|process| process.ring_view(RingKind::Ingester))
+                    .unwrap_or(DescView::new(&empty_desc))
             };
             let mut views = component.iter().map(|pod| (pod, ring_view_of(pod)));
             let Some((first, first_view)) = views.next() else { continue };

@@ -49,7 +49,8 @@ fn min_checkpoint_spacing(bytes: u64) -> u64 {
     const LARGE_CHECKPOINT_BYTES: u64 = 4 << 20;
     const LARGE_SPACING_FACTOR: u64 = 40;
 
-    (clone_work(bytes) * if bytes < LARGE_CHECKPOINT_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR }).max(1_000)
+    (clone_work(bytes) * if bytes < LARGE_CHECKPOINT_BYTES { SPACING_FACTOR } else { LARGE_SPACING_FACTOR })
+        .max(1_000)
 }
 
 /// How much of the journal a checkpoint keeps. No message is in flight for longer, and the UI has already
@@ -98,8 +99,9 @@ impl Timeline {
         loop {
             let checkpoint_due_work = self.next_checkpoint_work();
             let work_before = self.simulation.total_work();
-            let result =
-                self.simulation.advance(until, remaining_budget.min(checkpoint_due_work.saturating_sub(work_before)));
+            let result = self
+                .simulation
+                .advance(until, remaining_budget.min(checkpoint_due_work.saturating_sub(work_before)));
             remaining_budget -= (self.simulation.total_work() - work_before).min(remaining_budget);
             if self.next_checkpoint_work() <= self.simulation.total_work() {
                 self.save_checkpoint();
@@ -220,7 +222,8 @@ impl Timeline {
     /// than time, because a cluster does as much work in one second of startup as in a minute later on.
     fn next_checkpoint_work(&self) -> u64 {
         let max_count = self.max_checkpoints() as u64;
-        let spacing = (self.simulation.total_work() / max_count).max(min_checkpoint_spacing(self.checkpoint_bytes));
+        let spacing =
+            (self.simulation.total_work() / max_count).max(min_checkpoint_spacing(self.checkpoint_bytes));
         let index = self.past_checkpoint_count();
         let previous_work = self.checkpoints[index - 1].total_work();
         match self.checkpoints.get(index) {
@@ -244,7 +247,9 @@ impl Timeline {
 
     /// Saves a checkpoint if at least `min_work` has been done since the last one.
     fn save_checkpoint_after_work(&mut self, min_work: u64) {
-        if self.simulation.total_work() - self.checkpoints[self.past_checkpoint_count() - 1].total_work() >= min_work {
+        if self.simulation.total_work() - self.checkpoints[self.past_checkpoint_count() - 1].total_work()
+            >= min_work
+        {
             self.save_checkpoint();
         }
     }
@@ -259,13 +264,17 @@ impl Timeline {
         checkpoint.world.journal.drop_before(checkpoint.now().saturating_sub(JOURNAL_RETENTION));
         let mut new_index = self.past_checkpoint_count();
         self.checkpoint_bytes = checkpoint.bytes_per_clone();
-        self.changed_table_bytes =
-            (3 * self.changed_table_bytes + checkpoint.table_bytes(Some(&self.checkpoints[new_index - 1]))) / 4;
+        self.changed_table_bytes = (3 * self.changed_table_bytes
+            + checkpoint.table_bytes(Some(&self.checkpoints[new_index - 1])))
+            / 4;
         self.checkpoints.insert(new_index, Arc::new(checkpoint));
         while self.checkpoints.len() > self.max_checkpoints() {
-            let gap_if_removed = |index: &usize| self.checkpoints[index + 1].total_work() - self.checkpoints[index - 1].total_work();
+            let gap_if_removed = |index: &usize| {
+                self.checkpoints[index + 1].total_work() - self.checkpoints[index - 1].total_work()
+            };
             let last_index = self.checkpoints.len() - 1;
-            let most_redundant = (1..last_index).filter(|index| *index != new_index).min_by_key(gap_if_removed);
+            let most_redundant =
+                (1..last_index).filter(|index| *index != new_index).min_by_key(gap_if_removed);
             let evicted_index = most_redundant.unwrap_or(last_index);
             self.checkpoints.remove(evicted_index);
             new_index -= usize::from(evicted_index < new_index);
@@ -334,7 +343,8 @@ mod tests {
         let mut timeline = new_timeline();
         timeline.seek(at(25));
         timeline.step();
-        let (event_count, fingerprint) = (timeline.simulation().event_count(), timeline.simulation().fingerprint());
+        let (event_count, fingerprint) =
+            (timeline.simulation().event_count(), timeline.simulation().fingerprint());
         timeline.step_back();
         assert_eq!(timeline.simulation().event_count(), event_count - 1);
         timeline.step();
@@ -367,7 +377,8 @@ mod tests {
     fn command_in_the_past_is_rejected() {
         let mut timeline = new_timeline();
         timeline.seek(at(20));
-        let past_command = TimedCommand { at: GoDuration::secs(5), command: Command::Heal {}, note: String::new() };
+        let past_command =
+            TimedCommand { at: GoDuration::secs(5), command: Command::Heal {}, note: String::new() };
         assert!(matches!(timeline.schedule(past_command), Err(CommandError::Past { .. })));
     }
 
@@ -381,7 +392,8 @@ mod tests {
             "{}",
             timeline.checkpoints.len()
         );
-        let work_marks: Vec<_> = timeline.checkpoints.iter().map(|checkpoint| checkpoint.total_work()).collect();
+        let work_marks: Vec<_> =
+            timeline.checkpoints.iter().map(|checkpoint| checkpoint.total_work()).collect();
         let max_gap = work_marks.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap();
         let even_gap = timeline.simulation().total_work() / max_count as u64;
         assert!(max_gap <= 4 * even_gap, "{max_gap} instead of {even_gap}");
@@ -436,7 +448,8 @@ mod tests {
     fn the_common_prefix_is_not_rerun() {
         let mut original = new_timeline().with_steps(vec![kill_step(95, "loki-1")]).unwrap();
         original.seek(at(100));
-        let future_edit = original.with_steps(vec![kill_step(95, "loki-1"), kill_step(200, "loki-2")]).unwrap();
+        let future_edit =
+            original.with_steps(vec![kill_step(95, "loki-1"), kill_step(200, "loki-2")]).unwrap();
         assert_eq!(future_edit.now(), at(100));
         let past_edit = original.with_steps(vec![kill_step(96, "loki-1")]).unwrap();
         assert!(past_edit.now() > at(30) && past_edit.now() < at(95), "{:?}", past_edit.now());

@@ -348,7 +348,7 @@ impl World {
     }
 
     /// Writes a process's log line to the journal, and adds it to the fingerprint.
-    pub fn log(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
+    pub fn write_log(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
         self.add_to_fingerprint(u64::from(pod) << 32 | line.message.len() as u64);
         self.log_unfingerprinted(pod, clock_offset, line);
     }
@@ -376,7 +376,12 @@ impl World {
 
     /// Records the delivery if this is the first message that brings the traced heartbeat to the pod.
     #[inline]
-    pub(super) fn trace_receive(&mut self, (from, to): (u32, u32), message_id: u64, payload: GossipPayload<'_>) {
+    pub(super) fn trace_receive(
+        &mut self,
+        (from, to): (u32, u32),
+        message_id: u64,
+        payload: GossipPayload<'_>,
+    ) {
         if let Some(heartbeat) = &self.followed
             && !self.has_traced_heartbeat(to)
             && payload.contains(heartbeat, &self.updates)

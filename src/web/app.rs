@@ -52,7 +52,9 @@ pub(super) fn App() -> impl IntoView {
     });
     // theme.js dispatches the `theme` event. start.js dispatches `check` when text is submitted on the home
     // page.
-    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| page.is_dark.set(browser::is_dark_theme()));
+    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| {
+        page.is_dark.set(browser::is_dark_theme())
+    });
     listen_on_window(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
 
     let is_home = Memo::new(move |_| current_route.get() == Route::Home);

@@ -51,7 +51,8 @@ pub(super) fn scroll_down_to_end(element: &Element) {
     const BOTTOM_MARGIN: f64 = 24.0;
 
     let rect = element.get_bounding_client_rect();
-    let viewport_height = window().and_then(|window| window.inner_height().ok()?.as_f64()).unwrap_or_default();
+    let viewport_height =
+        window().and_then(|window| window.inner_height().ok()?.as_f64()).unwrap_or_default();
     if rect.bottom() > viewport_height - BOTTOM_MARGIN && rect.height() < viewport_height - BOTTOM_MARGIN {
         element.scroll_into_view_with_bool(false);
     }
@@ -209,7 +210,11 @@ pub(super) fn new_canvas(width: f64, height: f64, pixel_ratio: f64) -> Option<Ht
 }
 
 /// Saves a canvas as PNG.
-pub(super) fn save_canvas(canvas: &HtmlCanvasElement, file_name: String, on_saved: impl FnOnce(&str) + 'static) {
+pub(super) fn save_canvas(
+    canvas: &HtmlCanvasElement,
+    file_name: String,
+    on_saved: impl FnOnce(&str) + 'static,
+) {
     let save = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
             download_blob(&file_name, &blob);

@@ -153,7 +153,8 @@ async fn responds(request: RequestBuilder) -> bool {
 async fn query_permission(name: &str) -> BrowserPermission {
     let start_query = || {
         let permissions = Reflect::get(&browser::window()?.navigator(), &"permissions".into()).ok()?;
-        let query_method = Reflect::get(&permissions, &"query".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;
+        let query_method =
+            Reflect::get(&permissions, &"query".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;
         let descriptor = js_sys::Object::new();
         Reflect::set(&descriptor, &"name".into(), &name.into()).ok()?;
         query_method.call1(&permissions, &descriptor).ok()?.dyn_into::<js_sys::Promise>().ok()

@@ -42,7 +42,9 @@ impl RecoveryPoint {
         SLOTS.with_borrow_mut(|slots| {
             let Some(Some(slot)) = slots.get_mut(self.0) else { return };
             match &mut slot.last_drawn {
-                Some((stored_version, permalink)) if *stored_version == version => permalink.at = branch.now(),
+                Some((stored_version, permalink)) if *stored_version == version => {
+                    permalink.at = branch.now()
+                }
                 last_drawn => {
                     *last_drawn =
                         Some((version, Permalink { at: branch.now(), ..Permalink::new(branch.scenario()) }))
@@ -80,7 +82,8 @@ fn dispatch_recovery_links(event_name: &str) {
     SLOTS.with(|slots| {
         // If the WASM module aborted while the slots were mutably borrowed, they can't be read.
         for slot in slots.try_borrow().iter().flat_map(|slots| slots.iter()).flatten() {
-            if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_query_string()) {
+            if let Some(Ok(link)) = slot.last_drawn.as_ref().map(|(_, permalink)| permalink.to_query_string())
+            {
                 links.set(&slot.target, &link.into());
             }
         }

@@ -29,7 +29,8 @@ impl LinkedCluster {
     /// A link to a simulation that kills each item of `lost`, two seconds apart. An item is a pod's name or
     /// `zone:NAME`.
     pub(super) fn loss_link(self, title: &str, lost: &[String]) -> Option<String> {
-        let kill_step = |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
+        let kill_step =
+            |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
         let zones: Vec<_> = (0..self.zone_count).map(|zone| format!("zone-{zone}")).collect();
         let options = json!({
             "groups": [{ "name": "loki", "count": self.ingester_count, "zones": zones }],
@@ -78,13 +79,17 @@ pub(super) fn first_failure_link(
     fallback_secs: u64,
 ) -> Option<String> {
     let failed_run = runs.iter().enumerate().find(|(_, run)| run[2] >= 0.0);
-    let (run_index, at_secs) = failed_run
-        .map_or((0, fallback_secs), |(run_index, sample)| (run_index, FIRST_STEP_AT.as_secs() + sample[2] as u64 + 2));
+    let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, sample)| {
+        (run_index, FIRST_STEP_AT.as_secs() + sample[2] as u64 + 2)
+    });
     scenario_link(Scenario { seed: query.seed.wrapping_add(run_index as u64), ..scenario }, at_secs)
 }
 
 /// The query string of a link that opens `scenario` at `seconds` after its start.
 fn scenario_link(scenario: Scenario, seconds: u64) -> Option<String> {
     let at = Instant::START + Duration::from_secs(seconds);
-    Permalink { at, ..Permalink::new(scenario) }.to_query_string().ok().filter(|link| link.len() <= MAX_LINK_LEN)
+    Permalink { at, ..Permalink::new(scenario) }
+        .to_query_string()
+        .ok()
+        .filter(|link| link.len() <= MAX_LINK_LEN)
 }

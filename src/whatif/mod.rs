@@ -123,7 +123,8 @@ impl WhatIfAnswer {
     fn points_with_rows(&self) -> impl Iterator<Item = (&DataPoint, Option<&str>)> {
         let rows = self.grid.as_ref().map_or(&[][..], |grid| &grid.rows);
         let column_count = self.points.len() / rows.len().max(1);
-        let with_row = move |(index, point)| (point, rows.get(index / column_count.max(1)).map(String::as_str));
+        let with_row =
+            move |(index, point)| (point, rows.get(index / column_count.max(1)).map(String::as_str));
         self.points.iter().enumerate().map(with_row)
     }
 }
@@ -154,7 +155,8 @@ fn build_points<'v>(
     samples: &[Samples],
     compute_metrics: impl Fn(&Samples) -> Vec<(&'static str, Estimate)>,
 ) -> Vec<DataPoint> {
-    let to_point = |(label, runs): (&str, &Samples)| DataPoint { at: label.into(), metrics: compute_metrics(runs) };
+    let to_point =
+        |(label, runs): (&str, &Samples)| DataPoint { at: label.into(), metrics: compute_metrics(runs) };
     axis_values.into_iter().zip(samples).map(to_point).collect()
 }
 

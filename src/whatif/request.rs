@@ -79,7 +79,8 @@ fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
     };
     let width = request.width.unwrap_or(WIDE_CHART.width);
     let mut response = answer.to_web_json(&query, width);
-    if let Some(WorkerRequest { experiment: query_json, samples, .. }) = request.beside.map(|beside| *beside) {
+    if let Some(WorkerRequest { experiment: query_json, samples, .. }) = request.beside.map(|beside| *beside)
+    {
         let query = query_json.into_query()?;
         if let Some(other) = try_build_answer(&query, &query.jobs()?, samples) {
             let compared = [&other, &answer];

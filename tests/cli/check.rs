@@ -64,8 +64,10 @@ fn first_step_uses_the_pods_namespace_and_harmless_log_exits_0() {
     let pods = "NAMESPACE NAME READY STATUS RESTARTS AGE\nlogs loki-0 0/1 OOMKilled 3 5d\nlogs loki-1 1/1 Running 0 5d\n";
     let harmless_log = "level=warn ts=2026-11-22T10:15:37Z msg=\"Refuting a suspect message (from: loki-1)\"\n\
                     level=info ts=2026-11-22T10:25:37Z msg=\"uploading tables\"\n";
-    let folder =
-        TempFolder::with_files("first", &[("pods.txt", pods.as_bytes()), ("loki.log", harmless_log.as_bytes())]);
+    let folder = TempFolder::with_files(
+        "first",
+        &[("pods.txt", pods.as_bytes()), ("loki.log", harmless_log.as_bytes())],
+    );
     let check_file = |file: &str| {
         let output = run_check(&[folder.0.join(file).to_str().unwrap()]);
         (stdout_text(&output), output.status.code())
@@ -117,7 +119,8 @@ fn a_file_that_cannot_be_used_does_not_stop_the_others() {
 
 #[test]
 fn contradictions_are_reported_as_in_the_web_ui() {
-    let config_with_label = |label: &str| format!("memberlist:\n  join_members: [a]\n  cluster_label: {label}\n");
+    let config_with_label =
+        |label: &str| format!("memberlist:\n  join_members: [a]\n  cluster_label: {label}\n");
     let (page, values) = (
         healthy_pages().remove(0),
         "deploymentMode: SingleBinary\nsingleBinary:\n  replicas: 5\n".to_owned(),
@@ -155,7 +158,11 @@ fn an_error_saved_instead_of_a_page_is_a_process_that_is_not_responding() {
     let error_response = b"HTTP/1.1 502 Bad Gateway\r\nDate: x\r\n\r\nno healthy upstream";
     let folder = TempFolder::with_files(
         "silent",
-        &[("loki-1.http", healthy_pages()[0].as_bytes()), ("loki-2.http", error_response), ("loki-3.http", error_response)],
+        &[
+            ("loki-1.http", healthy_pages()[0].as_bytes()),
+            ("loki-2.http", error_response),
+            ("loki-3.http", error_response),
+        ],
     );
     let output = run_check(&[folder.0.to_str().unwrap()]);
     let text = stdout_text(&output);
@@ -261,7 +268,8 @@ fn exported_files_are_accepted_or_the_right_command_is_suggested() {
     history.record(page.now.unwrap(), &page, Duration::from_secs(30));
     let recording_json = recording::to_json(&[("loki-1", "http://loki-1:3100/ring", &history)]);
     let whatif_json = stdout_text(&run_cli(&["whatif", "lose-ingesters", "--json"]));
-    let files = [("run.json", &*permalink_file), ("recording.json", &recording_json), ("whatif.json", &whatif_json)];
+    let files =
+        [("run.json", &*permalink_file), ("recording.json", &recording_json), ("whatif.json", &whatif_json)];
     let folder = TempFolder::with_files("saved", &files.map(|(name, text)| (name, text.as_bytes())));
     let path_of = |name: &str| folder.0.join(name).to_str().unwrap().to_owned();
     let [run_path, recording_path, whatif_path] = files.map(|(name, _)| path_of(name));

@@ -79,18 +79,23 @@ fn check_sends_the_password_and_does_not_print_it() {
     });
     assert_no_secret_printed(&["check", &address], "");
     let request_headers = server.join().unwrap();
-    assert!(request_headers.iter().any(|line| line.ends_with("Basic Ym9iOmh1bnRlci9AMg==")), "{request_headers:?}");
+    assert!(
+        request_headers.iter().any(|line| line.ends_with("Basic Ym9iOmh1bnRlci9AMg==")),
+        "{request_headers:?}"
+    );
     assert_no_secret_printed(&["check", "--json", &address], "");
 }
 
 #[test]
 fn plan_and_its_link_omit_webhook_tokens() {
     let old_values = "deploymentMode: SimpleScalable\nloki: {useTestSchema: true, storage: {type: s3, bucketNames: {chunks: a, ruler: b}}}\n";
-    let new_values =
-        format!("{old_values}gateway:\n  target: https://hooks.example/hunter\n  apiKeys: {{hunter: tenant-a}}\n");
+    let new_values = format!(
+        "{old_values}gateway:\n  target: https://hooks.example/hunter\n  apiKeys: {{hunter: tenant-a}}\n"
+    );
     fs::write(Path::new(env!("CARGO_TARGET_TMPDIR")).join("webhook.yaml"), old_values).unwrap();
     assert_no_secret_printed(&["plan", "webhook.yaml", "-", "--markdown"], &new_values);
     assert_no_secret_printed(&["plan", "webhook.yaml", "-", "--json"], &new_values);
-    let link = PlanRequest { old: old_values.into(), new: new_values, ..PlanRequest::default() }.to_link().unwrap();
+    let link =
+        PlanRequest { old: old_values.into(), new: new_values, ..PlanRequest::default() }.to_link().unwrap();
     assert!(!PlanRequest::from_link(&link).unwrap().new.contains("hunter"));
 }

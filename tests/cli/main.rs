@@ -46,8 +46,17 @@ fn expect_one_line_error(output: &Output) -> String {
 #[test]
 fn owner_prints_key_canonical_labels_and_walk_order() {
     let labels = r#"{namespace="prod", app="api"}"#;
-    let output =
-        run_cli(&["owner", &page_path(HEALTHY_PAGE), "--tenant", "t", "--labels", labels, "--rf", "3", "--json"]);
+    let output = run_cli(&[
+        "owner",
+        &page_path(HEALTHY_PAGE),
+        "--tenant",
+        "t",
+        "--labels",
+        labels,
+        "--rf",
+        "3",
+        "--json",
+    ]);
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(
         String::from_utf8(output.stdout).unwrap(),
@@ -58,7 +67,15 @@ fn owner_prints_key_canonical_labels_and_walk_order() {
 
 #[test]
 fn a_stream_without_quorum_exits_1_with_lokis_error() {
-    let output = run_cli(&["owner", &page_path(SINGLE_INGESTER_PAGE), "--tenant", "t", "--labels", r#"{app="api"}"#, "--json"]);
+    let output = run_cli(&[
+        "owner",
+        &page_path(SINGLE_INGESTER_PAGE),
+        "--tenant",
+        "t",
+        "--labels",
+        r#"{app="api"}"#,
+        "--json",
+    ]);
     assert_eq!(output.status.code(), Some(1));
     let report = stdout_json(&output);
     assert_eq!(report["error"], "at least 2 live replicas required, could only find 1");
@@ -113,19 +130,25 @@ fn a_ring_with_partitions_shows_their_readers() {
     for line in ["PARTITION  STATE", "ingester-1 (last heartbeat 1m40s ago, limit 1m0s)", "READ-ONLY"] {
         assert!(text.contains(line), "{line}: {text}");
     }
-    let svg = String::from_utf8(run_cli_with_input(&["ring", "-", "--svg"], KAFKA_RING_PAGES).stdout).unwrap();
+    let svg =
+        String::from_utf8(run_cli_with_input(&["ring", "-", "--svg"], KAFKA_RING_PAGES).stdout).unwrap();
     assert!(svg.starts_with("<svg") && svg.contains("no healthy ingester reads partition 1"));
 }
 
 #[test]
 fn a_stream_is_traced_to_its_partition_and_its_readers() {
     let run_owner = |labels: &str| {
-        let output =
-            run_cli_with_input(&["owner", "-", "--tenant", "t", "--labels", labels, "--json"], KAFKA_RING_PAGES);
+        let output = run_cli_with_input(
+            &["owner", "-", "--tenant", "t", "--labels", labels, "--json"],
+            KAFKA_RING_PAGES,
+        );
         (stdout_json(&output), output.status.code())
     };
     let (readable_report, status) = run_owner(r#"{namespace="prod", app="api"}"#);
-    assert_eq!((&readable_report["key"], &readable_report["partition"], status), (&820_850_960.into(), &0.into(), Some(0)));
+    assert_eq!(
+        (&readable_report["key"], &readable_report["partition"], status),
+        (&820_850_960.into(), &0.into(), Some(0))
+    );
     assert_eq!(readable_report["readers"][0]["id"], "ingester-0");
     let unreadable_match = (0..9)
         .map(|number| run_owner(&format!("{{a=\"{number}\"}}")))
@@ -150,7 +173,10 @@ fn three_pages_prove_health_but_one_page_does_not() {
     let pages =
         ["loki-1", "loki-2", "loki-3"].map(|pod| page_path(&format!("02_healthy/{pod}.ring.json.http")));
     let healthy_output = run_cli(&["ring", &pages[0], &pages[1], &pages[2], "--json"]);
-    assert_eq!((stdout_json(&healthy_output)["verdict"].as_str(), healthy_output.status.code()), (Some("healthy"), Some(0)));
+    assert_eq!(
+        (stdout_json(&healthy_output)["verdict"].as_str(), healthy_output.status.code()),
+        (Some("healthy"), Some(0))
+    );
     let report = stdout_json(&healthy_output);
     let sources: Vec<_> = report["pages"].as_array().unwrap().iter().map(|page| page["by"].clone()).collect();
     assert_eq!(sources, ["loki-1", "loki-2", "loki-3"]);
@@ -163,9 +189,15 @@ fn three_pages_prove_health_but_one_page_does_not() {
     assert_eq!(instances[0]["tokens"], 128);
 
     let single_page_output = run_cli(&["ring", &pages[0], "--json"]);
-    assert_eq!((stdout_json(&single_page_output)["verdict"].as_str(), single_page_output.status.code()), (Some("cant-tell"), Some(1)));
+    assert_eq!(
+        (stdout_json(&single_page_output)["verdict"].as_str(), single_page_output.status.code()),
+        (Some("cant-tell"), Some(1))
+    );
     let killed_output = run_cli(&["ring", &page_path(ONE_KILLED_PAGE), "--json"]);
-    assert_eq!((stdout_json(&killed_output)["verdict"].as_str(), killed_output.status.code()), (Some("no-spare"), Some(1)));
+    assert_eq!(
+        (stdout_json(&killed_output)["verdict"].as_str(), killed_output.status.code()),
+        (Some("no-spare"), Some(1))
+    );
     assert_eq!(stdout_json(&killed_output)["pages"][0]["instances"][2]["state"], "UNHEALTHY");
 }
 
@@ -181,7 +213,10 @@ fn now_and_heartbeat_timeout_options_decide_which_instances_are_healthy() {
     let (all_active, all_unhealthy) = ("ACTIVE ACTIVE ACTIVE", "UNHEALTHY UNHEALTHY UNHEALTHY");
     assert_eq!(states_and_verdict(&[]), (all_active.into(), "cant-tell".into()));
     assert_eq!(states_and_verdict(&["--now", "2026-11-22T10:13:00Z"]).0, all_unhealthy);
-    assert_eq!(states_and_verdict(&["--now", "2026-11-22T10:13:00Z", "--heartbeat-timeout", "5m"]).0, all_active);
+    assert_eq!(
+        states_and_verdict(&["--now", "2026-11-22T10:13:00Z", "--heartbeat-timeout", "5m"]).0,
+        all_active
+    );
     assert_eq!(states_and_verdict(&["--heartbeat-timeout", "1s"]).0, all_unhealthy);
 }
 
@@ -207,7 +242,14 @@ fn bad_input_exits_2_with_one_line_that_says_what_to_do() {
     let error = expect_one_line_error(&run_cli_with_input(&["ring", "-"], "{\"shards\":[{"));
     assert!(error.contains("cut off at line 1, column 12"), "{error}");
 
-    let error = expect_one_line_error(&run_cli(&["owner", &page_path(HEALTHY_PAGE), "--tenant", "t", "--labels", "{a"]));
+    let error = expect_one_line_error(&run_cli(&[
+        "owner",
+        &page_path(HEALTHY_PAGE),
+        "--tenant",
+        "t",
+        "--labels",
+        "{a",
+    ]));
     assert_eq!(error, "ringside: --labels: 1:3: parse error: unexpected end of input inside braces");
 
     let error = expect_one_line_error(&run_cli(&["ring", "/no/such/file"]));
@@ -284,16 +326,26 @@ fn hostile_file_content_cannot_control_the_terminal() {
     let write_file = |name: &str, text: String| write_temp_file(name, &text);
     let kind_file = write_file("kind.yaml", format!("apiVersion: v1\nkind: {hostile_json}\n"));
     let top_level_key_file = write_file("keys.yaml", format!("{hostile_json}: 1\n"));
-    let unknown_key_file = write_file("unknown.yaml", format!("memberlist:\n  {hostile_json}: 1\n  join_members: [{hostile_json}]\n"));
+    let unknown_key_file = write_file(
+        "unknown.yaml",
+        format!("memberlist:\n  {hostile_json}: 1\n  join_members: [{hostile_json}]\n"),
+    );
     let ring_file = write_file(
         "ring.json",
-        format!(r#"{{"shards":[{{"id":{hostile_json},"zone":{hostile_json},"state":"ACTIVE","tokens":[1]}}]}}"#),
+        format!(
+            r#"{{"shards":[{{"id":{hostile_json},"zone":{hostile_json},"state":"ACTIVE","tokens":[1]}}]}}"#
+        ),
     );
-    let state_file = write_file("state.json", format!(r#"{{"shards":[{{"id":"a","state":{hostile_json}}}]}}"#));
-    let scenario_file = write_file("scenario.json", format!(r#"{{"name":"x","until":"1m","options":{{{hostile_json}:1}}}}"#));
-    let cases_file = write_file("cases.json", format!(r#"{{"cases":[{{{hostile_json}:1}}],{hostile_json}:2}}"#));
-    let log_file =
-        write_file("a.log", format!("level=error ts=2026-11-22T10:00:00Z caller=x.go:1 msg={hostile_json}\n{HOSTILE_TEXT}\n"));
+    let state_file =
+        write_file("state.json", format!(r#"{{"shards":[{{"id":"a","state":{hostile_json}}}]}}"#));
+    let scenario_file =
+        write_file("scenario.json", format!(r#"{{"name":"x","until":"1m","options":{{{hostile_json}:1}}}}"#));
+    let cases_file =
+        write_file("cases.json", format!(r#"{{"cases":[{{{hostile_json}:1}}],{hostile_json}:2}}"#));
+    let log_file = write_file(
+        "a.log",
+        format!("level=error ts=2026-11-22T10:00:00Z caller=x.go:1 msg={hostile_json}\n{HOSTILE_TEXT}\n"),
+    );
     for arguments in [
         &["config", &kind_file][..],
         &["config", &top_level_key_file],
@@ -404,7 +456,16 @@ fn first_pod_logs_the_fast_join_error_and_becomes_active() {
 #[test]
 fn json_run_ends_with_a_summary_and_is_deterministic() {
     let run = |seed: &str| {
-        stdout_text(&run_cli(&["run", "sigkill-one-of-three", "--until", "1m", "--seed", seed, "--format", "jsonl"]))
+        stdout_text(&run_cli(&[
+            "run",
+            "sigkill-one-of-three",
+            "--until",
+            "1m",
+            "--seed",
+            seed,
+            "--format",
+            "jsonl",
+        ]))
     };
     let (first_run, second_run) = (run("3"), run("3"));
     assert_eq!(first_run, second_run);
@@ -420,8 +481,9 @@ fn json_run_ends_with_a_summary_and_is_deterministic() {
 #[test]
 fn setting_changes_the_result_of_a_run() {
     let failed_push_count = |settings: &[&str]| {
-        let output =
-            run_cli(&[&["run", "fast-join-first-pod", "--until", "40s", "--format", "jsonl"], settings].concat());
+        let output = run_cli(
+            &[&["run", "fast-join-first-pod", "--until", "40s", "--format", "jsonl"], settings].concat(),
+        );
         let summary: Value = serde_json::from_str(stdout_text(&output).lines().last().unwrap()).unwrap();
         summary["tally"]["pushes_failed"].as_u64().unwrap()
     };
@@ -440,7 +502,8 @@ fn invalid_run_exits_2_with_one_line_that_names_the_field() {
     );
     assert!(error_for_setting("gosip=1").contains("gosip: no such setting"));
     assert!(
-        error_for_setting("store=redis").contains("options.store: unknown variant `redis`, expected one of `memberlist`")
+        error_for_setting("store=redis")
+            .contains("options.store: unknown variant `redis`, expected one of `memberlist`")
     );
     let file = write_temp_file(
         "unknown.json",
@@ -452,7 +515,8 @@ fn invalid_run_exits_2_with_one_line_that_names_the_field() {
         r#"{"name": "x", "until": "1m", "steps": [{"at": "1s", "do": {"kill": {"pod": "x"}}}]}"#,
     );
     assert!(
-        error_for(&["run", &file]).contains("steps[0]: there is no pod \"x\"; pods are loki-0, loki-1, loki-2")
+        error_for(&["run", &file])
+            .contains("steps[0]: there is no pod \"x\"; pods are loki-0, loki-1, loki-2")
     );
 }
 
@@ -472,7 +536,8 @@ fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
     let output = run_cli(&["swarm", "--seeds", "3", "--from", "5"]);
     assert_eq!(output.status.code(), Some(0));
     assert!(stdout_text(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", stdout_text(&output));
-    let printed: Value = serde_json::from_str(&stdout_text(&run_cli(&["swarm", "--print", "--from", "5"]))).unwrap();
+    let printed: Value =
+        serde_json::from_str(&stdout_text(&run_cli(&["swarm", "--print", "--from", "5"]))).unwrap();
     assert_eq!(printed["name"], "swarm-5");
 }
 
@@ -480,8 +545,12 @@ fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
 fn page_command_prints_the_ring_response_of_a_simulated_pod() {
     let output = run_cli(&["page", "sigkill-one-of-three", "/ring", "--node", "loki-1", "--at", "30s"]);
     assert_eq!(output.status.code(), Some(0));
-    let states: Vec<_> =
-        stdout_json(&output)["shards"].as_array().unwrap().iter().map(|shard| shard["state"].clone()).collect();
+    let states: Vec<_> = stdout_json(&output)["shards"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|shard| shard["state"].clone())
+        .collect();
     assert_eq!(states, ["ACTIVE", "ACTIVE", "ACTIVE"]);
 }
 
@@ -499,7 +568,9 @@ fn decode_exits_1_only_if_the_log_needs_action() {
         "level=info msg=\"uploading tables\"\nlevel=info msg=\"Loki started\"\n",
     );
     assert!(
-        String::from_utf8(routine_output.stdout).unwrap().contains("{\"summary\":{\"verdict\":\"nothing-found\"")
+        String::from_utf8(routine_output.stdout)
+            .unwrap()
+            .contains("{\"summary\":{\"verdict\":\"nothing-found\"")
     );
     let act_output =
         run_cli(&["decode", "--markdown", &log_path("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);

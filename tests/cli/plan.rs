@@ -101,8 +101,12 @@ fn run_ci_script(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Out
 /// `item_prefix` from each.
 fn extract_recipe(start_marker: &str, end_marker: &str, item_prefix: &str) -> String {
     let (_, rest) = MANUAL.split_once(start_marker).unwrap();
-    let lines =
-        rest.split(end_marker).next().unwrap().lines().map(|line| line.trim().trim_start_matches(item_prefix));
+    let lines = rest
+        .split(end_marker)
+        .next()
+        .unwrap()
+        .lines()
+        .map(|line| line.trim().trim_start_matches(item_prefix));
     lines.into_iter().collect::<Vec<_>>().join("\n")
 }
 
@@ -110,8 +114,11 @@ fn extract_recipe(start_marker: &str, end_marker: &str, item_prefix: &str) -> St
 fn the_recipe_for_github_fails_the_job_and_shows_the_plan() {
     let folder = create_repository("github");
     let script = extract_recipe("- name: Plan\n        run: |\n", "```", "");
-    let output =
-        run_ci_script(&folder, &script, &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")]);
+    let output = run_ci_script(
+        &folder,
+        &script,
+        &[("GITHUB_BASE_REF", "main"), ("GITHUB_STEP_SUMMARY", "summary.md")],
+    );
     assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
     let summary = fs::read_to_string(folder.join("summary.md")).unwrap();
     assert!(summary.starts_with("### Don’t merge yet"), "{summary}");

@@ -280,7 +280,9 @@ impl Page {
             let found = self.session.post(&format!("{root_path}/element"), query)?;
             Ok(found[ELEMENT_KEY].as_str().unwrap_or_default().to_owned())
         };
-        let Some((host_selector, inner_selector)) = selector.split_once(" >> ") else { return find("", selector) };
+        let Some((host_selector, inner_selector)) = selector.split_once(" >> ") else {
+            return find("", selector);
+        };
         let shadow = self.session.get(&format!("/element/{}/shadow", find("", host_selector)?))?;
         find(&format!("/shadow/{}", shadow[SHADOW_ROOT_KEY].as_str().unwrap_or_default()), inner_selector)
     }

@@ -53,7 +53,12 @@ fn screen_size_and_color_scheme_are_emulated() {
 fn console_reports_errors_and_cors_violations() {
     let page = open_test_page(Screen::DESKTOP);
     page.assert_console_is_clean();
-    let reply = |path, cors| CannedResponse { path, content_type: "application/json", body: "{}".to_owned(), allows_any_origin: cors };
+    let reply = |path, cors| CannedResponse {
+        path,
+        content_type: "application/json",
+        body: "{}".to_owned(),
+        allows_any_origin: cors,
+    };
     let other_host = serve_responses(vec![reply("/open", true), reply("/closed", false)]);
     let fetch_script =
         "fetch(arguments[0]).then(() => document.title = 'read', () => document.title = 'forbidden')";

@@ -210,7 +210,12 @@ fn embedded_answer_sizes_its_iframe() {
     let embed_snippet = page.eval("return document.querySelector('#share-element').value", &[]);
     let body = format!("<!doctype html><title>Handbook</title><body>{}", embed_snippet.as_str().unwrap());
     let page = Page::open(
-        &serve_responses(vec![CannedResponse { path: "/", content_type: "text/html", body, allows_any_origin: false }]),
+        &serve_responses(vec![CannedResponse {
+            path: "/",
+            content_type: "text/html",
+            body,
+            allows_any_origin: false,
+        }]),
         Screen::DESKTOP,
     );
     page.wait_until("the frame has said its height", |page| {

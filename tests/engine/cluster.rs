@@ -213,7 +213,8 @@ impl Cluster {
         let belongs_to_pod =
             |name: &str| name == pod || name.rsplit_once('-').is_some_and(|(prefix, _)| prefix == pod);
         let names = &self.sim.world.names;
-        let pod_members = swim.members().iter().filter(|member| belongs_to_pod(&names[member.name.0 as usize]));
+        let pod_members =
+            swim.members().iter().filter(|member| belongs_to_pod(&names[member.name.0 as usize]));
         pod_members.max_by_key(|member| member.name).map(|member| member.state)
     }
 

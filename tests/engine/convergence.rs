@@ -2,21 +2,22 @@
 //! `ringside convergence` compares all cluster sizes.
 
 use ringside::dskit::memberlist::Config;
-use ringside::sim::experiment::convergence::{self, KsComparison, ConvergenceMetric, ReferenceData};
+use ringside::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData};
 
 const REFERENCE_JSON: &str = include_str!("../fixtures/vectors/convergence_virtual.json");
 
 /// Compares simulated with reference samples, for every metric and every cluster size up to 20 nodes.
-fn compare_with_reference(config: &Config, trial_count: u32) -> Vec<(usize, ConvergenceMetric, KsComparison)> {
+fn compare_with_reference(
+    config: &Config,
+    trial_count: u32,
+) -> Vec<(usize, ConvergenceMetric, KsComparison)> {
     let reference = ReferenceData::parse(REFERENCE_JSON).unwrap();
     let mut rows = Vec::new();
     for case in reference.cases.iter().filter(|case| case.nodes <= 20) {
         let samples = convergence::run(config, case.nodes, 1, 0..trial_count);
-        rows.extend(
-            ConvergenceMetric::ALL.map(|metric| {
-                (case.nodes, metric, KsComparison::new(samples.get(metric), case.samples(metric)))
-            }),
-        );
+        rows.extend(ConvergenceMetric::ALL.map(|metric| {
+            (case.nodes, metric, KsComparison::new(samples.get(metric), case.samples(metric)))
+        }));
     }
     rows
 }
@@ -25,7 +26,8 @@ fn compare_with_reference(config: &Config, trial_count: u32) -> Vec<(usize, Conv
 fn small_clusters_converge_like_real_ones() {
     let rows = compare_with_reference(&Config::dskit(), 200);
     assert_eq!(rows.len(), 4 * 5);
-    let mismatches: Vec<_> = rows.iter().filter(|(.., comparison)| !comparison.distributions_agree()).collect();
+    let mismatches: Vec<_> =
+        rows.iter().filter(|(.., comparison)| !comparison.distributions_agree()).collect();
     assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
@@ -45,7 +47,9 @@ fn the_comparison_detects_a_protocol_that_gossips_less() {
     let config = Config { gossip_nodes: 2, ..Config::dskit() };
     let differs_at_size = |node_count| {
         compare_with_reference(&config, 200).iter().any(|(size, metric, comparison)| {
-            *size == node_count && *metric == ConvergenceMetric::MessageToAll && !comparison.distributions_agree()
+            *size == node_count
+                && *metric == ConvergenceMetric::MessageToAll
+                && !comparison.distributions_agree()
         })
     };
     assert!(differs_at_size(10) && differs_at_size(20));

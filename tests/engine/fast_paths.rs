@@ -22,8 +22,9 @@ fn run_and_dump(scenario: &Scenario, disable_fast_path: bool) -> (Vec<JournalEnt
 
 #[test]
 fn skipping_known_messages_gives_the_same_result_as_processing_all() {
-    let scenarios =
-        (0..).map(swarm::generate_scenario).filter(|scenario| scenario.options.store == StoreKind::Memberlist);
+    let scenarios = (0..)
+        .map(swarm::generate_scenario)
+        .filter(|scenario| scenario.options.store == StoreKind::Memberlist);
     for mut scenario in scenarios.take(25) {
         scenario.options.journal = 1_000_000;
         scenario.options.journal_packets = true;

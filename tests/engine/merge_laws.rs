@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use ringside::base::time::WallTime;
 use ringside::dskit::ring::{Desc, InstanceDesc, InstanceState};
 
-use super::models::{seeded_config, instance_state};
+use super::models::{instance_state, seeded_config};
 
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 

@@ -96,10 +96,13 @@ fn model_get(
     let mut target_count = config.replication_factor;
     for (_, id) in tokens {
         let is_exhausted = |zone: &str| {
-            !zone.is_empty() && instances.keys().filter(|id| zone_of(id) == zone).all(|id| replicas.contains(id))
+            !zone.is_empty()
+                && instances.keys().filter(|id| zone_of(id) == zone).all(|id| replicas.contains(id))
         };
         let zones_satisfied = all_zones.iter().all(|zone| covered_zones.contains(zone) || is_exhausted(zone));
-        if replicas.len() >= target_count.min(instances.len()) || config.zone_awareness_enabled && zones_satisfied {
+        if replicas.len() >= target_count.min(instances.len())
+            || config.zone_awareness_enabled && zones_satisfied
+        {
             break;
         }
         if replicas.contains(&id) || config.zone_awareness_enabled && covered_zones.contains(zone_of(id)) {
@@ -118,7 +121,8 @@ fn model_get(
     let (healthy, unhealthy): (Vec<&str>, Vec<&str>) =
         replicas.into_iter().partition(|id| instances[id].is_healthy(operation, health));
     if healthy.len() < quorum {
-        let zone_note = if config.zone_awareness_enabled { " across different availability zones" } else { "" };
+        let zone_note =
+            if config.zone_awareness_enabled { " across different availability zones" } else { "" };
         let mut message =
             format!("at least {quorum} live replicas required{zone_note}, could only find {}", healthy.len());
         if !unhealthy.is_empty() {

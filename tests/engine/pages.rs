@@ -13,7 +13,7 @@ use ringside::doctor::rings::{ProcessEvidence, RingAssumptions, diagnose};
 use ringside::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, RingError};
 use ringside::loki::tally::{KEY_SPACE_SIZE, RingStats, instance_stats};
 
-use super::models::{seeded_config, instance_state};
+use super::models::{instance_state, seeded_config};
 
 fn fixtures_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pages")
@@ -126,11 +126,22 @@ fn an_empty_ring_has_no_instances_and_accepts_no_writes() {
 /// Diagnoses one process's ring response, and returns the text of all findings, including their commands.
 fn findings_text(page: RingPage, ring_config: RingConfig) -> String {
     let pages = Ok(ProcessPages { ring: Some(page), ..ProcessPages::default() });
-    let process =
-        ProcessEvidence { name: "loki-0".into(), host: None, answer: pages, readiness: None, over_time: Vec::new() };
-    let assumptions = RingAssumptions { ring: ring_config, is_awareness_known: true, ..RingAssumptions::default() };
+    let process = ProcessEvidence {
+        name: "loki-0".into(),
+        host: None,
+        answer: pages,
+        readiness: None,
+        over_time: Vec::new(),
+    };
+    let assumptions =
+        RingAssumptions { ring: ring_config, is_awareness_known: true, ..RingAssumptions::default() };
     let texts = diagnose(&[process], &assumptions).findings.into_iter().flat_map(|finding| {
-        [finding.explanation_and_advice(), finding.what, finding.first.what, finding.first.command.unwrap_or_default()]
+        [
+            finding.explanation_and_advice(),
+            finding.what,
+            finding.first.what,
+            finding.first.command.unwrap_or_default(),
+        ]
     });
     texts.collect::<Vec<_>>().join("\n")
 }

@@ -33,7 +33,9 @@ fn requests_fail_for_as_many_seconds_as_when_real_processes_restarted() {
         let rollout = RolloutRun { limit: Duration::from_secs(180), ..RolloutRun::new(scenario) };
         for seed in 1..=5 {
             let outcome = rollout.run(seed).unwrap();
-            for (kind, failure_bounds) in [(RequestKind::Pushes, Some(pushes)), (RequestKind::Queries, queries)] {
+            for (kind, failure_bounds) in
+                [(RequestKind::Pushes, Some(pushes)), (RequestKind::Queries, queries)]
+            {
                 let Some((min_secs, max_secs)) = failure_bounds else { continue };
                 let seconds = outcome.failure_duration(kind).as_secs();
                 assert!(

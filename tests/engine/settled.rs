@@ -81,9 +81,15 @@ fn measure(mut simulation: Simulation, victim: usize) -> Samples {
     }
     let processes = || simulation.pods.iter().map(|pod| pod.process.as_deref().unwrap());
     for (pod, process) in processes().enumerate() {
-        record("messages queued", secs((process.kv.queued_local_count() + process.kv.queued_gossip_count()) as u64));
+        record(
+            "messages queued",
+            secs((process.kv.queued_local_count() + process.kv.queued_gossip_count()) as u64),
+        );
         let neighbour_heartbeat = known_heartbeat(process, &simulation, (pod + 1) % POD_COUNT);
-        record("age of a heartbeat", wall_time.since(WallTime::from_unix_secs(neighbour_heartbeat)).unwrap_or_default());
+        record(
+            "age of a heartbeat",
+            wall_time.since(WallTime::from_unix_secs(neighbour_heartbeat)).unwrap_or_default(),
+        );
     }
     let packets_sent = |simulation: &Simulation| {
         let processes = simulation.pods.iter().map(|pod| pod.process.as_ref().unwrap());
@@ -166,7 +172,8 @@ fn a_settled_cluster_resembles_a_five_minute_old_one_but_not_a_synchronized_one(
     const CLUSTER_COUNT: u64 = 30;
 
     let reference = sample_clusters(&cold_start_options(), CLUSTER_COUNT, secs(300));
-    let differing = differences(&sample_clusters(&settled_options(), CLUSTER_COUNT, Duration::ZERO), &reference);
+    let differing =
+        differences(&sample_clusters(&settled_options(), CLUSTER_COUNT, Duration::ZERO), &reference);
     assert!(differing.is_empty(), "{differing:#?}");
 
     let mut synchronized = cold_start_options();
@@ -204,7 +211,8 @@ fn settled_metrics_are_close_to_those_of_a_ten_minute_old_cluster() {
         let mut cold_start = cold_start_options();
         cold_start.groups[0].count = pod_count;
         let settled = Options { settled: true, ..cold_start.clone() };
-        let (actual, reference) = (mean_metrics(&settled, Duration::ZERO), mean_metrics(&cold_start, secs(660)));
+        let (actual, reference) =
+            (mean_metrics(&settled, Duration::ZERO), mean_metrics(&cold_start, secs(660)));
         assert_eq!(actual.keys().collect::<Vec<_>>(), reference.keys().collect::<Vec<_>>());
         for (name, expected) in reference.iter().filter(|(name, _)| !name.contains("_in_broadcast_queue")) {
             let value = actual[name];

@@ -235,7 +235,10 @@ fn responses_of_three_healthy_processes_match_the_captures() {
     cluster.assert_matches_capture("/memberlist", "02_healthy/loki-1.memberlist.json");
     cluster.assert_matches_capture(RAW_RING_PATH, "02_healthy/loki-1.memberlist_viewKey_ring.json");
     let pretty_json_path = "/memberlist?viewKey=collectors%2Fscheduler&format=json-pretty";
-    cluster.assert_matches_capture(pretty_json_path, "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty");
+    cluster.assert_matches_capture(
+        pretty_json_path,
+        "02_healthy/loki-1.memberlist_viewKey_scheduler.json-pretty",
+    );
     cluster.assert_matches_capture("/ready", "02_healthy/loki-1.ready");
     assert_eq!(cluster.ring_states("/ring"), ["ACTIVE"; 3]);
 }
@@ -279,7 +282,10 @@ fn a_killed_process_leaves_memberlist_before_its_heartbeat_times_out() {
     }
     assert_eq!(cluster.ring_states("/ring"), ["ACTIVE", "ACTIVE", "UNHEALTHY"]);
     cluster.assert_matches_capture("/memberlist", "06_killed_after_heartbeat_timeout/loki-1.memberlist.json");
-    cluster.assert_matches_capture(RAW_RING_PATH, "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json");
+    cluster.assert_matches_capture(
+        RAW_RING_PATH,
+        "06_killed_after_heartbeat_timeout/loki-1.memberlist_viewKey_ring.json",
+    );
     cluster.assert_matches_capture("/ready", "06_killed_after_heartbeat_timeout/loki-1.ready");
     let real = assert_metrics_match(&mut cluster, "06_killed_after_heartbeat_timeout/loki-1.metrics");
     let simulated = cluster.body("/metrics");
@@ -480,7 +486,10 @@ fn a_down_or_paused_pod_does_not_respond() {
     let mut cluster = TestCluster::new(3, "127.0.0.21");
     assert_eq!(cluster.get("loki-3", "/ring").body, down_message);
     let mut cluster = cluster.run_until(35).kill("loki-3").apply(Command::Pause { pod: "loki-2".into() });
-    assert_eq!(cluster.get("loki-3", "/ready"), Response { status: 0, content_type: "", body: down_message.into() });
+    assert_eq!(
+        cluster.get("loki-3", "/ready"),
+        Response { status: 0, content_type: "", body: down_message.into() }
+    );
     assert_eq!(cluster.get("loki-2", "/ready").body, "loki-2 is paused");
     assert_eq!(http_get(&mut cluster.simulation, 99, "/ring").status, 0);
 }
@@ -494,6 +503,10 @@ fn the_first_ready_request_starts_min_ready_duration() {
     let mut cluster = TestCluster::from_scenario(&scenario).run_until(60);
     let first_response = cluster.get("loki-0", "/ready");
     assert_eq!((first_response.status, first_response.content_type), (503, "text/plain; charset=utf-8"));
-    assert!(first_response.body.starts_with("Ingester not ready: waiting for 15s"), "{}", first_response.body);
+    assert!(
+        first_response.body.starts_with("Ingester not ready: waiting for 15s"),
+        "{}",
+        first_response.body
+    );
     assert_eq!(cluster.run_until(76).get("loki-0", "/ready").status, 200);
 }

@@ -83,7 +83,10 @@ fn all_invariants_hold_in_random_clusters_and_every_event_is_covered() {
     let missing_log_lines: Vec<_> = REQUIRED_LOG_LINES.iter().filter(|line| !was_logged(line)).collect();
     let required = REQUIRED_COVERAGE.iter().map(ToString::to_string).chain(command_labels);
     let uncovered: Vec<_> = required.filter(|label| !is_covered(label)).collect();
-    assert!(uncovered.is_empty() && missing_log_lines.is_empty(), "never happened: {uncovered:#?}, {missing_log_lines:#?}");
+    assert!(
+        uncovered.is_empty() && missing_log_lines.is_empty(),
+        "never happened: {uncovered:#?}, {missing_log_lines:#?}"
+    );
 }
 
 /// Runs one seed, and returns the violated invariant, if any, and how often each event occurred.
@@ -139,7 +142,8 @@ fn count_journal_events(simulation: &Simulation, count_event: &mut impl FnMut(St
 fn every_target_is_generated() {
     use Target::{All, Backend, Compactor, Distributor, Ingester, Querier, Read, Write};
 
-    let groups: Vec<_> = (0..SEED_COUNT).flat_map(|seed| swarm::generate_scenario(seed).options.groups).collect();
+    let groups: Vec<_> =
+        (0..SEED_COUNT).flat_map(|seed| swarm::generate_scenario(seed).options.groups).collect();
     for target in [
         All,
         Backend,
@@ -182,7 +186,8 @@ fn every_option_is_generated_with_a_non_default_value() {
     let varies = |(path, value): &&(String, Value)| {
         generated_leaves.iter().any(|(other, other_value)| other == path && other_value != value)
     };
-    let never_varied: Vec<_> = default_leaves.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()).collect();
+    let never_varied: Vec<_> =
+        default_leaves.iter().filter(|leaf| !varies(leaf)).map(|(path, _)| path.as_str()).collect();
     // The generator never varies names, the clock's epoch or minimum latencies. It doesn't vary a group's
     // `heartbeat_timeout` either, because that would change the cluster that each existing seed generates.
     assert_eq!(
@@ -228,8 +233,12 @@ fn dump_state(simulation: &Simulation) -> Vec<String> {
             let swim =
                 process.swim.as_ref().map(|swim| (swim.incarnation(), swim.members(), swim.health_score()));
             let (queued_bytes, counters) = (process.kv.queued_bytes(), &process.kv.counters);
-            let (writer_counters, in_memory) = (&process.writers.counters, process.requests.in_memory_count());
-            format!("{rings:?} {swim:?} {queued_bytes} {counters:?} {writer_counters:?} {in_memory} {:?}", process.modules)
+            let (writer_counters, in_memory) =
+                (&process.writers.counters, process.requests.in_memory_count());
+            format!(
+                "{rings:?} {swim:?} {queued_bytes} {counters:?} {writer_counters:?} {in_memory} {:?}",
+                process.modules
+            )
         });
         format!("{} {} {} {} {:?} {process:?}", pod.name, pod.epoch, pod.ready, pod.paused, pod.tokens)
     };

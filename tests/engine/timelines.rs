@@ -16,7 +16,8 @@ use super::cluster::{Cluster, for_each_seed, median_and_max, ms, secs};
 fn a_fresh_instance_is_pending_for_a_second_and_then_active_with_all_its_tokens() {
     for seed in 0..5 {
         let cluster = Cluster::new(1).with_seed(seed).settled();
-        let [(pending_at, Pending), (active_at, Active)] = cluster.ring_state_changes("loki-0", "loki-0")[..] else {
+        let [(pending_at, Pending), (active_at, Active)] = cluster.ring_state_changes("loki-0", "loki-0")[..]
+        else {
             panic!("{:?}", cluster.ring_state_changes("loki-0", "loki-0"));
         };
         assert_eq!(active_at - pending_at, secs(1));
@@ -50,7 +51,8 @@ fn a_restarted_instance_that_finds_its_entry_joining_fails_after_nine_seconds() 
     cluster.run_for(secs(20));
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().state, Joining);
     cluster.kill("loki-2").start("loki-2").run_for(secs(20));
-    let warning_times = cluster.log_times("loki-2", "warn instance found in ring as JOINING, setting to PENDING");
+    let warning_times =
+        cluster.log_times("loki-2", "warn instance found in ring as JOINING, setting to PENDING");
     assert_eq!(warning_times.len(), 10);
     let failure_times = cluster.log_times(
         "loki-2",
@@ -72,7 +74,8 @@ fn a_forgotten_live_instance_reregisters_with_its_tokens_at_its_next_heartbeat()
         assert_eq!(cluster.entry("loki-0", "loki-2"), None);
         assert_eq!(cluster.raw_entry("loki-0", "loki-2").unwrap().state, Left);
         // A heartbeat in the same second as the tombstone has to be retried.
-        let time_to_reappear = cluster.run_until(ms(6600), "back", |cluster| cluster.entry("loki-0", "loki-2").is_some());
+        let time_to_reappear =
+            cluster.run_until(ms(6600), "back", |cluster| cluster.entry("loki-0", "loki-2").is_some());
         let after = cluster.entry("loki-0", "loki-2").unwrap();
         assert_eq!(after.tokens, before.tokens);
         assert_eq!(after.state, Active);
@@ -140,7 +143,12 @@ fn a_killed_node_of_three_is_suspect_after_a_probe_and_dead_twenty_seconds_later
             assert_eq!(cluster.process(peer).swim.as_ref().unwrap().health_score(), 0);
             assert_eq!(cluster.member_count(peer), 2);
             // Memberlist declaring the node dead doesn't affect its state in the ring.
-            assert_eq!(cluster.displayed_state(peer, "loki-2"), "ACTIVE", "at {:?}", cluster.now() - killed_at);
+            assert_eq!(
+                cluster.displayed_state(peer, "loki-2"),
+                "ACTIVE",
+                "at {:?}",
+                cluster.now() - killed_at
+            );
         }
     }
     let (median, worst) = median_and_max(suspicion_times);
@@ -160,19 +168,34 @@ fn in_larger_clusters_a_suspicion_with_two_confirmations_also_lasts_twenty_secon
                 cluster.pod_names().into_iter().filter(|name| **name != *"loki-1").collect();
             let earliest_time_of = |wanted_state: MemberState| {
                 let states = survivors.iter().flat_map(|via| cluster.member_state_changes(via, "loki-1-"));
-                states.filter(|(at, state)| *at > killed_at && *state == wanted_state).map(|(at, _)| at).min().unwrap()
+                states
+                    .filter(|(at, state)| *at > killed_at && *state == wanted_state)
+                    .map(|(at, _)| at)
+                    .min()
+                    .unwrap()
             };
-            let (suspected_at, dead_at) = (earliest_time_of(MemberState::Suspect), earliest_time_of(MemberState::Dead));
+            let (suspected_at, dead_at) =
+                (earliest_time_of(MemberState::Suspect), earliest_time_of(MemberState::Dead));
             let is_confirmed = survivors.iter().any(|via| {
                 !cluster.log_times(via, "suspect timeout reached (2 peer confirmations)").is_empty()
             });
             (suspected_at - killed_at, dead_at - suspected_at, is_confirmed)
         });
-        let on_time_count = trials.iter().filter(|(_, suspicion_duration, is_confirmed)| *suspicion_duration < ms(20_200) && *is_confirmed).count();
+        let on_time_count = trials
+            .iter()
+            .filter(|(_, suspicion_duration, is_confirmed)| *suspicion_duration < ms(20_200) && *is_confirmed)
+            .count();
         assert!(on_time_count >= 14, "{node_count}: {trials:?}");
-        assert!(trials.iter().all(|(_, suspicion_duration, _)| *suspicion_duration >= secs(20)), "{node_count}: {trials:?}");
-        let (median, worst) = median_and_max(trials.iter().map(|(time_to_suspect, ..)| *time_to_suspect).collect());
-        assert!(median >= secs(5) && median < secs(13) && worst < max_delay, "{node_count}: {median:?} {worst:?}");
+        assert!(
+            trials.iter().all(|(_, suspicion_duration, _)| *suspicion_duration >= secs(20)),
+            "{node_count}: {trials:?}"
+        );
+        let (median, worst) =
+            median_and_max(trials.iter().map(|(time_to_suspect, ..)| *time_to_suspect).collect());
+        assert!(
+            median >= secs(5) && median < secs(13) && worst < max_delay,
+            "{node_count}: {median:?} {worst:?}"
+        );
     }
 }
 
@@ -198,7 +221,8 @@ fn updates_spread_as_fast_as_in_real_clusters() {
                 cluster.run_for(secs(12));
                 let delay_at = |via: &str| {
                     let states = cluster.ring_state_changes(via, "loki-1");
-                    let tombstone_arrival = states.into_iter().find(|(at, state)| *at >= forgotten_at && *state == Left);
+                    let tombstone_arrival =
+                        states.into_iter().find(|(at, state)| *at >= forgotten_at && *state == Left);
                     // Sometimes the instance's next heartbeat arrives first.
                     tombstone_arrival.map(|(at, _)| at - forgotten_at)
                 };
@@ -303,7 +327,8 @@ fn the_memberlist_endpoint_lists_a_suspect_member_like_an_alive_one() {
         cluster.member_state("loki-0", "loki-2") == Some(MemberState::Suspect)
     });
     let count_killed_member = |cluster: &mut Cluster| {
-        let response: Value = serde_json::from_str(&cluster.http_get_from("loki-0", "/memberlist").body).unwrap();
+        let response: Value =
+            serde_json::from_str(&cluster.http_get_from("loki-0", "/memberlist").body).unwrap();
         let members = response["SortedMembers"].as_array().unwrap();
         let is_killed_member = |member: &&Value| member["Name"].as_str().unwrap().starts_with("loki-2-");
         assert!(members.iter().all(|member| member["State"] == 0));
@@ -353,8 +378,7 @@ fn a_tombstone_from_a_correct_clock_is_overridden_by_an_entry_with_a_future_time
 }
 
 #[test]
-fn peers_show_an_instance_as_unhealthy_if_its_clock_is_behind_by_more_than_the_timeout()
-{
+fn peers_show_an_instance_as_unhealthy_if_its_clock_is_behind_by_more_than_the_timeout() {
     for (offset_ms, peer_state) in [(-30_000, "ACTIVE"), (-65_000, "UNHEALTHY")] {
         let mut cluster = Cluster::new(3);
         cluster.step_clock("loki-2", offset_ms).run_for(secs(60));

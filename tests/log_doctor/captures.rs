@@ -7,7 +7,7 @@ use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::{LogEventKind, LogReport};
 
-use crate::{fixture_path, count_matched_lines, only_incident, analyze_in_chunks};
+use crate::{analyze_in_chunks, count_matched_lines, fixture_path, only_incident};
 
 /// The name and the content of each log file of a capture whose file name begins with `prefix`.
 pub(crate) fn capture_files(capture: &str, prefix: &str) -> Vec<(String, Vec<u8>)> {
@@ -70,7 +70,8 @@ fn unreachable_join_members_give_the_verdict_act_with_earlier_lines_as_symptoms(
 
 #[test]
 fn unresolvable_join_members_give_the_verdict_act_with_and_without_the_dns_prefix() {
-    for (name, cause_id) in [("04a_first_pod_alone_dns_plain", "A17"), ("04b_first_pod_alone_dns_prefix", "A19")]
+    for (name, cause_id) in
+        [("04a_first_pod_alone_dns_plain", "A17"), ("04b_first_pod_alone_dns_prefix", "A19")]
     {
         let report = analyze_capture(name);
         assert_eq!((report.verdict, report.incidents[0].id.as_str()), (Urgency::Act, "A01"), "{name}");
@@ -144,7 +145,12 @@ fn one_survivors_log_shows_that_a_pause_is_over() {
         recovered_report.headline
     );
     let lost_report = crate::analyze_log(&[&lines[..3], &lines[4..]].concat().join("\n"));
-    assert_eq!((lost_report.verdict, lost_report.incidents[0].id.as_str()), (Urgency::Act, "lost"), "{}", lost_report.headline);
+    assert_eq!(
+        (lost_report.verdict, lost_report.incidents[0].id.as_str()),
+        (Urgency::Act, "lost"),
+        "{}",
+        lost_report.headline
+    );
 }
 
 #[test]
@@ -221,7 +227,11 @@ fn nearly_all_warnings_and_errors_about_rings_and_gossip_are_recognised() {
         }
     }
     assert!(relevant_count > 300, "{relevant_count}");
-    assert!(recognised_count * 100 >= relevant_count * 95, "{recognised_count} of {relevant_count}\n{}", missed_lines.join("\n"));
+    assert!(
+        recognised_count * 100 >= relevant_count * 95,
+        "{recognised_count} of {relevant_count}\n{}",
+        missed_lines.join("\n")
+    );
 }
 
 #[test]
@@ -257,7 +267,8 @@ fn a_reversed_log_has_the_same_verdict() {
     for name in ["01_single_rf1", "03_first_pod_alone_dead_join", "05_single_replica_rf3"] {
         let text = gunzip(&capture_files(name, "")[0].1);
         let reversed_text = text.lines().rev().collect::<Vec<_>>().join("\n");
-        let (forward_report, reversed_report) = (crate::analyze_log(&text), crate::analyze_log(&reversed_text));
+        let (forward_report, reversed_report) =
+            (crate::analyze_log(&text), crate::analyze_log(&reversed_text));
         assert_eq!(
             (forward_report.verdict, &forward_report.incidents[0].id),
             (reversed_report.verdict, &reversed_report.incidents[0].id),

@@ -6,7 +6,7 @@ use std::fs;
 use ringside::doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
 use serde::Deserialize;
 
-use crate::{entry_id_of, fixture_path, analyze_log};
+use crate::{analyze_log, entry_id_of, fixture_path};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -53,7 +53,12 @@ fn no_text_refers_to_an_entry_id() {
             .chain(&entry.avoid)
         {
             let words = text.split(|c: char| !c.is_ascii_alphanumeric());
-            assert_eq!(words.filter(|word| is_entry_id(word)).collect::<Vec<_>>(), [""; 0], "{}: {text}", entry.id);
+            assert_eq!(
+                words.filter(|word| is_entry_id(word)).collect::<Vec<_>>(),
+                [""; 0],
+                "{}: {text}",
+                entry.id
+            );
         }
     }
 }
@@ -163,7 +168,10 @@ fn every_config_explanation_names_a_documented_rule() {
     let catalogue_json = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
     let documentation = include_str!("../../docs/configuration.md");
     for rule in catalogue_json["configs"].as_object().unwrap().keys() {
-        assert!(documentation.contains(&format!("`{rule}")), "{rule} in `configs` is not in docs/configuration.md");
+        assert!(
+            documentation.contains(&format!("`{rule}")),
+            "{rule} in `configs` is not in docs/configuration.md"
+        );
     }
 }
 

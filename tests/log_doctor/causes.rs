@@ -4,7 +4,7 @@
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::LogReport;
 
-use crate::{assert_report, analyze_log, summary_text as text};
+use crate::{analyze_log, assert_report, summary_text as text};
 
 fn ts_field(seconds: u32) -> String {
     format!("ts=2026-11-22T{:02}:{:02}:{:02}Z", 10 + seconds / 3600, seconds / 60 % 60, seconds % 60)
@@ -23,12 +23,18 @@ fn analyze_lines(lines: &[String]) -> LogReport {
 
 #[test]
 fn listed_unhealthy_instances_are_named_and_a_missing_list_is_inconclusive() {
-    let zone_error = "at least 2 live replicas required across different availability zones, could only find 1";
+    let zone_error =
+        "at least 2 live replicas required across different availability zones, could only find 1";
     let report_with_list = analyze_lines(&[failed_push_line(
         0,
         &format!("{zone_error} - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095"),
     )]);
-    assert_report(&report_with_list, Urgency::Act, "lost", &["2 ingesters", "10.0.0.2 and 10.0.0.3", "since 10:00:00"]);
+    assert_report(
+        &report_with_list,
+        Urgency::Act,
+        "lost",
+        &["2 ingesters", "10.0.0.2 and 10.0.0.3", "since 10:00:00"],
+    );
     assert_report(&analyze_lines(&[failed_push_line(0, zone_error)]), Urgency::Act, "few", &["2 zones"]);
     let replica_error = "at least 2 live replicas required, could only find 1";
     let report = analyze_lines(&[failed_push_line(0, replica_error)]);
@@ -43,7 +49,8 @@ fn listed_unhealthy_instances_are_named_and_a_missing_list_is_inconclusive() {
     // Quoted lines often lack the addresses.
     let truncated = analyze_lines(&[failed_push_line(0, &format!("{zone_error} - unhealthy instances"))]);
     assert!(!truncated.fix().contains("as many zones as replicas"), "{}", truncated.fix());
-    let truncated_after_colon = analyze_lines(&[failed_push_line(0, &format!("{zone_error} - unhealthy instances:"))]);
+    let truncated_after_colon =
+        analyze_lines(&[failed_push_line(0, &format!("{zone_error} - unhealthy instances:"))]);
     assert_eq!((truncated_after_colon.verdict, &truncated_after_colon.why), (Urgency::Act, &truncated.why));
 }
 
@@ -60,11 +67,15 @@ fn the_logs_of_several_pods_give_one_cause() {
     lines.push(format!("loki-3 loki level=info {} msg=\"Loki stopped\" running_time=58m", ts_field(3484)));
     let connection_error = "rpc error: code = Unavailable desc = connection error: desc = \\\"transport: Error while dialing: dial tcp 10.0.0.3:9095: connect: connection refused\\\"";
     lines.extend(
-        (3483..3518).step_by(3).map(|second| format!("loki-1 loki {}", failed_push_line(second, connection_error))),
+        (3483..3518)
+            .step_by(3)
+            .map(|second| format!("loki-1 loki {}", failed_push_line(second, connection_error))),
     );
     let replica_error = "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095";
     lines.extend(
-        (3518..3540).step_by(3).map(|second| format!("loki-1 loki {}", failed_push_line(second, replica_error))),
+        (3518..3540)
+            .step_by(3)
+            .map(|second| format!("loki-1 loki {}", failed_push_line(second, replica_error))),
     );
     let facts = ["2 of 3", "loki-2", "10:57:38", "loki-3", "10:58:02", "LEAVING", "10:58:03"];
     assert_report(&analyze_lines(&lines), Urgency::Act, "lost", &facts);
@@ -102,7 +113,8 @@ fn repeated_deaths_of_one_pod_are_a_crash_loop_and_those_of_different_pods_are_n
     ]);
     assert_report(&same_pod, Urgency::Act, "lost", &["3 times", "kubectl -n loki logs -p write-hz7pj"]);
     assert!(!same_pod.fix().contains("Forget"), "{}", same_pod.fix());
-    let different_pods = analyze_lines(&[marked_dead_line(0, "write-0-1a2b3c4d"), marked_dead_line(300, "write-1-9f3c11aa")]);
+    let different_pods =
+        analyze_lines(&[marked_dead_line(0, "write-0-1a2b3c4d"), marked_dead_line(300, "write-1-9f3c11aa")]);
     assert_report(&different_pods, Urgency::Act, "lost", &["2 instances", "write-0", "write-1"]);
 }
 
@@ -125,8 +137,18 @@ fn cascading_module_failures_report_the_innermost_reason() {
         "level=error {} msg=\"error running loki\" err=\"mkdir : no such file or directory\\nerror initialising module: compactor\"",
         ts_field(0)
     );
-    assert_report(&analyze_lines(&[mkdir_error_line]), Urgency::Act, "exit", &["(compactor)", "common.path_prefix"]);
-    assert_report(&analyze_lines(&[module_failed_line("store", "context canceled")]), Urgency::Act, "exit", &["logs -p"]);
+    assert_report(
+        &analyze_lines(&[mkdir_error_line]),
+        Urgency::Act,
+        "exit",
+        &["(compactor)", "common.path_prefix"],
+    );
+    assert_report(
+        &analyze_lines(&[module_failed_line("store", "context canceled")]),
+        Urgency::Act,
+        "exit",
+        &["logs -p"],
+    );
 }
 
 #[test]
@@ -138,11 +160,16 @@ fn clock_skew_is_reported_as_the_cause() {
             ts_field(second)
         )
     };
-    let clock_ahead_report = analyze_lines(&[start_line.clone(), auto_forget_line("loki-1", 15), auto_forget_line("loki-2", 15)]);
+    let clock_ahead_report =
+        analyze_lines(&[start_line.clone(), auto_forget_line("loki-1", 15), auto_forget_line("loki-2", 15)]);
     assert_report(&clock_ahead_report, Urgency::Act, "clock", &["Loki", "loki-1 and loki-2", "NTP"]);
     // One dead entry, or several long after the start, don't indicate a wrong clock.
     assert_ne!(analyze_lines(&[start_line.clone(), auto_forget_line("loki-1", 15)]).verdict, Urgency::Act);
-    assert_ne!(analyze_lines(&[start_line, auto_forget_line("loki-1", 3000), auto_forget_line("loki-2", 3000)]).verdict, Urgency::Act);
+    assert_ne!(
+        analyze_lines(&[start_line, auto_forget_line("loki-1", 3000), auto_forget_line("loki-2", 3000)])
+            .verdict,
+        Urgency::Act
+    );
     let clock_behind_line = format!(
         "level=error {} msg=\"lifecycler loop() exited with error\" err=\"failed to join the ring ingester: failed to CAS-update key collectors/ring: no change detected\"",
         ts_field(0)
@@ -171,8 +198,14 @@ fn the_verdict_depends_on_the_duration_and_on_the_ring() {
         "H09",
         &["pattern_ingester.enabled"],
     );
-    let failed_push_lines: Vec<_> = (0..9).map(|minute| failed_push_line(minute * 60, "empty ring")).collect();
-    assert_report(&analyze_lines(&failed_push_lines), Urgency::Act, "few", &["`recovering from WAL`", "since 10:00:00"]);
+    let failed_push_lines: Vec<_> =
+        (0..9).map(|minute| failed_push_line(minute * 60, "empty ring")).collect();
+    assert_report(
+        &analyze_lines(&failed_push_lines),
+        Urgency::Act,
+        "few",
+        &["`recovering from WAL`", "since 10:00:00"],
+    );
 }
 
 #[test]
@@ -206,7 +239,11 @@ fn errors_unrelated_to_the_ring_are_reported_with_their_details() {
         .id
     };
     assert_eq!(
-        [removal_incident_id("frontend"), removal_incident_id("index gateway"), removal_incident_id("ingester")],
+        [
+            removal_incident_id("frontend"),
+            removal_incident_id("index gateway"),
+            removal_incident_id("ingester")
+        ],
         ["G40", "G41", "G19"]
     );
 }
@@ -283,7 +320,8 @@ fn the_tokens_already_exist_error_is_only_harmless_after_loading_a_token_file() 
         "level=error {} msg=\"tokens already exist for this instance - wasn't expecting any!\" num_tokens=128 ring=ingester",
         ts_field(2)
     );
-    let token_file_line = format!("level=info {} msg=\"adding tokens from file\" num_tokens=128", ts_field(1));
+    let token_file_line =
+        format!("level=info {} msg=\"adding tokens from file\" num_tokens=128", ts_field(1));
     assert_eq!(analyze_lines(&[token_file_line, tokens_exist_line.clone()]).verdict, Urgency::NothingFound);
     assert_eq!(analyze_lines(&[tokens_exist_line]).verdict, Urgency::Act);
 }
@@ -328,7 +366,8 @@ fn a_pod_whose_last_line_refutes_a_suspicion_was_not_killed() {
         ts_field(61)
     ));
     let later_line = format!("loki-1 loki level=info {} msg=\"uploading tables\"", ts_field(200));
-    let is_lost = |lines: &[String]| analyze_lines(lines).incidents.iter().any(|incident| incident.id == "lost");
+    let is_lost =
+        |lines: &[String]| analyze_lines(lines).incidents.iter().any(|incident| incident.id == "lost");
     assert!(!is_lost(&[&lines[..], std::slice::from_ref(&later_line)].concat()));
     lines.extend([suspect_line(90), later_line]);
     assert!(is_lost(&lines), "a later suspicion is left unanswered");
@@ -357,9 +396,15 @@ fn a_pod_suspected_while_still_logging_needs_a_longer_silence_to_count_as_killed
     let suspect_line = |second| line(1, second, "Suspect loki-2-aabbccdd has failed, no acks received");
     let is_reported_killed = |end_secs| {
         let started_lines = [1, 2].map(|pod| line(pod, 5, "Loki started"));
-        let later_lines =
-            [suspect_line(60), line(2, 80, "uploading tables"), suspect_line(85), line(1, end_secs, "uploading tables")];
-        analyze_lines(&[&started_lines[..], &later_lines].concat()).headline.contains("without a clean shutdown")
+        let later_lines = [
+            suspect_line(60),
+            line(2, 80, "uploading tables"),
+            suspect_line(85),
+            line(1, end_secs, "uploading tables"),
+        ];
+        analyze_lines(&[&started_lines[..], &later_lines].concat())
+            .headline
+            .contains("without a clean shutdown")
     };
     assert!(!is_reported_killed(100) && is_reported_killed(200));
 }

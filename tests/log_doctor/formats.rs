@@ -8,7 +8,7 @@ use ringside::doctor::logs::LogReport;
 use ringside::doctor::logs::report::markdown;
 use serde_json::json;
 
-use crate::{fixture_path, only_incident, analyze_in_chunks, analyze_log};
+use crate::{analyze_in_chunks, analyze_log, fixture_path, only_incident};
 
 const JOIN_LOG_LINES: [&str; 3] = [
     "level=error ts=2026-11-22T10:00:00.5Z caller=memberlist_client.go:646 msg=\"failed to fast-join the memberlist cluster at startup\" err=\"fast-join failed to reach minimum required seed nodes: joined 0, required 1\"",
@@ -82,8 +82,14 @@ fn explore_exports_are_read_in_any_order_and_format() {
     );
 
     let quote_csv_cell = |text: &str| format!("\"{}\"", text.replace('"', "\"\""));
-    let rows = JOIN_LOG_LINES
-        .map(|line| format!("{},{},{}", quote_csv_cell("2026-11-22 11:00"), quote_csv_cell(line), quote_csv_cell("1795341609000000000")));
+    let rows = JOIN_LOG_LINES.map(|line| {
+        format!(
+            "{},{},{}",
+            quote_csv_cell("2026-11-22 11:00"),
+            quote_csv_cell(line),
+            quote_csv_cell("1795341609000000000")
+        )
+    });
     assert_join_incident(
         &analyze_log(&format!("\"Date\",\"Line\",\"tsNs\"\n{}\n", rows.join("\n"))),
         "log",
@@ -133,7 +139,8 @@ fn utf_16_from_windows_shells_is_read() {
 #[test]
 fn several_pods_in_one_stream_are_distinguished() {
     let lines = ["loki-0", "loki-1"].map(|pod| JOIN_LOG_LINES.map(|line| format!("[pod/{pod}/loki] {line}")));
-    let interleaved: Vec<_> = (0..3).flat_map(|index| [lines[0][index].clone(), lines[1][index].clone()]).collect();
+    let interleaved: Vec<_> =
+        (0..3).flat_map(|index| [lines[0][index].clone(), lines[1][index].clone()]).collect();
     let without_success =
         interleaved.iter().filter(|line| !(line.contains("loki-1") && line.contains("succeeded")));
     let report = analyze_log(&without_success.cloned().collect::<Vec<_>>().join("\n"));

@@ -1,6 +1,6 @@
 //! Tests that a fragment of a log message, such as a user types by hand, is matched to its catalogue entry.
 
-use crate::{entry_id_of, analyze_log};
+use crate::{analyze_log, entry_id_of};
 
 #[test]
 fn a_distinctive_fragment_is_recognised_as_its_message() {

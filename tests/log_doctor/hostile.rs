@@ -6,7 +6,7 @@ use std::io::Read;
 use ringside::doctor::finding::{Urgency, prose};
 use ringside::doctor::logs::{LogAnalyzer, LogReport};
 
-use crate::{count_matched_lines, analyze_in_chunks, analyze_log};
+use crate::{analyze_in_chunks, analyze_log, count_matched_lines};
 
 const KNOWN_LINE: &str = "level=info ts=2026-11-22T10:00:00Z msg=\"Marking loki-1-aabbccdd as failed, suspect timeout reached (2 peer confirmations)\"\n";
 
@@ -39,7 +39,8 @@ fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
     let mut analyzer = LogAnalyzer::new();
     let mut text = String::new();
     for n in 0..300_000u32 {
-        let unique_word: String = n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
+        let unique_word: String =
+            n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
         text.push_str(&format!("level=error ts=2026-11-22T10:00:00Z msg=\"unheard of {unique_word}\"\n"));
         if n % 4 == 0 {
             text.push_str(&format!("[pod/{unique_word}/loki] level=warn ts=2026-11-22T10:00:00Z msg=\"WriteTo failed\" addr={unique_word}:7946\n"));

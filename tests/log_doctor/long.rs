@@ -4,7 +4,7 @@
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::{LogEventKind, LogReport};
 
-use crate::{count_matched_lines, analyze_log};
+use crate::{analyze_log, count_matched_lines};
 
 fn timestamp(seconds: usize) -> String {
     format!(
@@ -62,7 +62,8 @@ fn a_pod_that_stops_logging_is_reported_killed_at_the_time_of_its_last_line() {
     for last_line_secs in [4_000, 4_013, 4_031] {
         let mut lines = Vec::new();
         for second in 0..5_000 {
-            let is_logging = |pod: &usize| *pod != 7 || second <= last_line_secs && (second % 100 == last_line_secs % 100);
+            let is_logging =
+                |pod: &usize| *pod != 7 || second <= last_line_secs && (second % 100 == last_line_secs % 100);
             lines.extend(
                 (0..POD_COUNT)
                     .filter(|pod| (second + pod) % 20 == 0 || *pod == 7)
@@ -77,7 +78,11 @@ fn a_pod_that_stops_logging_is_reported_killed_at_the_time_of_its_last_line() {
         for order in ["oldest first", "newest first"] {
             let report = analyze_lines(&lines);
             let first_incident = &report.incidents[0];
-            assert_eq!((first_incident.id.as_str(), &first_incident.pods[..]), ("lost", &["loki-7".to_owned()][..]), "{order}");
+            assert_eq!(
+                (first_incident.id.as_str(), &first_incident.pods[..]),
+                ("lost", &["loki-7".to_owned()][..]),
+                "{order}"
+            );
             assert!(report.headline.contains(killed_at), "{last_line_secs}, {order}: {}", report.headline);
             lines.reverse();
         }
@@ -124,7 +129,10 @@ fn the_report_for_a_day_of_thirty_pods_keeps_the_newest_events_and_counts_the_om
     assert!(report.timeline.iter().any(|event| event.kind == LogEventKind::PeerFailed), "the newest event");
     let omitted = &report.totals.left_out;
     let matched_line_count = count_matched_lines(&report, "B01");
-    assert!(omitted.older > 0 && matched_line_count + omitted.older == 21_000, "{matched_line_count} and {omitted:?}");
+    assert!(
+        omitted.older > 0 && matched_line_count + omitted.older == 21_000,
+        "{matched_line_count} and {omitted:?}"
+    );
     assert!(omitted.until < report.totals.last, "{omitted:?}");
 }
 

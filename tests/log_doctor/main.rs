@@ -90,7 +90,8 @@ fn only_incident<'r>(report: &'r LogReport, id: &str) -> &'r Incident {
 
 /// How many log lines matched the catalogue entry `id`, as an incident or as a symptom of one.
 fn count_matched_lines(report: &LogReport, id: &str) -> u64 {
-    let incident_counts = report.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
+    let incident_counts =
+        report.incidents.iter().filter(|incident| incident.id == id).map(|incident| incident.count);
     let symptoms = report.incidents.iter().flat_map(|incident| &incident.symptoms);
     incident_counts.chain(symptoms.filter(|symptom| symptom.id == id).map(|symptom| symptom.count)).sum()
 }

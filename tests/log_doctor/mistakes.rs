@@ -3,7 +3,7 @@
 
 use ringside::doctor::finding::Urgency;
 
-use crate::{assert_report, analyze_log, summary_text};
+use crate::{analyze_log, assert_report, summary_text};
 
 fn log_line(seconds: u32, rest: &str) -> String {
     format!("ts=2026-11-22T10:{:02}:{:02}Z {rest}\n", seconds / 60, seconds % 60)
@@ -74,7 +74,9 @@ fn dns_timeouts_are_the_cause_of_failed_discovery() {
         &["port 53, UDP and TCP"],
     );
     assert_needs_no_action(&(failed_lookup_line(0, timeout) + &not_ready));
-    assert_needs_no_action(&(failed_lookup_line(0, "no such host") + &not_ready + &failed_lookup_line(10, "no such host")));
+    assert_needs_no_action(
+        &(failed_lookup_line(0, "no such host") + &not_ready + &failed_lookup_line(10, "no such host")),
+    );
 }
 
 #[test]
@@ -93,7 +95,11 @@ fn an_unknown_grpc_service_is_diagnosed_as_a_wrong_address() {
     assert_needs_action(&line("10.0.0.1:9095"), "G58", &["memberlist.cluster_label"]);
     let unknown_codec_line =
         log_line(0, "level=error msg=\"failed to parse remote state: unknown codec for key\" codec=x key=y");
-    assert_needs_action(&format!("{unknown_codec_line}{error} cortex.Ingester"), "G58", &["/memberlist", "join_members"]);
+    assert_needs_action(
+        &format!("{unknown_codec_line}{error} cortex.Ingester"),
+        "G58",
+        &["/memberlist", "join_members"],
+    );
     assert_needs_no_action(&unknown_codec_line);
 }
 
@@ -171,7 +177,11 @@ fn a_configured_interface_is_distinguished_from_the_defaults() {
         1,
         "level=error msg=\"error running loki\" err=\"No address found for [eth0 en0]\nfailed to get frontend address\"",
     );
-    assert_needs_action(&(line("eth0") + &exit_line), "G31", &["-- ip addr`", "common.instance_interface_names"]);
+    assert_needs_action(
+        &(line("eth0") + &exit_line),
+        "G31",
+        &["-- ip addr`", "common.instance_interface_names"],
+    );
 }
 
 #[test]
@@ -208,7 +218,11 @@ fn a_failure_to_notify_the_frontend_is_harmless_only_while_queries_work() {
             ),
         )
     };
-    assert_needs_action(&(query_line(500) + &notify_error_line), "H44", &["192.0.2.20:9096", "frontend.address"]);
+    assert_needs_action(
+        &(query_line(500) + &notify_error_line),
+        "H44",
+        &["192.0.2.20:9096", "frontend.address"],
+    );
     assert_needs_no_action(&(query_line(200) + &notify_error_line));
 }
 
@@ -222,7 +236,11 @@ fn timeouts_to_several_members_mean_a_blocked_port_but_to_one_do_not() {
             ),
         )
     };
-    assert_needs_action(&(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.3")), "B11", &["networkpolicy"]);
+    assert_needs_action(
+        &(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.3")),
+        "B11",
+        &["networkpolicy"],
+    );
     assert_needs_no_action(&(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.2")));
 }
 

@@ -121,7 +121,11 @@ impl InjectedFaults {
     }
 }
 
-fn find_injected_faults(scenario: &Scenario, simulation: &Simulation, has_settings_fault: bool) -> InjectedFaults {
+fn find_injected_faults(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    has_settings_fault: bool,
+) -> InjectedFaults {
     let mut faults = InjectedFaults { has_settings_fault, ..InjectedFaults::default() };
     let names = &mut faults.names;
     let mut add_pods = |name: &str| {
@@ -180,8 +184,9 @@ fn falsely_reported_dead<'s>(log_report: &LogReport, simulation: &'s Simulation)
     let lost = log_report.incidents.iter().filter(|incident| incident.id == "lost");
     let titles: String = lost.map(|incident| incident.title.as_str()).collect();
     let alive = simulation.pods.iter().filter(|pod| pod.epoch == 1 && pod.is_up() && !pod.paused);
-    let is_reported_dead =
-        |name: &&str| ["", "("].iter().any(|separator| titles.contains(&format!("{name} {separator}stopped without")));
+    let is_reported_dead = |name: &&str| {
+        ["", "("].iter().any(|separator| titles.contains(&format!("{name} {separator}stopped without")))
+    };
     alive.map(|pod| &*pod.name).filter(is_reported_dead).collect()
 }
 
@@ -265,10 +270,8 @@ fn the_cause_of_user_visible_failures_is_named() {
 
 #[test]
 fn a_cluster_without_faults_needs_no_action() {
-    let seed_count = env::var("RINGSIDE_SEEDS")
-        .ok()
-        .and_then(|text| text.parse().ok())
-        .unwrap_or(DEFAULT_SEED_COUNT / 2);
+    let seed_count =
+        env::var("RINGSIDE_SEEDS").ok().and_then(|text| text.parse().ok()).unwrap_or(DEFAULT_SEED_COUNT / 2);
     let mut false_alarms = Vec::new();
     for seed in 0..seed_count {
         let mut scenario = swarm::generate_scenario(seed);
@@ -285,7 +288,10 @@ fn a_cluster_without_faults_needs_no_action() {
         // Some of these clusters can't work, for example if each pod waits for one whose readiness is never
         // probed.
         let are_all_running = report.simulation.pods.iter().all(|pod| pod.process.is_some());
-        if !is_simple_cluster || !are_all_running || impact(&report.simulation).0 > 0 || isolated_count(&report.simulation) > 1
+        if !is_simple_cluster
+            || !are_all_running
+            || impact(&report.simulation).0 > 0
+            || isolated_count(&report.simulation) > 1
         {
             continue;
         }

@@ -34,7 +34,11 @@ fn digest(report: &LogReport) -> ReportDigest {
 }
 
 fn read_texts(texts: &[(&str, &str)]) -> LogReport {
-    analyze_in_chunks(&texts.iter().map(|(name, text)| (*name, text.as_bytes())).collect::<Vec<_>>(), usize::MAX).0
+    analyze_in_chunks(
+        &texts.iter().map(|(name, text)| (*name, text.as_bytes())).collect::<Vec<_>>(),
+        usize::MAX,
+    )
+    .0
 }
 
 /// The log of a recorded process, with all its runs.
@@ -101,7 +105,8 @@ fn a_prefixed_and_an_unprefixed_copy_of_a_log_are_merged() {
 
 /// The log of a pod that has the instance ID `loki-1` and runs for two minutes.
 fn same_name_log(address: &str, nanos: u32) -> String {
-    let timestamp = |seconds: u32| format!("ts=2026-11-22T10:{:02}:{:02}.{nanos:09}Z", seconds / 60, seconds % 60);
+    let timestamp =
+        |seconds: u32| format!("ts=2026-11-22T10:{:02}:{:02}.{nanos:09}Z", seconds / 60, seconds % 60);
     let mut text = format!("level=info {} msg=\"Starting Loki\"\n", timestamp(0));
     text += &format!(
         "level=info {} msg=\"server listening on addresses\" http={address}:3100 grpc={address}:9095\n",
@@ -126,6 +131,10 @@ fn two_pods_that_share_a_name_are_found_even_if_their_logs_are_given_twice() {
             read_texts(&[("a.log", &log_a), ("b.log", &log_b), ("a (1).log", &log_a), ("b (1).log", &log_b)]);
         assert_eq!(repeated_report.headline, duplicate_id_report.headline);
         let same_log_report = read_texts(&[("a.log", &log_a), ("b.log", &log_a)]);
-        assert!(same_log_report.incidents.iter().all(|incident| incident.id != "twin"), "{}", same_log_report.headline);
+        assert!(
+            same_log_report.incidents.iter().all(|incident| incident.id != "twin"),
+            "{}",
+            same_log_report.headline
+        );
     }
 }

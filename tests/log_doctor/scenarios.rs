@@ -108,5 +108,8 @@ fn each_scenario_log_gets_the_expected_verdict_and_top_incident() {
 fn a_failed_fast_join_that_recovers_asks_to_check_the_ring() {
     let log_report = analyze_log(&run_scenario("all-at-once-late-dns").0);
     let top_incident = &log_report.incidents[0];
-    assert_eq!((log_report.verdict, top_incident.id.as_str(), top_incident.asks_rings), (Urgency::Look, "few", true));
+    assert_eq!(
+        (log_report.verdict, top_incident.id.as_str(), top_incident.asks_rings),
+        (Urgency::Look, "few", true)
+    );
 }

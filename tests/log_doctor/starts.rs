@@ -4,7 +4,7 @@
 
 use ringside::doctor::finding::Urgency;
 
-use crate::{assert_report, analyze_log, summary_text};
+use crate::{analyze_log, assert_report, summary_text};
 
 /// Each case is a log text, the ID of its most urgent incident, and the facts that the summary must mention.
 #[track_caller]
@@ -105,7 +105,11 @@ fn storage_that_cannot_be_written_needs_action() {
     assert_cases(
         Urgency::Act,
         &[
-            (&failed_flush_line("mkdir fake: permission denied"), "H60", &["common.storage.filesystem.chunks_directory"]),
+            (
+                &failed_flush_line("mkdir fake: permission denied"),
+                "H60",
+                &["common.storage.filesystem.chunks_directory"],
+            ),
             (&failed_flush_line("AccessDenied: Access Denied"), "H60", &["credentials"]),
             (
                 "level=error msg=\"failed to flush user\" err=\"RequestCanceled: request context canceled\\ncaused by: context deadline exceeded\"",
@@ -231,10 +235,12 @@ fn a_process_that_sees_its_own_entry_as_unhealthy_has_a_short_timeout() {
             ),
         )
     };
-    let own_entry_unhealthy =
-        start.clone() + &failed_push_line(20, "10.0.0.3:9095") + &failed_push_line(90, "10.0.0.1:9095,10.0.0.3:9095");
+    let own_entry_unhealthy = start.clone()
+        + &failed_push_line(20, "10.0.0.3:9095")
+        + &failed_push_line(90, "10.0.0.1:9095,10.0.0.3:9095");
     assert_cases(Urgency::Act, &[(&own_entry_unhealthy, "time-out", &["loki-3", "heartbeat_timeout"])]);
-    let other_entry_unhealthy = start + &failed_push_line(20, "10.0.0.1:9095") + &failed_push_line(90, "10.0.0.1:9095");
+    let other_entry_unhealthy =
+        start + &failed_push_line(20, "10.0.0.1:9095") + &failed_push_line(90, "10.0.0.1:9095");
     assert!(analyze_log(&other_entry_unhealthy).incidents.iter().all(|incident| incident.id != "time-out"));
 }
 
@@ -277,7 +283,8 @@ fn a_stop_in_the_middle_of_a_replay_points_at_the_liveness_probe() {
         )
     };
     assert_cases(Urgency::Look, &[(&log(""), "stopped", &["10:01:12", "startupProbe"])]);
-    let replay_end_line = "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
+    let replay_end_line =
+        "ts=2026-11-22T10:00:02Z level=info msg=\"WAL segment recovery finished\" elapsed=2s\n";
     assert!(!summary_text(&analyze_log(&log(replay_end_line))).contains("startupProbe"));
 }
 

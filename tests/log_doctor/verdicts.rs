@@ -4,7 +4,7 @@
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::LogReport;
 
-use crate::{count_matched_lines, only_incident, analyze_in_chunks, analyze_log};
+use crate::{analyze_in_chunks, analyze_log, count_matched_lines, only_incident};
 
 /// A log line at `seconds` after 10:00.
 fn log_line(seconds: u32, rest: &str) -> String {
@@ -61,7 +61,10 @@ fn a_join_that_reached_only_one_node_is_suspicious() {
         format!("[pod/loki-{pod}/loki] {line}")
     };
     assert_ne!(analyze_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0))).verdict, Urgency::Act);
-    assert_eq!(analyze_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict, Urgency::Act);
+    assert_eq!(
+        analyze_log(&(joined(0, 1) + &joined(1, 1) + &no_ring(0) + &no_ring(1))).verdict,
+        Urgency::Act
+    );
 }
 
 #[test]
@@ -171,7 +174,11 @@ fn a_process_that_is_killed_again_and_again_needs_action() {
     ];
     let recovered_report = read_timed_lines(&once);
     assert_eq!(recovered_report.verdict, Urgency::Look);
-    assert!(recovered_report.headline.contains("10:01:30") && recovered_report.headline.contains("10:01:39"), "{}", recovered_report.headline);
+    assert!(
+        recovered_report.headline.contains("10:01:30") && recovered_report.headline.contains("10:01:39"),
+        "{}",
+        recovered_report.headline
+    );
     let twice: Vec<_> = once
         .into_iter()
         .chain([(200, ROUTINE), (210, START), (215, "level=info msg=\"Loki started\"")])

@@ -47,7 +47,12 @@ fn caddy_proxies_ring_endpoints_and_nothing_else() {
     }
     for (tenant, status) in [("missing", 404), ("broken", 500)] {
         let response = send(&proxy, "GET /memberlist", &[("X-Scope-OrgID", tenant)]);
-        assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{}", response.body);
+        assert_eq!(
+            (response.status, response.allowed_origin()),
+            (status, Some(WEB_UI_ORIGIN)),
+            "{}",
+            response.body
+        );
     }
     let request_count = upstream.requests().len();
     for line in

@@ -49,7 +49,8 @@ fn traefik_snippet_routes_only_get_requests_for_ring_endpoints() {
     for with_auth in [false, true] {
         let http = parse_yaml(&cors::traefik_snippet(&origin, &upstream, with_auth))["http"].clone();
         let rule = http["routers"]["ringside"]["rule"].as_str().unwrap();
-        let paths: Vec<_> = rings_and_memberlist().map(|endpoint| format!("Path(`{}`)", endpoint.path)).collect();
+        let paths: Vec<_> =
+            rings_and_memberlist().map(|endpoint| format!("Path(`{}`)", endpoint.path)).collect();
         let (conditions, path_conditions) = rule.split_once(" && ( ").unwrap();
         assert_eq!(
             conditions,

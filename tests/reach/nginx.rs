@@ -112,7 +112,10 @@ fn the_charts_gateway_requires_the_password_except_for_preflights() {
         "the page sees that a password is wanted"
     );
     let response = get(&proxy, "/ring", &[AUTH_HEADER]);
-    assert_eq!((response.status, &*response.body, response.allowed_origin()), (200, RING_PAGE, Some(WEB_UI_ORIGIN)));
+    assert_eq!(
+        (response.status, &*response.body, response.allowed_origin()),
+        (200, RING_PAGE, Some(WEB_UI_ORIGIN))
+    );
     assert_eq!(response.header("access-control-allow-headers"), None);
     assert_eq!(get(&proxy, "/loki/api/v1/push", &[AUTH_HEADER]).allowed_origin(), None);
 }
@@ -126,7 +129,12 @@ fn error_responses_also_have_cors_headers() {
     ] {
         for (tenant, status) in [("missing", 404), ("broken", 500)] {
             let response = get(&proxy, "/memberlist", &[AUTH_HEADER, ("X-Scope-OrgID", tenant)]);
-            assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{}", response.body);
+            assert_eq!(
+                (response.status, response.allowed_origin()),
+                (status, Some(WEB_UI_ORIGIN)),
+                "{}",
+                response.body
+            );
         }
     }
 }
@@ -188,7 +196,8 @@ fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a
 #[test]
 fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
     let dead_upstream = Origin::parse("http://127.0.0.1:9").unwrap();
-    let proxy = Proxy::start_nginx("gone", &cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &dead_upstream, true).text);
+    let proxy =
+        Proxy::start_nginx("gone", &cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &dead_upstream, true).text);
     let response = preflight(&proxy, "/memberlist");
     assert_eq!((response.status, response.allowed_origin()), (204, Some(WEB_UI_ORIGIN)));
     assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));

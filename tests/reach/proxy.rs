@@ -21,7 +21,11 @@ pub(crate) struct Proxy {
 impl Proxy {
     /// Starts `program`, which `make` installs. `configure` completes the command line, given the directory
     /// and the port.
-    pub(crate) fn start(program: &str, test_name: &str, configure: impl Fn(&mut Command, &Path, u16)) -> Self {
+    pub(crate) fn start(
+        program: &str,
+        test_name: &str,
+        configure: impl Fn(&mut Command, &Path, u16),
+    ) -> Self {
         let path = std::env::var_os("PATH").unwrap_or_default();
         let folders = std::env::split_paths(&path).chain(SERVER_DIRS.iter().map(PathBuf::from));
         let binary = folders.map(|folder| folder.join(program)).find(|binary| binary.is_file());
@@ -59,7 +63,8 @@ impl Proxy {
             for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"] {
                 let _ = writeln!(text, "{kind}_temp_path {};", path(kind));
             }
-            let _ = write!(text, "{}\n}}\n", http_config.replace(LISTEN_ADDRESS, &format!("127.0.0.1:{port}")));
+            let _ =
+                write!(text, "{}\n}}\n", http_config.replace(LISTEN_ADDRESS, &format!("127.0.0.1:{port}")));
             std::fs::write(folder.join("nginx.conf"), text).unwrap();
             let error_log = folder.join("error.log");
             command.arg("-p").arg(folder).arg("-c").arg(folder.join("nginx.conf")).arg("-e").arg(error_log);

@@ -68,7 +68,8 @@ fn every_page_is_relayed_unchanged_with_only_the_allowed_headers() {
 fn only_accept_tenant_and_authorization_headers_reach_loki() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
-    let forwarded_headers = [("Authorization", "Basic YTpi"), ("X-Scope-OrgID", "t"), ("Accept", "application/json")];
+    let forwarded_headers =
+        [("Authorization", "Basic YTpi"), ("X-Scope-OrgID", "t"), ("Accept", "application/json")];
     let dropped_headers = [
         ("Cookie", "session=1"),
         ("Referer", WEB_UI_ORIGIN),
@@ -94,7 +95,10 @@ fn lokis_errors_are_proxied_with_cors_headers() {
         [("missing", 404, "value not found"), ("broken", 500, "too many unhealthy instances in the ring")]
     {
         let response = relay.send("GET /memberlist", &[("X-Scope-OrgID", tenant)]);
-        assert_eq!((response.status, &*response.body, response.allowed_origin()), (status, body, Some(WEB_UI_ORIGIN)));
+        assert_eq!(
+            (response.status, &*response.body, response.allowed_origin()),
+            (status, body, Some(WEB_UI_ORIGIN))
+        );
     }
 }
 
@@ -120,8 +124,16 @@ fn refused_requests_never_reach_loki() {
         ("GET /ring?tokens=true&forget=a", 400),
     ] {
         let response = relay.send(request_line, &[]);
-        assert_eq!((response.status, response.allowed_origin()), (status, Some(WEB_UI_ORIGIN)), "{request_line}");
-        assert!(response.body.is_empty() || response.body.starts_with("ringside relay: "), "{}", response.body);
+        assert_eq!(
+            (response.status, response.allowed_origin()),
+            (status, Some(WEB_UI_ORIGIN)),
+            "{request_line}"
+        );
+        assert!(
+            response.body.is_empty() || response.body.starts_with("ringside relay: "),
+            "{}",
+            response.body
+        );
     }
     for target in HOSTILE_TARGETS {
         let response = relay.send(&format!("GET {target}"), &[]);
@@ -180,7 +192,10 @@ fn stalled_clients_hold_at_most_four_responses() {
         (stream, String::from_utf8(status_line.to_vec()).unwrap())
     };
     let mut stalled_requests: Vec<_> = (0..4).map(|_| open_stalled_request()).collect();
-    assert!(stalled_requests.iter().all(|(_, status_line)| status_line == "HTTP/1.1 200"), "{stalled_requests:?}");
+    assert!(
+        stalled_requests.iter().all(|(_, status_line)| status_line == "HTTP/1.1 200"),
+        "{stalled_requests:?}"
+    );
     assert_eq!(open_stalled_request().1, "HTTP/1.1 503");
     assert_eq!(upstream.requests().len(), 4, "Loki isn't asked for what there is no room for");
     stalled_requests.pop();
@@ -200,10 +215,13 @@ fn preflights_are_answered_without_loki() {
     assert_eq!(response.header("access-control-allow-headers"), Some("Authorization, X-Scope-OrgID"));
     assert_eq!(response.header("access-control-allow-methods"), Some("GET"));
     assert_eq!(response.header("access-control-allow-private-network"), None);
-    let private_network_headers = [&preflight_headers[..], &[("Access-Control-Request-Private-Network", "true")]].concat();
+    let private_network_headers =
+        [&preflight_headers[..], &[("Access-Control-Request-Private-Network", "true")]].concat();
     let response = relay.send("OPTIONS /ring", &private_network_headers);
     assert_eq!(response.header("access-control-allow-private-network"), Some("true"));
-    let foreign_origin_headers = [&private_network_headers[..], &[("Host", &*relay.0.address), ("Origin", "https://evil.example")]].concat();
+    let foreign_origin_headers =
+        [&private_network_headers[..], &[("Host", &*relay.0.address), ("Origin", "https://evil.example")]]
+            .concat();
     assert_eq!(send_request(&relay.0.address, "OPTIONS /ring", &foreign_origin_headers).status, 403);
     assert_eq!(relay.send("OPTIONS /ring", &[("Access-Control-Request-Method", "POST")]).status, 405);
     assert_eq!(upstream.requests(), [""; 0]);

@@ -67,7 +67,10 @@ fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires(
         ] {
             let response = get(path, &[]);
             assert_eq!((response.status, &*response.body), (status, body), "{site} {path}");
-            assert!(response.header("content-type").unwrap_or_default().starts_with(mime_type), "{site} {path}");
+            assert!(
+                response.header("content-type").unwrap_or_default().starts_with(mime_type),
+                "{site} {path}"
+            );
             assert_eq!(
                 response.header("cache-control").unwrap().contains("immutable"),
                 is_immutable,
@@ -89,7 +92,10 @@ fn a_folder_and_an_archive_are_served_with_the_headers_that_the_manual_requires(
 fn cluster_redirect_lists_each_loki_and_they_are_proxied_without_cors() {
     let upstreams = [FakeLoki::start(), FakeLoki::start()];
     let prefixed_upstream = format!("{}/pods/loki-1:3100/proxy", upstreams[1].origin);
-    let server = start_server(&write_sites("with-loki")[0], &[&upstreams[0].origin, &prefixed_upstream, &prefixed_upstream]);
+    let server = start_server(
+        &write_sites("with-loki")[0],
+        &[&upstreams[0].origin, &prefixed_upstream, &prefixed_upstream],
+    );
     let host = ("Host", &*server.address);
     let same_origin_headers = [host, ("Sec-Fetch-Site", "same-origin")];
     let redirect = send_request(&server.address, "GET /cluster", &[host]);

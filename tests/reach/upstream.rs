@@ -107,7 +107,8 @@ pub(crate) fn send_request(address: &str, request_line: &str, headers: &[(&str, 
     let mut response_bytes = Vec::new();
     stream.read_to_end(&mut response_bytes).unwrap();
     let response_text = String::from_utf8(response_bytes).unwrap();
-    let (head, body) = response_text.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {response_text:?}"));
+    let (head, body) =
+        response_text.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {response_text:?}"));
     RawResponse { status: head[9..12].parse().unwrap(), head: head.to_owned(), body: body.to_owned() }
 }
 

@@ -20,6 +20,11 @@ pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
     path.trim_end_matches("/mod").trim_end_matches("/main").split('/').collect()
 }
 
+/// Unit tests may use any module.
+pub(crate) fn without_unit_tests(source: &str) -> &str {
+    source.split("\nmod tests {").next().unwrap()
+}
+
 /// Every path that starts with `crate`, `super` or `self`, resolved from the crate's root, with its line
 /// number.
 pub(crate) fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, ModulePath<'a>)> {
@@ -34,7 +39,7 @@ pub(crate) fn file_graph(files: &Files) -> DependencyGraph<'_> {
     let modules: BTreeMap<_, _> = files
         .iter()
         .filter(|(path, _)| path.starts_with("src/") && !path.starts_with("src/compat/"))
-        .map(|(path, text)| (module_of(path), tokenize(text.split("\nmod tests {").next().unwrap())))
+        .map(|(path, text)| (module_of(path), tokenize(without_unit_tests(text))))
         .collect();
     let mut reexports = BTreeMap::new();
     for (module, tokens) in &modules {

@@ -13,7 +13,9 @@ pub(crate) fn tokenize(source: &str) -> Vec<Token<'_>> {
         let (len, is_code) = match comment_or_literal_len(rest) {
             Some(len) => (len, false),
             None if rest.starts_with("::") => (2, true),
-            None if is_identifier_char(first_char) => (rest.find(|c| !is_identifier_char(c)).unwrap_or(rest.len()), true),
+            None if is_identifier_char(first_char) => {
+                (rest.find(|c| !is_identifier_char(c)).unwrap_or(rest.len()), true)
+            }
             None => (first_char.len_utf8(), !first_char.is_whitespace()),
         };
         let (text, after) = rest.split_at(len);
@@ -32,7 +34,8 @@ pub(crate) fn is_identifier_char(c: char) -> bool {
 
 /// The length of the comment or literal that `text` starts with.
 fn comment_or_literal_len(text: &str) -> Option<usize> {
-    let after_raw_prefix = text.trim_start_matches(['b', 'c']).strip_prefix('r').map(|rest| rest.trim_start_matches('#'));
+    let after_raw_prefix =
+        text.trim_start_matches(['b', 'c']).strip_prefix('r').map(|rest| rest.trim_start_matches('#'));
     if text.starts_with("//") {
         Some(text.find('\n').unwrap_or(text.len()))
     } else if text.starts_with("/*") {

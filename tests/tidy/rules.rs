@@ -42,7 +42,10 @@ fn no_file_contains_a_machine_specific_path() {
 
 #[test]
 fn a_browser_crate_is_caught_outside_the_web_ui() {
-    assert_eq!(find_browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(), 2);
+    assert_eq!(
+        find_browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(),
+        2
+    );
     assert_no_violations(find_browser_crates("src/main.rs", "use wasm_bindgen::prelude::*;"));
 }
 

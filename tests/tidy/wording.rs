@@ -25,9 +25,11 @@ const BANNED_PHRASES: [(&[&str], &str); 7] = [
 #[test]
 fn no_text_contains_a_banned_phrase() {
     let is_checked = |path: &str| {
-        let is_in_checked_folder = ["src/", "docs/", "content/", "public/"].iter().any(|folder| path.starts_with(folder));
+        let is_in_checked_folder =
+            ["src/", "docs/", "content/", "public/"].iter().any(|folder| path.starts_with(folder));
         let is_test = path.contains("/tests") || path.ends_with("_tests.rs") || path.contains("/samples/");
-        !is_test && (is_in_checked_folder || path == "index.html" || path.ends_with(".md") && !path.contains('/'))
+        !is_test
+            && (is_in_checked_folder || path == "index.html" || path.ends_with(".md") && !path.contains('/'))
     };
     let files = text_files().into_iter().filter(|(path, _)| is_checked(path));
     assert_no_violations(files.flat_map(|(path, text)| find_violations(&path, &text)));
@@ -45,7 +47,9 @@ fn find_violations(path: &str, text: &str) -> Vec<String> {
     for (index, line) in text.lines().enumerate() {
         let lowercase_line = line.to_lowercase();
         for (phrases, suggestion) in &BANNED_PHRASES {
-            for phrase in phrases.iter().filter(|phrase| contains_phrase(&lowercase_line, &phrase.to_lowercase())) {
+            for phrase in
+                phrases.iter().filter(|phrase| contains_phrase(&lowercase_line, &phrase.to_lowercase()))
+            {
                 violations.push(format!(
                     "{path}:{}: \"{phrase}\" ({suggestion}): {}",
                     index + 1,

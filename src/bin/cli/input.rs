@@ -108,7 +108,8 @@ impl RingSettingsArgs {
     /// Overrides the assumptions with the settings from the command line.
     pub(crate) fn override_assumptions(&self, mut assumptions: RingAssumptions) -> RingAssumptions {
         if let Some(replication_factor) = self.rf {
-            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (replication_factor.into(), true);
+            (assumptions.ring.replication_factor, assumptions.is_factor_known) =
+                (replication_factor.into(), true);
         }
         if self.zone_aware {
             (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) = (true, true);
@@ -124,7 +125,10 @@ impl RingSettingsArgs {
     pub(crate) fn set_evaluation_time(&self, pages: &mut ProcessPages) {
         pages.at.get_or_insert_with(system_now);
         if let Some(now) = self.now {
-            pages.evaluate_at(now, self.override_assumptions(RingAssumptions::default()).ring.heartbeat_timeout);
+            pages.evaluate_at(
+                now,
+                self.override_assumptions(RingAssumptions::default()).ring.heartbeat_timeout,
+            );
         }
     }
 }

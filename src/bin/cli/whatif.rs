@@ -134,8 +134,8 @@ impl WhatifCommand {
                 };
                 let run_index = (index % runs_per_job) as u32;
                 let sample = job.run(query.seed, run_index..run_index + 1)?.pop().unwrap_or_default();
-                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job][run_index as usize] =
-                    sample;
+                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job]
+                    [run_index as usize] = sample;
                 if shows_progress {
                     // Failing to write the progress must not stop the computation.
                     let _ =

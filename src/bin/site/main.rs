@@ -93,7 +93,9 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
             order::reorder_modules(&dist)?;
             cache_busting::hash_file_names(&dist)?;
             pack::precompress(&dist)?;
-            keep.map_or(Ok(()), |previous_dist| cache_busting::copy_previous_hashed_files(&dist, &previous_dist))?;
+            keep.map_or(Ok(()), |previous_dist| {
+                cache_busting::copy_previous_hashed_files(&dist, &previous_dist)
+            })?;
         }
         Command::Single { dist, out, attributes } => single_file::write(&dist, &out, &attributes)?,
         Command::Package { dist, out, address } => package::write(&dist, &out, address.as_deref())?,

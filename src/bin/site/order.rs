@@ -95,8 +95,8 @@ fn order_by_similarity(bodies: &[&[u8]]) -> Vec<usize> {
         for &ngram in &ngrams_by_function[next_function] {
             // Each n-gram counts once, from its latest occurrence, so only the weight that it has lost since
             // then is added. Rare n-grams count more.
-            let lost_weight =
-                1.0 - weight_after(position - std::mem::replace(&mut last_position_by_ngram[ngram], position));
+            let lost_weight = 1.0
+                - weight_after(position - std::mem::replace(&mut last_position_by_ngram[ngram], position));
             let gain = lost_weight * inverse_power(shared_ngrams[ngram].len(), 10);
             shared_ngrams[ngram].iter().for_each(|(_, other)| scores[*other] += gain * weights[*other]);
         }

@@ -5,8 +5,7 @@ use maud::{Markup, Render, html};
 use ringside::plan::{PlanError, PlanHtml, PlanRequest};
 use ringside::whatif::SITE_PLACEHOLDER;
 
-use crate::learn::page_layout::{PageHead, PageLayout};
-use crate::whatif::WasmPaths;
+use crate::learn::page_layout::{PageHead, PageLayout, WasmPaths};
 
 /// The name of this page in the list of "What if" questions, and its file stem.
 pub(crate) const NAME: &str = "plan";

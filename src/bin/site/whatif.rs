@@ -12,7 +12,7 @@ use ringside::whatif::{
     SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 
-use crate::learn::page_layout::{PageHead, PageLayout, Section};
+use crate::learn::page_layout::{PageHead, PageLayout, Section, WasmPaths};
 use crate::pack::{self, PackError};
 use crate::{plan, questions};
 
@@ -60,24 +60,6 @@ pub(crate) fn write(dist: &Path, base_url: Option<&str>) -> Result<(), WhatIfPag
         results.collect::<Result<BTreeMap<_, _>, WhatIfPageError>>()
     })?;
     Ok(save("index", questions::render_index_page(&layout, &headlines))?)
-}
-
-/// The paths of the web UI's WASM module and its JavaScript glue, relative to `whatif/`.
-pub(crate) struct WasmPaths {
-    pub(crate) glue: Option<String>,
-    pub(crate) module: Option<String>,
-}
-
-impl WasmPaths {
-    /// Reads the paths from the `index.html` that Trunk built, which is the only place that has the hashed
-    /// file names.
-    fn from_index(index_html: &str) -> Self {
-        let path_from_attribute = |attribute: &str| {
-            let (_, value) = index_html.split_once(&format!("{attribute}=\""))?;
-            Some(format!("../{}", value.split('"').next()?.trim_start_matches("./")))
-        };
-        Self { glue: path_from_attribute("data-js"), module: path_from_attribute("data-wasm") }
-    }
 }
 
 /// Returns the HTML of a question's page, and the headline of its answer.

@@ -104,7 +104,9 @@ pub fn is_relayed(address: &str) -> bool {
     let is_segment =
         |segment: &str| !matches!(segment, "" | "." | "..") && segment.chars().all(is_segment_char);
     let is_ring_path = |path: &str| RING_PATHS.iter().any(|ring_path| path.ends_with(ring_path.path));
-    address.strip_prefix(RELAY_PREFIX).is_some_and(|path| path.split('/').all(is_segment) && is_ring_path(path))
+    address
+        .strip_prefix(RELAY_PREFIX)
+        .is_some_and(|path| path.split('/').all(is_segment) && is_ring_path(path))
 }
 
 /// A display name for the process at `address`: its host, plus its path unless that is `/ring`. Behind

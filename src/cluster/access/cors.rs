@@ -293,7 +293,8 @@ fn request_target_regex() -> String {
 /// A regular expression for a query string that is empty or has only harmless parameters, which excludes
 /// `deleteMessages`. Nothing in the expression needs escaping inside quotes.
 fn query_regex() -> String {
-    let names: BTreeSet<_> = rings_and_memberlist().flat_map(EndpointPath::allowed_parameters).copied().collect();
+    let names: BTreeSet<_> =
+        rings_and_memberlist().flat_map(EndpointPath::allowed_parameters).copied().collect();
     let names = names.into_iter().collect::<Vec<_>>().join("|");
     format!(r"(\?(({names})=[A-Za-z0-9/%._-]*(&|$))*)?")
 }
@@ -339,7 +340,9 @@ mod tests {
 
     #[test]
     fn headers_are_allowed_only_with_auth() {
-        for (without_auth, with_auth) in example_snippets(false)[1..6].iter().zip(&example_snippets(true)[1..6]) {
+        for (without_auth, with_auth) in
+            example_snippets(false)[1..6].iter().zip(&example_snippets(true)[1..6])
+        {
             assert!(!without_auth.text.contains("Authorization"), "{}", without_auth.text);
             assert!(with_auth.text.contains(ALLOWED_HEADERS), "{}", with_auth.text);
         }

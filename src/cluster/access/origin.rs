@@ -51,7 +51,8 @@ impl Origin {
         if text.contains('@') {
             return Err(OriginError::User);
         }
-        let (scheme, rest) = text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate_for_error(text)))?;
+        let (scheme, rest) =
+            text.split_once("://").ok_or_else(|| OriginError::Scheme(truncate_for_error(text)))?;
         let is_https = match &*scheme.to_ascii_lowercase() {
             "http" => false,
             "https" => true,
@@ -67,8 +68,9 @@ impl Origin {
             None => (rest, None),
         };
         let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate_for_error(host)))?;
-        let port =
-            port.map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate_for_error(port)))).transpose()?;
+        let port = port
+            .map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate_for_error(port))))
+            .transpose()?;
         let default_port = if is_https { 443 } else { 80 };
         Ok(Self { is_https, host, port: port.filter(|&port| port != default_port) })
     }

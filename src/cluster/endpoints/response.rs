@@ -20,7 +20,8 @@ pub fn split_responses(text: &str) -> impl Iterator<Item = &str> {
         if heading_offset <= start || text[start..heading_offset].trim_start().is_empty() {
             heading_offset = next_heading_offset(text, start);
         }
-        let end = next_response_offset(&text[start..heading_offset]).map_or(heading_offset, |end| start + end);
+        let end =
+            next_response_offset(&text[start..heading_offset]).map_or(heading_offset, |end| start + end);
         let response = &text[start..end];
         start = end;
         Some(response)
@@ -167,7 +168,10 @@ mod tests {
         assert_eq!(count(&with_request.repeat(3)), 3);
         let curl = "HTTP/1.1 200 OK\r\nDate: x\r\n\r\n{\"a\":{\"b\":1}}";
         let not_ready = "HTTP/1.1 503 Service Unavailable\r\n\r\nIngester not ready: x\n";
-        assert_eq!(split_responses(&format!("{curl}{not_ready}{curl}")).collect::<Vec<_>>(), [curl, not_ready, curl]);
+        assert_eq!(
+            split_responses(&format!("{curl}{not_ready}{curl}")).collect::<Vec<_>>(),
+            [curl, not_ready, curl]
+        );
         assert_eq!(
             split_responses("{\"a\":[{},{}]}\n{\"b\":1}# HELP x\nx{a=\"b\"} 1\n# HELP y\n")
                 .collect::<Vec<_>>()
@@ -200,7 +204,8 @@ mod tests {
         assert_eq!((named.name, named.body, named.is_ok()), (Some("loki-1"), "{\"a\":1}", true));
         for heading in ["== loki-1 ==", "# loki-1", "loki-1:", "--- loki-1"] {
             let responses = format!("{heading}\n{{\"a\":1}}{heading}\n{{\"a\":2}}\n");
-            let names: Vec<_> = split_responses(&responses).map(|response| SavedResponse::parse(response).name).collect();
+            let names: Vec<_> =
+                split_responses(&responses).map(|response| SavedResponse::parse(response).name).collect();
             assert_eq!(names, [Some("loki-1"); 2], "{heading}");
         }
         let failed = SavedResponse::parse(

@@ -130,12 +130,19 @@ pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Dura
                 new_index += 1;
             }
             Ordering::Equal => {
-                diff_entry(&old_entries[old_index], &new_entries[new_index], |kind| push(&new_entries[new_index].id, kind));
-                if let Some(kind) = heartbeat_change(old.heartbeat(old_index), new.heartbeat(new_index), max_heartbeat_gap) {
+                diff_entry(&old_entries[old_index], &new_entries[new_index], |kind| {
+                    push(&new_entries[new_index].id, kind)
+                });
+                if let Some(kind) =
+                    heartbeat_change(old.heartbeat(old_index), new.heartbeat(new_index), max_heartbeat_gap)
+                {
                     push(&new_entries[new_index].id, kind);
                 }
                 if old.state(old_index) != new.state(new_index) {
-                    push(&new_entries[new_index].id, ChangeKind::State { from: old.state(old_index), to: new.state(new_index) });
+                    push(
+                        &new_entries[new_index].id,
+                        ChangeKind::State { from: old.state(old_index), to: new.state(new_index) },
+                    );
                 }
                 (old_index, new_index) = (old_index + 1, new_index + 1);
             }

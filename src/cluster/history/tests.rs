@@ -113,7 +113,9 @@ fn frames_of_a_large_ring_share_their_tokens() {
     }
     assert!(initial_bytes > 2_000_000, "{initial_bytes}");
     assert!(history.memory_bytes() < initial_bytes + 2_000 * 10_300, "{}", history.memory_bytes());
-    assert!(history.frames().all(|frame| Arc::ptr_eq(&frame.roster, &history.latest_frame().unwrap().roster)));
+    assert!(
+        history.frames().all(|frame| Arc::ptr_eq(&frame.roster, &history.latest_frame().unwrap().roster))
+    );
 }
 
 #[test]

@@ -90,8 +90,9 @@ mod tests {
                       d7886598dbe2   grafana/loki:3.5.0   \"/usr/bin/loki -conf…\"   3 hours ago   Exited (137) 2 minutes ago              loki-2\n\
                       0f3d9b6a1c55   grafana/grafana      \"/run.sh\"                3 hours ago   Exited (1) 2 hours ago                  grafana\n";
         let down_reason = |code: &str| Some(format!("exited with code {code}"));
-        let expected =
-            |cli| [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down_reason("137"), Some(cli))];
+        let expected = |cli| {
+            [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down_reason("137"), Some(cli))]
+        };
         assert_eq!(summarize(docker), expected(PlatformCli::Docker));
         assert_eq!(summarize(&format!("$ podman ps -a\n{docker}")), expected(PlatformCli::Podman));
         assert_eq!(

@@ -66,7 +66,9 @@ impl DescribeParser {
     fn parse_pod_field(&mut self, key: &str, value: &str) {
         let Some(pod) = self.pods.last_mut() else { return };
         match key {
-            "Namespace" => pod.place.namespace = Some(value.to_owned()).filter(|name| is_valid_namespace(name)),
+            "Namespace" => {
+                pod.place.namespace = Some(value.to_owned()).filter(|name| is_valid_namespace(name))
+            }
             "IP" => pod.ip = Some(value.to_owned()).filter(|ip| ip.parse::<IpAddr>().is_ok()),
             "Status" if value != "Running" => {
                 pod.is_down = Some(value.split_whitespace().next().unwrap_or("down").to_owned());
@@ -87,7 +89,9 @@ impl DescribeParser {
                 key.clone_into(&mut self.state_heading);
             }
             "Reason" if self.state_heading == "State" => container.reason = Some(value.to_owned()),
-            "Reason" if self.state_heading == "Last State" => container.last_termination_reason = Some(value.to_owned()),
+            "Reason" if self.state_heading == "Last State" => {
+                container.last_termination_reason = Some(value.to_owned())
+            }
             "Exit Code" if !self.state_heading.is_empty() => container.exit_code = Some(value.to_owned()),
             "Ready" => {
                 container.is_ready = value == "True";

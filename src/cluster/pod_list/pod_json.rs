@@ -109,7 +109,8 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 
 fn to_listed_pod(KubePod { metadata, status, .. }: KubePod) -> ListedPod {
     let unfinished_init_containers = status.init_container_statuses.into_iter().filter(|init| !init.ready);
-    let containers: Vec<_> = unfinished_init_containers.chain(status.container_statuses).map(to_container_info).collect();
+    let containers: Vec<_> =
+        unfinished_init_containers.chain(status.container_statuses).map(to_container_info).collect();
     let phase = if status.reason.is_empty() { status.phase } else { status.reason };
     let mut pod = ListedPod {
         name: metadata.name,
@@ -170,6 +171,9 @@ mod tests {
             summarize(&format!(r#""phase":"Running","containerStatuses":[{starting}]"#)),
             (None, None, true)
         );
-        assert_eq!(parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().len(), 1);
+        assert_eq!(
+            parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().len(),
+            1
+        );
     }
 }

@@ -83,7 +83,8 @@ fn parse_row(line: &str, columns: ColumnIndices, platform: &Platform) -> Option<
     }
     let is_down = !matches!(status, "Running" | "Terminating" | "Unknown" | "NotReady");
     let name = cells.get(columns.name)?;
-    let namespace = columns.namespace.and_then(|index| cells.get(index)).filter(|name| is_valid_namespace(name));
+    let namespace =
+        columns.namespace.and_then(|index| cells.get(index)).filter(|name| is_valid_namespace(name));
     Some(Some(ListedPod {
         name: name.strip_prefix("pod/").unwrap_or(name).to_owned(),
         is_down: is_down.then(|| status.to_owned()),

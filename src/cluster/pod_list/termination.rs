@@ -40,8 +40,11 @@ impl ContainerInfo {
 /// Records on `pod` why it is down or, if it is running, why it last terminated.
 pub(super) fn apply_container_states(pod: &mut ListedPod, containers: &[ContainerInfo]) {
     let down_containers = || containers.iter().filter(|container| container.is_down);
-    let failed_container = down_containers().find(|container| !container.is_waiting_for_setup()).or_else(|| down_containers().next());
-    let has_restarted = |container: &&ContainerInfo| !container.is_down && container.last_termination_reason.is_some();
+    let failed_container = down_containers()
+        .find(|container| !container.is_waiting_for_setup())
+        .or_else(|| down_containers().next());
+    let has_restarted =
+        |container: &&ContainerInfo| !container.is_down && container.last_termination_reason.is_some();
     let (container, reason) =
         match failed_container.and_then(|container| Some((container, container.termination_reason()?))) {
             Some((container, reason)) => {

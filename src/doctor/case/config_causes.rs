@@ -30,7 +30,10 @@ pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)])
 }
 
 /// Explains an incident by a config finding that the catalogue links to it.
-fn explain_by_config_finding(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
+fn explain_by_config_finding(
+    incident: &Incident,
+    configs: &[(&str, &ConfigReport)],
+) -> Option<ConfigExplanation> {
     let findings = || {
         configs.iter().flat_map(|(name, config)| config.findings.iter().map(move |finding| (*name, finding)))
     };

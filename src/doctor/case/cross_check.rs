@@ -129,8 +129,11 @@ fn check_replication_factor(
         return None;
     }
     // With an even replication factor, a query needs one ingester fewer than a push.
-    let requests =
-        if query_quorum(instance_count, replication_factor) == required_count { "Pushes and queries" } else { "Pushes" };
+    let requests = if query_quorum(instance_count, replication_factor) == required_count {
+        "Pushes and queries"
+    } else {
+        "Pushes"
+    };
     let (severity, consequence) = match instance_count.checked_sub(required_count) {
         None => (Severity::Act, "so they fail".to_owned()),
         Some(0) => (Severity::Look, "so one more loss breaks them".to_owned()),
@@ -192,7 +195,11 @@ fn check_zones(
         ConfigValue::Bool(true) => {
             let replication_factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
             (zones.len() < replication_factor).then(|| {
-                build_finding("RING-ZONES/few", None, &[("factor", &replication_factor), ("zones", &zone_count_text)])
+                build_finding(
+                    "RING-ZONES/few",
+                    None,
+                    &[("factor", &replication_factor), ("zones", &zone_count_text)],
+                )
             })
         }
         ConfigValue::Bool(false) if zones.len() > 1 => {
@@ -242,8 +249,12 @@ fn check_token_count(
     });
     let (id, instance) = mismatch?;
     let actual_count = instance.tokens.len();
-    let args: &TemplateArgs<'_> =
-        &[("who", &config_subject(named_config)), ("wanted", &expected_count), ("id", id), ("found", &actual_count)];
+    let args: &TemplateArgs<'_> = &[
+        ("who", &config_subject(named_config)),
+        ("wanted", &expected_count),
+        ("id", id),
+        ("found", &actual_count),
+    ];
     Some(build_finding("RING-TOKENS", None, args))
 }
 
@@ -402,9 +413,11 @@ mod tests {
         for (case, config) in configs {
             let mut snapshot = format!("## {}\n", config.trim_end().replace('\n', "; "));
             let config = examine(&config).unwrap();
-            for (name, page) in
-                [("3 ingesters", HEALTHY_PAGE), ("1 ingester", SINGLE_INGESTER_PAGE), ("1 restarted", RESTARTED_PAGE)]
-            {
+            for (name, page) in [
+                ("3 ingesters", HEALTHY_PAGE),
+                ("1 ingester", SINGLE_INGESTER_PAGE),
+                ("1 restarted", RESTARTED_PAGE),
+            ] {
                 let page = ring::parse(page).unwrap();
                 let ring = RingObservation { page: &page, now: page.now.unwrap(), is_calm: true };
                 for log in [None, Some(&log_with_join), Some(&log_with_label)] {
@@ -437,7 +450,10 @@ mod tests {
     #[test]
     fn missing_zones_are_reported() {
         let zone_aware_config = "common:\n  ring: {zone_awareness_enabled: true, instance_availability_zone: a, kvstore: {store: memberlist}}\n";
-        assert_eq!(triggered_rules(zone_aware_config, Some(HEALTHY_PAGE), None), [("RING-ZONES", Severity::Act)]);
+        assert_eq!(
+            triggered_rules(zone_aware_config, Some(HEALTHY_PAGE), None),
+            [("RING-ZONES", Severity::Act)]
+        );
     }
 
     #[test]
@@ -445,10 +461,14 @@ mod tests {
         let heartbeat_finding = ("RING-HEARTBEAT", Severity::Look);
         let short_period_config =
             "memberlist: {join_members: [a]}\ningester: {lifecycler: {heartbeat_period: 1s}}\n";
-        assert!(triggered_rules(short_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding));
+        assert!(
+            triggered_rules(short_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding)
+        );
         let long_period_config =
             "common: {ring: {heartbeat_period: 1m, heartbeat_timeout: 5m, kvstore: {store: memberlist}}}\n";
-        assert!(!triggered_rules(long_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding));
+        assert!(
+            !triggered_rules(long_period_config, Some(RESTARTED_PAGE), None).contains(&heartbeat_finding)
+        );
     }
 
     #[test]
@@ -478,7 +498,10 @@ mod tests {
     fn a_joined_ingester_missing_from_the_ring_is_reported() {
         let config = "common: {ring: {kvstore: {store: memberlist}}}\n";
         let facts = LogFacts { joined: vec!["loki-9-0123abcd".into()], ..LogFacts::default() };
-        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&facts)), [("LOG-JOINED", Severity::Look)]);
+        assert_eq!(
+            triggered_rules(config, Some(HEALTHY_PAGE), Some(&facts)),
+            [("LOG-JOINED", Severity::Look)]
+        );
         let querier = LogFacts { joined: vec!["loki-querier-9".into()], ..LogFacts::default() };
         assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&querier)), []);
     }

@@ -60,8 +60,11 @@ pub(crate) fn check_all(
 
     let responses = processes.iter().filter_map(|process| process.answer.as_ref().ok());
     for (pages, ring_page) in responses.filter_map(|pages| Some((pages, pages.ring.as_ref()?))) {
-        let observation =
-            RingObservation { page: ring_page, now: ring_page.now.or(pages.at).unwrap_or(now), is_calm: is_all_clear };
+        let observation = RingObservation {
+            page: ring_page,
+            now: ring_page.now.or(pages.at).unwrap_or(now),
+            is_calm: is_all_clear,
+        };
         for finding in cross_check::compare_with_ring(&comparable_configs, observation, log_facts.as_ref()) {
             if !contradictions.contains(&finding) {
                 contradictions.push(finding);

@@ -84,14 +84,16 @@ fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
         // Processes on one machine share its address, but not their ports.
         let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(report, key));
         for (key, description, is_address) in UNIQUE_SETTINGS {
-            let explicit = report.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
+            let explicit =
+                report.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
             let Some(value) =
                 explicit.map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
             else {
                 continue;
             };
             let ports_key = if is_address { format!("{ports:?}") } else { String::new() };
-            let Some(first_name) = file_by_identity.insert((key, format!("{value:?}"), ports_key), name) else {
+            let Some(first_name) = file_by_identity.insert((key, format!("{value:?}"), ports_key), name)
+            else {
                 continue;
             };
             let args: &TemplateArgs<'_> = &[
@@ -140,7 +142,8 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
         }
     }
     let unreached_index = reached.iter().position(|is_reached| !is_reached)?;
-    let ((first_name, first_list, _), (second_name, second_list, _)) = (join_lists[0], join_lists[unreached_index]);
+    let ((first_name, first_list, _), (second_name, second_list, _)) =
+        (join_lists[0], join_lists[unreached_index]);
     let args: &TemplateArgs<'_> =
         &[("one", first_name), ("first", first_list), ("other", second_name), ("second", second_list)];
     Some(build_finding("FILES-JOIN", None, args))
@@ -151,7 +154,11 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
 fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let duration_setting = |report: &ConfigReport, key: &str| report.get(key)?.value.as_duration();
     let timings = files.iter().filter_map(|(name, report)| {
-        Some((name, duration_setting(report, HEARTBEAT_PERIOD_KEY), duration_setting(report, HEARTBEAT_TIMEOUT_KEY)?))
+        Some((
+            name,
+            duration_setting(report, HEARTBEAT_PERIOD_KEY),
+            duration_setting(report, HEARTBEAT_TIMEOUT_KEY)?,
+        ))
     });
     let timings: Vec<_> = timings.into_iter().collect();
     // Compares the shortest timeout with the longest period among the files that have a different timeout. If

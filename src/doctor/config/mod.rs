@@ -29,7 +29,7 @@ pub use edit::redact::redact_config;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
 pub(crate) use helm::versions::known_component;
-pub use helm::{DeploymentMode, ComponentReplicas, Topology};
+pub use helm::{ComponentReplicas, DeploymentMode, Topology};
 pub(super) use rules::build_finding;
 pub use scenario::{ConfigScenario, build_scenario};
 pub use source::product::Product;

@@ -347,7 +347,8 @@ impl<'a> ScenarioBuilder<'a> {
         options.ingester.wal = self.value("ingester.wal.enabled").as_bool() != Some(false);
         options.ingester.flush_on_shutdown = self.is_true("ingester.wal.flush_on_shutdown");
         let rollout = self.report.topology.as_ref().map(|topology| &topology.updates);
-        let grace_secs = rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
+        let grace_secs =
+            rollout.and_then(|rollout| u64::try_from(rollout.grace_seconds.value.as_int()?).ok());
         options.deployment.termination_grace_period = grace_secs
             .map_or(options.deployment.termination_grace_period, |grace| GoDuration::secs(grace.min(86_400)));
     }
@@ -367,8 +368,12 @@ impl<'a> ScenarioBuilder<'a> {
             configured.as_duration().is_some_and(|configured| GoDuration(configured) != simulated)
         };
         let rings = self.enabled_rings();
-        let differing_rings =
-            rings.iter().filter(has_different_period).map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
+        let differing_rings = rings
+            .iter()
+            .filter(has_different_period)
+            .map(|ring| ring.kind.name())
+            .collect::<Vec<_>>()
+            .join(", ");
         if !differing_rings.is_empty() {
             self.omissions.push(format!("Different heartbeat periods ({differing_rings})."));
         }

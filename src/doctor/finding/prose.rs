@@ -11,7 +11,8 @@ pub fn runnable_commands(text: &str) -> Vec<&str> {
         TextSpan::Code(code) => Some(code),
         TextSpan::Words(_) => None,
     });
-    code_spans.filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
+    code_spans
+        .filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
         .collect()
 }
 
@@ -72,7 +73,9 @@ mod tests {
     fn each_command_appears_once_and_on_its_own_line() {
         let split = |text| {
             let passages = split_into_passages(text).into_iter();
-            passages.map(|passage| [&passage.words, passage.command.unwrap_or("-")].join(" | ")).collect::<Vec<_>>()
+            passages
+                .map(|passage| [&passage.words, passage.command.unwrap_or("-")].join(" | "))
+                .collect::<Vec<_>>()
         };
         assert_eq!(split("Is it `up`? `kubectl get pods`"), ["Is it `up`? | kubectl get pods"]);
         assert_eq!(

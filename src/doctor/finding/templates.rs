@@ -39,7 +39,9 @@ pub(crate) fn lookup_arg(args: &TemplateArgs<'_>, placeholder: &str) -> Option<S
 
 /// Reports duplicate names, misplaced cases and empty texts in a table.
 #[cfg(test)]
-pub(crate) fn validate_table<'t>(entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>) -> Vec<String> {
+pub(crate) fn validate_table<'t>(
+    entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>,
+) -> Vec<String> {
     let (mut errors, mut names) = (Vec::new(), Vec::new());
     for (name, texts) in entries {
         if names.contains(&name) {

@@ -122,7 +122,8 @@ impl FileCollector {
     /// against decompression bombs.
     fn add(&mut self, name: &str, content: impl Read) -> Result<(), UnpackError> {
         // macOS adds metadata files to archives.
-        if name.starts_with("__MACOSX/") || name.rsplit('/').next().is_some_and(|file_name| file_name.starts_with("._"))
+        if name.starts_with("__MACOSX/")
+            || name.rsplit('/').next().is_some_and(|file_name| file_name.starts_with("._"))
         {
             return Ok(());
         }

@@ -165,7 +165,8 @@ fn is_non_log_json(sample: &str) -> bool {
 
 fn is_endpoint_response(sample: &str) -> bool {
     // The shell command may precede the first `==> name <==` header.
-    is_single_response(sample) || sample.contains("==> ") && response::split_responses(sample).any(is_single_response)
+    is_single_response(sample)
+        || sample.contains("==> ") && response::split_responses(sample).any(is_single_response)
 }
 
 fn is_single_response(sample: &str) -> bool {

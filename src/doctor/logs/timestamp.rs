@@ -68,8 +68,8 @@ impl LogTime {
             }
             _ => return None,
         };
-        let seconds =
-            days_since_epoch(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second - utc_offset_secs;
+        let seconds = days_since_epoch(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second
+            - utc_offset_secs;
         Some(Self(seconds * NANOS_PER_SEC + nanos))
     }
 

@@ -216,7 +216,9 @@ fn merge_if_covered(
         let is_about_ingesters = ["service", "unreached", "zones-or-not"].contains(&finding.key);
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
-    let Some(loss_finding) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else { return false };
+    let Some(loss_finding) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else {
+        return false;
+    };
     // If requests fail although the lost ingesters don't explain it, there is another cause.
     if is_request_failure(top_incident)
         && loss_finding.verdict != Verdict::Act

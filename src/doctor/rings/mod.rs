@@ -194,8 +194,9 @@ impl<'w> RingDiagnosis<'w> {
         findings.extend(config_findings);
         // A cause that makes running ingesters look dead ranks above the finding that they are dead. While
         // requests fail, findings about a single auxiliary ring rank last.
-        let is_cause =
-            |finding: &Finding| finding.key == "log" && log_report.is_some_and(from_logs::makes_ingesters_look_dead);
+        let is_cause = |finding: &Finding| {
+            finding.key == "log" && log_report.is_some_and(from_logs::makes_ingesters_look_dead)
+        };
         let is_secondary = |finding: &Finding| {
             evidence.log_failures.do_requests_fail() && other_rings::is_about_auxiliary_ring(finding)
         };
@@ -227,7 +228,8 @@ impl<'w> RingDiagnosis<'w> {
         };
         // If the top finding has no next step, use that of an equally urgent finding.
         let mut equally_urgent = findings.iter().filter(|finding| finding.verdict == *verdict);
-        let next_step = equally_urgent.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
+        let next_step =
+            equally_urgent.find(|finding| !finding.first.what.is_empty()).map(|finding| &finding.first);
         ClusterDiagnosis {
             verdict: *verdict,
             headline: headline.clone(),

@@ -219,7 +219,12 @@ impl<'w> AuxiliaryRingView<'w> {
 
     /// Diagnoses a ring whose members are all ACTIVE. It is only known to be healthy if each of its instances
     /// has responded.
-    fn diagnose_all_active(&self, processes: &[ProcessEvidence], healthy: &[&str], impact_text: String) -> Finding {
+    fn diagnose_all_active(
+        &self,
+        processes: &[ProcessEvidence],
+        healthy: &[&str],
+        impact_text: String,
+    ) -> Finding {
         let RingPurpose { one: singular, many: plural, .. } = self.purpose;
         let total = self.stats.instances.len();
         let subject = all_instances_subject(total, singular, plural);
@@ -309,9 +314,10 @@ impl<'w> AuxiliaryRingView<'w> {
                         let message = "Some tenants have fewer, so their queries for stored logs fail.";
                         Some((Verdict::Act, format!("{requirement}. {message}")))
                     }
-                    None if self.is_replication_factor_known || down_count > 0 => {
-                        Some((Verdict::Act, format!("{}, so queries for stored logs fail.", too_few_clause())))
-                    }
+                    None if self.is_replication_factor_known || down_count > 0 => Some((
+                        Verdict::Act,
+                        format!("{}, so queries for stored logs fail.", too_few_clause()),
+                    )),
                     None => Some((Verdict::CantTell, format!("{}.", too_few_clause()))),
                     Some(0) if replication_factor > 1 => Some((
                         Verdict::NoSpare,
@@ -415,7 +421,8 @@ mod tests {
                 ("loki-1", 700_000_000, 5 + skew_secs),
                 ("loki-2", 1_400_000_000, skew_secs - 85),
             ];
-            let pages = ["/ring", "/pattern/ring"].map(|path| ring_response(host, path, NOW + skew_secs, &rows));
+            let pages =
+                ["/ring", "/pattern/ring"].map(|path| ring_response(host, path, NOW + skew_secs, &rows));
             assert!(gather::add_pages(&mut merged, host, &pages.concat()));
             for page in pages {
                 let mut single = Vec::new();

@@ -110,7 +110,9 @@ impl ClusterEvidence<'_> {
             .first()
             .filter(|_| may_requests_fail && !maybe_down.iter().all(|instance| instance.is_starting()))?;
         let request_text = match format_failing_share_range(aware, unaware) {
-            Some(share_range) if aware.query == Availability::Fails && unaware.query == Availability::Fails => {
+            Some(share_range)
+                if aware.query == Availability::Fails && unaware.query == Availability::Fails =>
+            {
                 format!("queries fail, and pushes fail for {share_range}")
             }
             _ => format!(

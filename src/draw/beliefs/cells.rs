@@ -154,15 +154,26 @@ impl BeliefMatrix {
             let member_text = belief.member.map_or("unknown", member_state_label);
             let ring_text_pos = Point::new(origin.x + 6.0, origin.y + 11.0);
             let member_text_pos = Point::new(origin.x + width - 6.0, origin.y + height - 11.0);
-            let label = scene.add_label(ring_text_pos, text_role(tints[0]), Anchor::Start, format_args!("{ring_text}"));
+            let label = scene.add_label(
+                ring_text_pos,
+                text_role(tints[0]),
+                Anchor::Start,
+                format_args!("{ring_text}"),
+            );
             (label.size, label.strong) = (11.0, is_highlighted(tints[0]));
-            let label = scene.add_label(member_text_pos, text_role(tints[1]), Anchor::End, format_args!("{member_text}"));
+            let label = scene.add_label(
+                member_text_pos,
+                text_role(tints[1]),
+                Anchor::End,
+                format_args!("{member_text}"),
+            );
             (label.size, label.strong) = (11.0, is_highlighted(tints[1]));
             return;
         }
         let font_size = (width.min(height) * 0.36).clamp(6.0, 12.0);
         let mut draw_symbol = |position: Point, tint_index: u8, text: &str| {
-            let label = scene.add_label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
+            let label =
+                scene.add_label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
             (label.size, label.strong) = (font_size, is_highlighted(tint_index));
         };
         if let Some(state) = belief.ring

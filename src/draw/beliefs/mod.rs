@@ -130,7 +130,14 @@ impl BeliefMatrix {
                 outline_row(scene, Role::Accent, 2.0, node);
             }
             let column_origin = grid.cell_origin(None, node);
-            outline(scene, Role::Accent, 2.0, column_origin, grid.cell_width, grid.bottom() - column_origin.y);
+            outline(
+                scene,
+                Role::Accent,
+                2.0,
+                column_origin,
+                grid.cell_width,
+                grid.bottom() - column_origin.y,
+            );
         }
         if let Some(Hover::Cell(cell)) = interaction.hover
             && cell.subject < grid.node_count
@@ -222,8 +229,9 @@ impl Grid {
         let (name_width, top_label_width) =
             (max_name_len as f64 * CHAR_WIDTH, top_label_len as f64 * CHAR_WIDTH);
         let left_margin = (name_width.max(top_label_width) + 14.0).min(size.width * 0.34);
-        let cell_width_for =
-            |left_margin: f64| ((size.width - left_margin - MARGIN) / f64::from(node_count)).min(MAX_CELL_WIDTH);
+        let cell_width_for = |left_margin: f64| {
+            ((size.width - left_margin - MARGIN) / f64::from(node_count)).min(MAX_CELL_WIDTH)
+        };
         let gap = 7.0;
         let cell_height_for = |top_margin: f64| {
             let available = size.height - top_margin - gap - MARGIN;
@@ -254,7 +262,8 @@ impl Grid {
         if !is_flat {
             (width, height) = (width.min(height * 2.4), height.min(width * 1.4));
         }
-        let (left_margin, top_margin) = if has_labels { (left_margin, top_margin) } else { (top_label_width + 14.0, 24.0) };
+        let (left_margin, top_margin) =
+            if has_labels { (left_margin, top_margin) } else { (top_label_width + 14.0, 24.0) };
         let top_row_height = height.max(MIN_TOP_ROW_HEIGHT);
         let total_size =
             (width * f64::from(node_count), top_row_height + gap + height * f64::from(row_count));
@@ -264,8 +273,10 @@ impl Grid {
         // Aligned to screen pixels, so that images and shapes match.
         let snap_to_pixel = |length: f64| (length * pixel_ratio).round() / pixel_ratio;
         // Centre the grid together with its labels, slightly above the middle of the canvas.
-        let x = left_margin + (centered_start(size.width, total_size.0, left_margin) - left_margin).min(size.width);
-        let y = top_margin + ((centered_start(size.height, total_size.1, top_margin) - top_margin) * 0.6).max(0.0);
+        let x = left_margin
+            + (centered_start(size.width, total_size.0, left_margin) - left_margin).min(size.width);
+        let y = top_margin
+            + ((centered_start(size.height, total_size.1, top_margin) - top_margin) * 0.6).max(0.0);
         Self {
             node_count,
             row_count,
@@ -322,11 +333,14 @@ pub fn describe_matrix(snapshot: &Snapshot) -> String {
     let running_text = plural(observer_count as u64, "running node");
     if snapshot.beliefs.only_newest {
         let instances_text = plural(snapshot.beliefs.node_count() as u64, "instance");
-        let copies_text = if observer_count == 1 { "1 copy".to_owned() } else { format!("{observer_count} copies") };
+        let copies_text =
+            if observer_count == 1 { "1 copy".to_owned() } else { format!("{observer_count} copies") };
         return match observer_count - agreeing_count {
             _ if observer_count == 0 => format!("{instances_text}. No copy of the ring yet."),
             0 => format!("{instances_text} in {copies_text}, which agree."),
-            wrong_count => format!("{instances_text}. {wrong_count} of {copies_text} differ from the newest."),
+            wrong_count => {
+                format!("{instances_text}. {wrong_count} of {copies_text} differ from the newest.")
+            }
         };
     }
     match observer_count - agreeing_count {

@@ -86,7 +86,10 @@ impl BeliefMatrix {
         for (observer, row) in rows {
             is_empty = false;
             let mut has_mismatch = false;
-            let cells = row.iter().zip(true_states).zip(self.row_tints.iter_mut().zip(is_subject_mismatched.iter_mut()));
+            let cells = row
+                .iter()
+                .zip(true_states)
+                .zip(self.row_tints.iter_mut().zip(is_subject_mismatched.iter_mut()));
             for ((&belief, &true_state), (tints, subject_mismatch)) in cells {
                 let [ring_tint, member_tint] = cell_tints(belief, true_state);
                 if is_highlighted(ring_tint) || is_highlighted(member_tint) {
@@ -110,7 +113,8 @@ impl BeliefMatrix {
             let last_subject = self.row_tints.len() - 1;
             for (pixel, span) in line.iter_mut().zip(self.first_subjects.windows(2)) {
                 let first_subject = (span[0] as usize).min(last_subject);
-                let covered_tints = &self.row_tints[first_subject..(span[1] as usize).clamp(first_subject + 1, last_subject + 1)];
+                let covered_tints = &self.row_tints
+                    [first_subject..(span[1] as usize).clamp(first_subject + 1, last_subject + 1)];
                 *pixel = covered_tints.iter().map(|&tints| single_tint(tints)).max().unwrap_or(BACKGROUND);
             }
             return;
@@ -130,7 +134,8 @@ impl BeliefMatrix {
                 continue;
             }
             let [ring_tint, member_tint] = self.row_tints[subject as usize];
-            *pixel = if x_fraction + (y_fraction as f32) < 1.0 - gap_fraction { ring_tint } else { member_tint };
+            *pixel =
+                if x_fraction + (y_fraction as f32) < 1.0 - gap_fraction { ring_tint } else { member_tint };
         }
     }
 }

@@ -120,7 +120,10 @@ fn source_instance_ids<'a>(
     let own_instance_id = |source_index: usize| {
         let Some(frame) = frames[source_index] else {
             // A source that never responded is matched by its name.
-            return newest_entries.iter().map(|entry| &entry.id).find(|id| ***id == *sources[source_index].name);
+            return newest_entries
+                .iter()
+                .map(|entry| &entry.id)
+                .find(|id| ***id == *sources[source_index].name);
         };
         Some(&frame.roster.entries()[sources[source_index].own_instance_index(frame)?].id)
     };
@@ -325,7 +328,10 @@ mod tests {
         let phase_at = |lane: usize, second: u64| {
             history.lanes[lane].phase_at(Instant::from_nanos(second * 1_000_000_000))
         };
-        assert_eq!([phase_at(0, 0), phase_at(0, 5), phase_at(0, 10)], [Phase::Active, Phase::Unhealthy, Phase::Down]);
+        assert_eq!(
+            [phase_at(0, 0), phase_at(0, 5), phase_at(0, 10)],
+            [Phase::Active, Phase::Unhealthy, Phase::Down]
+        );
         assert_eq!([phase_at(1, 0), phase_at(1, 10)], [Phase::Joining, Phase::Active]);
         assert_eq!([phase_at(2, 5), phase_at(2, 10)], [Phase::Waiting, Phase::Pending]);
         let texts: Vec<&str> = history.milestones.iter().map(|milestone| &*milestone.text).collect();

@@ -46,7 +46,8 @@ impl PartitionsView {
     pub fn new(partitions: &[Partition], ingester_ring: Option<IngesterRingAt<'_>>) -> Self {
         let to_segment = |partition: &Partition| {
             let readers = partition_readers(partition, ingester_ring);
-            let is_needed = ingester_ring.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
+            let is_needed =
+                ingester_ring.map_or(partition.is_active(), |(_, now)| is_queried(partition, now));
             let is_unreadable = is_needed && !readers.iter().any(PartitionReader::may_respond);
             Segment { id: partition.id, state: partition.state, readers, is_unreadable }
         };
@@ -75,7 +76,10 @@ impl PartitionsView {
             }
             0 => format!("{count_text}. Each one that queries ask for has a healthy owner."),
             1 => {
-                format!("{count_text}. Queries fail: no healthy ingester reads partition {}.", unreadable_ids[0])
+                format!(
+                    "{count_text}. Queries fail: no healthy ingester reads partition {}.",
+                    unreadable_ids[0]
+                )
             }
             _ => format!(
                 "{count_text}. Queries fail: no healthy ingester reads partitions {}.",
@@ -172,7 +176,9 @@ impl PartitionsView {
                         Role::Ink
                     }
                     Some(Err(_)) => {
-                        scene.add_layer(Role::Bad, stroke).disc(position, layout.disc_radius + RIM_WIDTH / 2.0);
+                        scene
+                            .add_layer(Role::Bad, stroke)
+                            .disc(position, layout.disc_radius + RIM_WIDTH / 2.0);
                         Role::Bad
                     }
                 };

@@ -9,7 +9,7 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    Rect, FlightTiming, IngesterView, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
+    FlightTiming, IngesterView, Rect, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
@@ -63,8 +63,12 @@ pub struct RealRingDiagram {
 impl RealRingDiagram {
     /// Prepares `ring` for painting, with heartbeats evaluated at `now`.
     pub fn new(ring: Ring, now: WallTime) -> Self {
-        let mut diagram =
-            Self { ring, view: RingView::default(), display_order: Vec::new(), colour_indices: BTreeMap::new() };
+        let mut diagram = Self {
+            ring,
+            view: RingView::default(),
+            display_order: Vec::new(),
+            colour_indices: BTreeMap::new(),
+        };
         diagram.update_tokens();
         diagram.update_ingesters(now);
         diagram
@@ -211,8 +215,10 @@ impl RealRingDiagram {
         let topology = self.ring.topology();
         let token_count = topology.tokens().len();
         let Some(instance) = instance else {
-            let start_position = position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
-            return (token_count > 0).then(|| (start_position + delta).rem_euclid(token_count as isize) as usize);
+            let start_position =
+                position.map_or(if delta > 0 { -1 } else { 0 }, |position| position as isize);
+            return (token_count > 0)
+                .then(|| (start_position + delta).rem_euclid(token_count as isize) as usize);
         };
         let own_tokens = self.ring.instance(instance).tokens.as_slice();
         let current_token = position.map(|position| topology.tokens()[position]);
@@ -223,8 +229,9 @@ impl RealRingDiagram {
         };
         // If the current token isn't the instance's, `start_index` already points at the instance's next
         // token.
-        let is_one_step_ahead =
-            current_token.is_some_and(|token| own_tokens.get(start_index as usize) != Some(&token)) && delta > 0;
+        let is_one_step_ahead = current_token
+            .is_some_and(|token| own_tokens.get(start_index as usize) != Some(&token))
+            && delta > 0;
         let next_index = start_index + delta - isize::from(is_one_step_ahead);
         let next_token = (!own_tokens.is_empty())
             .then(|| own_tokens[next_index.rem_euclid(own_tokens.len() as isize) as usize])?;

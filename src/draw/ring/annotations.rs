@@ -37,7 +37,8 @@ impl TextLine<'_> {
 
     fn draw(&self, position: Point, anchor: Anchor, scene: &mut Scene) {
         let label = scene.add_label(position, self.role, anchor, format_args!("{}", self.text));
-        (label.size, label.strong, label.mono, label.halo) = (self.font_size, self.is_bold, self.is_monospace, true);
+        (label.size, label.strong, label.mono, label.halo) =
+            (self.font_size, self.is_bold, self.is_monospace, true);
     }
 }
 
@@ -117,7 +118,13 @@ pub(super) fn label_slices(
         let name = &view.ingesters[slice.owner as usize].name;
         let lines = [
             TextLine { text: name, font_size: 13.0, is_bold: true, is_monospace: false, role: Role::Ink },
-            TextLine { text: &token, font_size: 12.0, is_bold: false, is_monospace: true, role: Role::InkSoft },
+            TextLine {
+                text: &token,
+                font_size: 12.0,
+                is_bold: false,
+                is_monospace: true,
+                role: Role::InkSoft,
+            },
         ];
         let angle = angle_of((from + to) / 2.0);
         // On the left and right of the ring, a wide text needs a larger offset to clear the band.
@@ -144,7 +151,13 @@ pub(super) fn label_stream(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    let line = [TextLine { text: &stream.labels, font_size: 14.0, is_bold: true, is_monospace: true, role: Role::Ink }];
+    let line = [TextLine {
+        text: &stream.labels,
+        font_size: 14.0,
+        is_bold: true,
+        is_monospace: true,
+        role: Role::Ink,
+    }];
     let width = line[0].width();
     let (top, bottom) = (occupancy.viewport.from.y + 11.0, occupancy.viewport.to.y - 11.0);
     let y = marker_end.y.clamp(top.min(bottom), bottom);
@@ -159,10 +172,12 @@ pub(super) fn label_stream(
     let y_offsets = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|offset| [offset, -offset]);
     // There is more room near the side of the diagram, because the ring curves away from it.
     let edge_x = if marker_end.x < center.x { min_x } else { max_x };
-    let vertical_candidates =
-        y_offsets.flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, marker_end.y + offset), Anchor::Middle)));
+    let vertical_candidates = y_offsets
+        .flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, marker_end.y + offset), Anchor::Middle)));
     let candidates: Vec<_> = side_candidates.into_iter().chain(vertical_candidates).collect();
-    let _ = candidates.into_iter().any(|(position, anchor)| try_draw_lines(&line, position, anchor, occupancy, scene));
+    let _ = candidates
+        .into_iter()
+        .any(|(position, anchor)| try_draw_lines(&line, position, anchor, occupancy, scene));
 }
 
 /// Draws each zone's name between its ingesters and the centre. Returns the bounding boxes with their zone
@@ -180,7 +195,8 @@ pub(super) fn label_zones(
     for sector in &layout.sectors {
         let name = view.zones.get(sector.zone as usize).map_or("", |name| &**name);
         let text = if name.is_empty() { "no zone" } else { name };
-        let line = [TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft }];
+        let line =
+            [TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft }];
         let mid_angle = (sector.from + sector.to) / 2.0;
         let angle_step = (sector.to - sector.from) / 8.0;
         let half_width = line[0].width() / 2.0;
@@ -216,7 +232,8 @@ pub(super) fn label_process_counts(
         count => format!("{count} {kind}s"),
     });
     let texts: Vec<_> = texts.into_iter().collect();
-    let to_line = |text| TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft };
+    let to_line =
+        |text| TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft };
     let lines: Vec<_> = texts.iter().map(|text| to_line(text.as_str())).collect();
     let spread = layout.radius * 0.3;
     let candidates =
@@ -258,7 +275,13 @@ pub(super) fn label_heartbeat_progress(
             vec![format!("after {elapsed}")],
         ],
     };
-    let to_line = |text, size, strong, role| TextLine { text, font_size: size, is_bold: strong, is_monospace: false, role };
+    let to_line = |text, size, strong, role| TextLine {
+        text,
+        font_size: size,
+        is_bold: strong,
+        is_monospace: false,
+        role,
+    };
     let count_font_size = (layout.radius * 0.16).clamp(22.0, 44.0);
     // Reserve room for the largest count, so that the text doesn't move as the count grows.
     let widest_text = format!("{total} of {total}");
@@ -293,7 +316,13 @@ pub(super) fn label_other_processes(
     const OFFSET: f64 = 16.0;
 
     for (process, position) in processes {
-        let line = [TextLine { text: &process.name, font_size: 13.0, is_bold: true, is_monospace: false, role: Role::Ink }];
+        let line = [TextLine {
+            text: &process.name,
+            font_size: 13.0,
+            is_bold: true,
+            is_monospace: false,
+            role: Role::Ink,
+        }];
         let side_offset = OFFSET * 0.7;
         let candidates = [
             (0.0, OFFSET, Anchor::Middle),

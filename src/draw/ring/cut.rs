@@ -43,8 +43,12 @@ impl RingLayout {
             self.center.x + direction.y * center_distance,
             self.center.y - direction.x * center_distance,
         );
-        let point_along =
-            |distance: f64| Point::new(nearest_to_center.x + direction.x * distance, nearest_to_center.y + direction.y * distance);
+        let point_along = |distance: f64| {
+            Point::new(
+                nearest_to_center.x + direction.x * distance,
+                nearest_to_center.y + direction.y * distance,
+            )
+        };
         Some(RingCut { ends: (point_along(-half_chord), point_along(half_chord)), near, beyond: far })
     }
 }

@@ -105,7 +105,9 @@ fn paint_dial(entry: RingEntry, center: Point, radius: f64, role: Role, scene: &
 
     let dial_radius = radius + 5.5;
     match entry.state {
-        _ if entry.is_unhealthy() => scene.add_layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius),
+        _ if entry.is_unhealthy() => {
+            scene.add_layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius)
+        }
         InstanceState::Joining | InstanceState::Pending => {
             scene.add_layer(role, Style::Dashed(WIDTH)).disc(center, dial_radius);
         }
@@ -176,8 +178,12 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = if is_filled { roles[index].text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
-        let label =
-            scene.add_label(Point::new(center.x, center.y + 1.0), role, Anchor::Middle, format_args!("{name}"));
+        let label = scene.add_label(
+            Point::new(center.x, center.y + 1.0),
+            role,
+            Anchor::Middle,
+            format_args!("{name}"),
+        );
         (label.size, label.strong) = (font_size, true);
     }
 }

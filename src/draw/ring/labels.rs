@@ -39,7 +39,13 @@ pub(super) fn paint(
         let (status, has_problem) = (ingester.status_text(), ingester.has_problem());
         let role = if has_problem { Role::Bad } else { Role::InkSoft };
         let lines = [
-            TextLine { text: &ingester.name, font_size: 13.0, is_bold: true, is_monospace: false, role: Role::Ink },
+            TextLine {
+                text: &ingester.name,
+                font_size: 13.0,
+                is_bold: true,
+                is_monospace: false,
+                role: Role::Ink,
+            },
             TextLine { text: &status, font_size: 12.0, is_bold: false, is_monospace: false, role },
         ];
         let try_adjacent = |lines| Some((lines, place_adjacent(lines, layout, occupancy, index)?));
@@ -105,9 +111,9 @@ fn place_adjacent(
     index: usize,
 ) -> Option<Callout> {
     let (disc, outer_radius) = (layout.discs[index], layout.disc + layout.rim_margin());
-    let candidates = DIRECTIONS
-        .iter()
-        .map(|direction| text_bounds(lines, disc, f64::from(*direction) / 16.0 * TAU, outer_radius + LABEL_GAP));
+    let candidates = DIRECTIONS.iter().map(|direction| {
+        text_bounds(lines, disc, f64::from(*direction) / 16.0 * TAU, outer_radius + LABEL_GAP)
+    });
     let mut candidates = candidates.filter(|bounds| {
         let gap = bounds.distance(disc) - outer_radius;
         gap <= MAX_ADJACENT_DISTANCE
@@ -139,7 +145,8 @@ fn place_with_leader(
         if !is_unambiguous || !occupancy.is_free(&bounds) {
             return None;
         }
-        let nearest_label_point = Point::new(disc.x.clamp(bounds.from.x, bounds.to.x), disc.y.clamp(bounds.from.y, bounds.to.y));
+        let nearest_label_point =
+            Point::new(disc.x.clamp(bounds.from.x, bounds.to.x), disc.y.clamp(bounds.from.y, bounds.to.y));
         let length = nearest_label_point.distance(disc);
         let point_on_line = |distance: f64| {
             Point::new(

@@ -166,15 +166,16 @@ impl RingLayout {
         let spacing = row_radius * TAU / slot_count.max(1.0);
         self.disc = match self.scale {
             // In a small diagram, keep the dials from touching.
-            DetailLevel::Few => {
-                (self.radius * 0.115).max(MIN_NUMBERED_DISC_RADIUS).min((spacing / 2.0 - DIAL_MARGIN).max(7.0))
-            }
+            DetailLevel::Few => (self.radius * 0.115)
+                .max(MIN_NUMBERED_DISC_RADIUS)
+                .min((spacing / 2.0 - DIAL_MARGIN).max(7.0)),
             DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
             DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
         let mut slot = gap_slots / 2.0;
         for (zone, indices) in &zone_groups {
-            let (start_angle, end_angle) = (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
+            let (start_angle, end_angle) =
+                (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
             let innermost_radius = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_SPACING {
                 self.place_discs_in_rows(indices, start_angle, end_angle, row_radius)
             } else {
@@ -186,7 +187,12 @@ impl RingLayout {
             };
             if zone_groups.len() > 1 {
                 let sector_radius = innermost_radius - self.disc - self.rim_margin();
-                self.sectors.push(Sector { zone: *zone, from: start_angle, to: end_angle, inner: sector_radius });
+                self.sectors.push(Sector {
+                    zone: *zone,
+                    from: start_angle,
+                    to: end_angle,
+                    inner: sector_radius,
+                });
             }
             slot += indices.len() as f64 + gap_slots;
         }
@@ -194,7 +200,13 @@ impl RingLayout {
 
     /// Places the discs of `indices` in a sector, row by row from the outside in. Returns the distance of the
     /// innermost row from the centre.
-    fn place_discs_in_rows(&mut self, indices: &[usize], start_angle: f64, end_angle: f64, row_radius: f64) -> f64 {
+    fn place_discs_in_rows(
+        &mut self,
+        indices: &[usize],
+        start_angle: f64,
+        end_angle: f64,
+        row_radius: f64,
+    ) -> f64 {
         let mut spacing = DOT_SPACING;
         let row_capacity = |spacing: f64, row: usize| {
             (((end_angle - start_angle) * (row_radius - row as f64 * spacing) / spacing) as usize).max(1)

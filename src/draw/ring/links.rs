@@ -33,7 +33,8 @@ pub(super) fn paint_other_processes<'v>(
 ) -> Vec<(&'v OtherProcess, Point)> {
     let marker_count = view.outsiders.len().min(MAX_OTHER_PROCESSES);
     let center_distance = if marker_count > 1 { layout.radius * 0.2 } else { 0.0 };
-    let position_of = |index: usize| polar(layout.center, TAU * index as f64 / marker_count as f64, center_distance);
+    let position_of =
+        |index: usize| polar(layout.center, TAU * index as f64 / marker_count as f64, center_distance);
     let markers: Vec<_> = view
         .outsiders
         .iter()

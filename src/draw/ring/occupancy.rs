@@ -57,12 +57,17 @@ impl Occupancy {
             && bounds.from.y >= self.viewport.from.y + TEXT_MARGIN
             && bounds.to.x <= self.viewport.to.x - TEXT_MARGIN
             && bounds.to.y <= self.viewport.to.y - TEXT_MARGIN;
-        let corners =
-            [bounds.from, Point::new(bounds.to.x, bounds.from.y), bounds.to, Point::new(bounds.from.x, bounds.to.y)];
+        let corners = [
+            bounds.from,
+            Point::new(bounds.to.x, bounds.from.y),
+            bounds.to,
+            Point::new(bounds.from.x, bounds.to.y),
+        ];
         let (center, inner_radius, outer_radius) = self.band;
-        let farthest_corner_distance = corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
-        let is_off_band =
-            farthest_corner_distance + TEXT_MARGIN < inner_radius || bounds.distance(center) > outer_radius + TEXT_MARGIN;
+        let farthest_corner_distance =
+            corners.iter().map(|corner| corner.distance(center)).fold(0.0, f64::max);
+        let is_off_band = farthest_corner_distance + TEXT_MARGIN < inner_radius
+            || bounds.distance(center) > outer_radius + TEXT_MARGIN;
         is_inside
             && is_off_band
             && self.discs.iter().all(|(disc, radius)| bounds.distance(*disc) > radius + TEXT_MARGIN)
@@ -95,8 +100,9 @@ impl Occupancy {
                     nearby_discs.push((disc, radius));
                 }
             }
-            let is_clear =
-                |point: &&Point| nearby_discs.iter().all(|(disc, radius)| disc.distance(**point) > radius + 2.0);
+            let is_clear = |point: &&Point| {
+                nearby_discs.iter().all(|(disc, radius)| disc.distance(**point) > radius + 2.0)
+            };
             let clear_count = chunk.iter().take_while(is_clear).count();
             prefix_len += clear_count;
             if clear_count < chunk.len() {
@@ -126,10 +132,11 @@ pub(super) fn quadratic_curve(from: Point, control: Point, to: Point) -> Vec<Poi
 
 /// Samples a cubic Bézier curve, about `SAMPLE_STEP` apart.
 pub(super) fn cubic_curve(from: Point, controls: [Point; 2], to: Point) -> Vec<Point> {
-    let step_count = ((from.distance(controls[0]) + controls[0].distance(controls[1]) + controls[1].distance(to))
-        / SAMPLE_STEP)
-        .ceil()
-        .max(2.0);
+    let step_count =
+        ((from.distance(controls[0]) + controls[0].distance(controls[1]) + controls[1].distance(to))
+            / SAMPLE_STEP)
+            .ceil()
+            .max(2.0);
     let point_at = |t: f64| {
         let (a, b) = (
             quadratic_point(from, controls[0], controls[1], t),

@@ -39,7 +39,8 @@ pub(super) fn paint(
             replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count()
                 as f64
         };
-        let lane = 1.0 - (count_replicas_beyond(sweep_angle.abs()) + 1.0) / (count_replicas_beyond(0.0) + 1.0);
+        let lane =
+            1.0 - (count_replicas_beyond(sweep_angle.abs()) + 1.0) / (count_replicas_beyond(0.0) + 1.0);
         let line = route_to_replica(layout, occupancy, stream.key, index as usize, lane);
         let layer = if is_available {
             scene.add_layer(Role::Ink, Style::Stroke(1.6))
@@ -110,7 +111,8 @@ fn route_to_replica(
     let mut line = quadratic_curve(from, point_at(0.0), point_at(arc_start));
     let step_count = ((arc_end - arc_start).abs() * lane_radius / SAMPLE_STEP).ceil().max(1.0) as usize;
     line.extend(
-        (1..=step_count).map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / step_count as f64)),
+        (1..=step_count)
+            .map(|step| point_at(arc_start + (arc_end - arc_start) * step as f64 / step_count as f64)),
     );
     line.extend(quadratic_curve(point_at(arc_end), point_at(sweep_angle), to).into_iter().skip(1));
     let mut line = trim_at_rim(line);

@@ -86,7 +86,8 @@ fn no_text_overlaps_anything_and_no_line_crosses_an_ingester() {
                     );
                     let is_on_disc = layout.discs.iter().any(|disc| text.distance(*disc) < layout.disc);
                     assert!(!is_on_disc, "{case}: a text lies on an ingester");
-                    let is_on_line = occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
+                    let is_on_line =
+                        occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
                     assert!(!is_on_line, "{case}: a text lies on a line");
                 }
                 for (line, (owner, _)) in occupancy.lines.iter().zip(&view.stream.as_ref().unwrap().copies) {
@@ -181,8 +182,12 @@ fn a_label_is_nearest_to_its_own_disc_and_overlaps_nothing() {
             assert!(!is_on_disc, "{case}: the name of {index} lies on an ingester");
             let texts = occupancy.text_bounds.iter().filter(|text| *text != bounds);
             assert_eq!(texts.filter(|text| text.overlaps(bounds)).count(), 0, "{case}: two texts meet");
-            let corners =
-                [bounds.from, Point::new(bounds.to.x, bounds.from.y), bounds.to, Point::new(bounds.from.x, bounds.to.y)];
+            let corners = [
+                bounds.from,
+                Point::new(bounds.to.x, bounds.from.y),
+                bounds.to,
+                Point::new(bounds.from.x, bounds.to.y),
+            ];
             let is_inside =
                 corners.iter().all(|corner| corner.distance(layout.center) < layout.inner_radius());
             let is_outside = bounds.distance(layout.center) > layout.radius;
@@ -219,7 +224,10 @@ fn a_join_keeps_existing_colours_and_raises_only_the_new_slices() {
     view.colours = vec![0, 1, 2, 6, 3, 4, 5];
     view.newcomers = vec![Newcomer { place: 3, stands_out: 1.0 }];
     let colours_after = band_colours(&view);
-    assert_eq!(colours_after.iter().filter(|role| **role != Role::owner(6)).copied().collect::<Vec<_>>(), colours_before);
+    assert_eq!(
+        colours_after.iter().filter(|role| **role != Role::owner(6)).copied().collect::<Vec<_>>(),
+        colours_before
+    );
     assert_eq!(colours_after.len(), 7);
     assert!(render(&view, 700.0, 600.0, None).0.rise > 0.0);
 }
@@ -248,7 +256,9 @@ fn only_a_line_through_the_ring_cuts_it() {
     let view = test_view(6, 1, 0, 1);
     let layout = render(&view, 1040.0, 600.0, None).0;
     let Point { x, y } = layout.center;
-    let drag_line = |from_y_offset: f64, to_y_offset: f64| (Point::new(x - layout.radius, y + from_y_offset), Point::new(x + 40.0, y + to_y_offset));
+    let drag_line = |from_y_offset: f64, to_y_offset: f64| {
+        (Point::new(x - layout.radius, y + from_y_offset), Point::new(x + 40.0, y + to_y_offset))
+    };
     let (from, to) = drag_line(10.0, 10.0);
     let RingCut { near, beyond: far, ends } = layout.cut(from, to).unwrap();
     let is_below = |index: &u32| layout.discs[*index as usize].y > y + 10.0;

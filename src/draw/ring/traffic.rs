@@ -108,13 +108,15 @@ fn paint_followed_heartbeat(
         .iter()
         .map(|hop| Comet::new(hop.message, (position_of(hop.from), position_of(hop.to)), hop.done, false));
     let mut comets: Vec<_> = comets.into_iter().collect();
-    let trail_layer =
-        scene.add_layer(role, Style::Stroke(stroke_width / 2.0)).with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
+    let trail_layer = scene
+        .add_layer(role, Style::Stroke(stroke_width / 2.0))
+        .with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
     for comet in &comets {
         trail_layer.move_to(comet.from);
         let progress = comet.progress.min(1.0);
-        (1..=SEGMENT_COUNT)
-            .for_each(|segment| trail_layer.line_to(comet.point_at(progress * segment as f64 / SEGMENT_COUNT as f64)));
+        (1..=SEGMENT_COUNT).for_each(|segment| {
+            trail_layer.line_to(comet.point_at(progress * segment as f64 / SEGMENT_COUNT as f64))
+        });
     }
     // A ripple spreads from the sender at the start, and then from each receiver.
     let sender_ripple = comets.first().map(|comet| (comet.from, comet.progress));
@@ -125,7 +127,10 @@ fn paint_followed_heartbeat(
         .filter(|(_, progress)| (0.0..1.0).contains(progress))
     {
         let radius = layout.disc + layout.rim_margin() + progress * (layout.disc * 0.8 + 4.0);
-        scene.add_layer(role, Style::Stroke(stroke_width * 0.8)).with_opacity(0.7 * (1.0 - progress)).disc(center, radius);
+        scene
+            .add_layer(role, Style::Stroke(stroke_width * 0.8))
+            .with_opacity(0.7 * (1.0 - progress))
+            .disc(center, radius);
     }
     comets.retain(|comet| comet.progress <= 1.0 + TAIL_LENGTH);
     draw_comets(&comets, role, stroke_width, 1.0, scene);

@@ -219,7 +219,10 @@ impl RingView {
 
     /// The ingesters that are coloured in a cluster too large to give each a colour, with their colours: the
     /// selected ingester, or else the traced stream's replicas and the newcomers.
-    pub(super) fn highlighted_ingesters(&self, selected: Option<u32>) -> impl Iterator<Item = (u32, Role)> + use<> {
+    pub(super) fn highlighted_ingesters(
+        &self,
+        selected: Option<u32>,
+    ) -> impl Iterator<Item = (u32, Role)> + use<> {
         /// With more newcomers than this, none is coloured, because colours wouldn't single them out.
         const MAX_COLOURED_NEWCOMERS: usize = 3;
 
@@ -235,8 +238,9 @@ impl RingView {
                 let is_free = |role: &Role| highlights.iter().all(|(_, used)| used != role);
                 // Two ingesters with the same colour can't be told apart, so the second takes the next free
                 // colour.
-                let role =
-                    (0..u32::from(OWNER_HUE_COUNT)).map(|offset| Role::owner(preferred_colour_index + offset)).find(is_free);
+                let role = (0..u32::from(OWNER_HUE_COUNT))
+                    .map(|offset| Role::owner(preferred_colour_index + offset))
+                    .find(is_free);
                 if let Some(role) = role.filter(|_| highlights.iter().all(|(other, _)| *other != index)) {
                     highlights.push((index, role));
                 }

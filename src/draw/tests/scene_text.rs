@@ -59,7 +59,13 @@ fn summarize_tints(image: &Image) -> impl Iterator<Item = String> {
     };
     coordinates_by_tint.into_iter().map(move |(tint, (xs, ys))| {
         let colour = image.tints[usize::from(tint)].0.map(|(role, opacity)| format!("{role:?} {opacity:.2}"));
-        format!("{}: {} pixels, x {}, y {}", colour.join(" + "), xs.len(), describe_extent(&xs), describe_extent(&ys))
+        format!(
+            "{}: {} pixels, x {}, y {}",
+            colour.join(" + "),
+            xs.len(),
+            describe_extent(&xs),
+            describe_extent(&ys)
+        )
     })
 }
 

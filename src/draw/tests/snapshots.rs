@@ -98,7 +98,8 @@ fn a_lane_has_no_hover_past_the_end_of_the_history() {
         SIZE,
         &mut Scene::default(),
     );
-    let hit_test_at = |millis| timeline.hit_test(Point::new(timeline.x_of(at_millis(millis)), timeline.y_of(2)), 0.0);
+    let hit_test_at =
+        |millis| timeline.hit_test(Point::new(timeline.x_of(at_millis(millis)), timeline.y_of(2)), 0.0);
     assert!(matches!(hit_test_at(44_000), Some(Hover::Lane { node: 2, .. })), "{:?}", hit_test_at(44_000));
     assert_eq!(hit_test_at(50_000), None);
 }

@@ -50,8 +50,10 @@ impl TimelineDiagram {
         scene: &mut Scene,
     ) {
         let area = self.area;
-        let first_pole_layer = scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
-        (first_pole_layer..first_pole_layer + 2).for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
+        let first_pole_layer =
+            scene.add_layers([Role::LineStrong, Role::Bad].into_iter(), Style::Stroke(1.0));
+        (first_pole_layer..first_pole_layer + 2)
+            .for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
         let first_marker_layer = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
         let circle_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
         let mut label_rows = LabelRows { occupied: Default::default(), canvas_width: size.width };
@@ -100,7 +102,8 @@ impl TimelineDiagram {
             if let Some((_, text)) = label_slot {
                 let role = if milestone.is_fault { Role::Bad } else { Role::Ink };
                 let fits_on_right = x + 9.0 + label_width(&text) < size.width;
-                let (label_x, anchor) = if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
+                let (label_x, anchor) =
+                    if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
                 let label = scene.add_label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
                 (label.size, label.strong, label.halo) = (11.5, is_hovered, true);
             }
@@ -109,7 +112,9 @@ impl TimelineDiagram {
         for (at, text) in self.coming.iter().filter(|(at, _)| area.window.contains(*at)) {
             let x = area.x_of(*at);
             let Some((y, text)) = label_rows.reserve(x, text) else { continue };
-            scene.layer_at(first_pole_layer).line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
+            scene
+                .layer_at(first_pole_layer)
+                .line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
             scene.layer_at(circle_layer).disc(Point::new(x, y), 3.5);
             let label =
                 scene.add_label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
@@ -147,7 +152,9 @@ impl TimelineDiagram {
         let Some(at) = self.parts_at.filter(|at| area.window.contains(*at)) else { return };
         let x = area.x_of(at);
         let y = label_rows.reserve(x, LABEL).map_or(LABEL_ROW_YS[0], |(y, _)| y);
-        scene.add_layer(Role::Ink, Style::Dashed(2.0)).line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
+        scene
+            .add_layer(Role::Ink, Style::Dashed(2.0))
+            .line(Point::new(x, y + 6.0), Point::new(x, area.bottom()));
         let fork_layer = scene.add_layer(Role::Ink, Style::Stroke(2.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));

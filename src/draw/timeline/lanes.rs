@@ -46,7 +46,11 @@ impl PhaseLayers {
         scene.add_layers([Role::Bad].into_iter(), Style::Fill);
         scene.layer_at(first_layer + Self::UNHEALTHY).with_opacity(if shows_patterns { 0.35 } else { 0.9 });
         scene.layer_at(first_layer + Self::ACTIVE).with_opacity(0.8);
-        scene.layer_at(first_layer + Self::TRANSITION_FILL).with_opacity(if shows_patterns { 0.25 } else { 0.9 });
+        scene.layer_at(first_layer + Self::TRANSITION_FILL).with_opacity(if shows_patterns {
+            0.25
+        } else {
+            0.9
+        });
         scene.layer_at(first_layer + Self::UP).with_opacity(0.6);
         Self { first_layer, shows_patterns }
     }
@@ -63,7 +67,8 @@ impl PhaseLayers {
         let middle = top + height / 2.0;
         let width = right - left;
         let top_left = Point::new(left, top);
-        let centered_bar = |fraction: f64| (Point::new(left, middle - height * fraction / 2.0), height * fraction);
+        let centered_bar =
+            |fraction: f64| (Point::new(left, middle - height * fraction / 2.0), height * fraction);
         match phase {
             Phase::Waiting if self.shows_patterns => {
                 let layer = scene.layer_at(self.first_layer + Self::WAITING);
@@ -155,8 +160,9 @@ impl TimelineDiagram {
         let end_time = history.explored.min(area.window.to);
         // Nodes without their own lane share one, which shows the node whose phase changed last.
         let laneless_nodes = (0..self.node_count).filter(|node| self.lane_nodes.binary_search(node).is_err());
-        let shared_lane_node = laneless_nodes
-            .max_by_key(|node| history.lanes[*node as usize].phases().last().map(|latest_phase| latest_phase.0));
+        let shared_lane_node = laneless_nodes.max_by_key(|node| {
+            history.lanes[*node as usize].phases().last().map(|latest_phase| latest_phase.0)
+        });
         for (node, row) in self.lane_nodes.iter().copied().chain(shared_lane_node).zip(0..) {
             let lane = &history.lanes[node as usize];
             // The shared lane gets no owner colour.
@@ -176,7 +182,13 @@ impl TimelineDiagram {
                 (phase_start, phase) = (at, next_phase);
             }
             if end_time > phase_start {
-                layers.draw(scene, colour, phase, (area.x_of(phase_start), clamped_x(end_time)), (top, height));
+                layers.draw(
+                    scene,
+                    colour,
+                    phase,
+                    (area.x_of(phase_start), clamped_x(end_time)),
+                    (top, height),
+                );
             }
         }
     }

@@ -210,7 +210,8 @@ impl TimelineDiagram {
         let noun = if self.lane_nodes.is_empty() { "node" } else { "other" };
         let shared_lane_label = (self.shared_lane_node_count() > 0)
             .then(|| (None, plural(u64::from(self.shared_lane_node_count()), noun)));
-        let own_lane_labels = self.lane_nodes.iter().map(|&node| (Some(node), self.node_labels.get(node).to_owned()));
+        let own_lane_labels =
+            self.lane_nodes.iter().map(|&node| (Some(node), self.node_labels.get(node).to_owned()));
         for ((node, name), lane) in own_lane_labels.chain(shared_lane_label).zip(0..) {
             let is_highlighted = node.is_some_and(|node| interaction.highlights_node(node));
             if area.lane_height < MIN_LABELLED_HEIGHT && !is_highlighted {
@@ -221,7 +222,8 @@ impl TimelineDiagram {
             let name_fits = text_width <= area.left - 8.0;
             let (x, anchor) = if name_fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
             let label = scene.add_label(Point::new(x, y), Role::Ink, anchor, format_args!("{name}"));
-            (label.strong, label.halo) = (is_highlighted, !name_fits || area.lane_height < MIN_LABELLED_HEIGHT);
+            (label.strong, label.halo) =
+                (is_highlighted, !name_fits || area.lane_height < MIN_LABELLED_HEIGHT);
         }
     }
 
@@ -279,7 +281,7 @@ impl LaneArea {
             names_width.min(size.width * 0.14)
         };
         let right = (size.width - MARGIN).max(left + 1.0);
-        Self { window, left, right, top, lane_height: lane_height, lane_count: lane_count }
+        Self { window, left, right, top, lane_height, lane_count }
     }
 
     fn x_of(&self, at: Instant) -> f64 {

@@ -88,9 +88,12 @@ fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
         }
         power_of_ten *= 10;
     }
-    let step_seconds = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
-    let round_step =
-        step_seconds.into_iter().map(|seconds| seconds * NANOS_PER_SECOND).find(|&step| step as f64 >= min_step);
+    let step_seconds =
+        [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
+    let round_step = step_seconds
+        .into_iter()
+        .map(|seconds| seconds * NANOS_PER_SECOND)
+        .find(|&step| step as f64 >= min_step);
     round_step.unwrap_or_else(|| {
         (min_step / (86_400 * NANOS_PER_SECOND) as f64).ceil() as u64 * 86_400 * NANOS_PER_SECOND
     })

@@ -61,7 +61,11 @@ impl QueueSlice {
 
     /// Sorts `subset`, which holds some of the numbers in the order of [`Self::numbers`], into handling
     /// order.
-    pub(super) fn sort_into_handling_order(&self, mut subset: &mut [u32], size_of_message: &dyn Fn(u32) -> usize) {
+    pub(super) fn sort_into_handling_order(
+        &self,
+        mut subset: &mut [u32],
+        size_of_message: &dyn Fn(u32) -> usize,
+    ) {
         let (mut segment_start, mut sort_keys) = (self.start, Vec::new());
         for &end in self.payload.segment_ends.iter().filter(|end| **end > self.start) {
             let mut segment_len = 0;
@@ -71,7 +75,10 @@ impl QueueSlice {
             let (segment, rest) = subset.split_at_mut(segment_len);
             sort_keys.clear();
             sort_keys.extend(
-                segment.iter().zip(0_u64..).map(|(number, index)| (size_of_message(*number) as u64) << 32 | index),
+                segment
+                    .iter()
+                    .zip(0_u64..)
+                    .map(|(number, index)| (size_of_message(*number) as u64) << 32 | index),
             );
             sort_keys.sort_unstable();
             sort_keys.iter_mut().for_each(|sort_key| *sort_key = segment[*sort_key as u32 as usize].into());
@@ -84,9 +91,9 @@ impl QueueSlice {
 impl Batch {
     /// All messages: the sender's own first, then forwarded ones.
     pub fn messages(&self) -> impl Iterator<Item = &KvMessage> {
-        let numbers = self
-            .slices()
-            .flat_map(|slice| slice.numbers_in_handling_order().into_iter().rev().map(move |number| (slice, number)));
+        let numbers = self.slices().flat_map(|slice| {
+            slice.numbers_in_handling_order().into_iter().rev().map(move |number| (slice, number))
+        });
         numbers.filter_map(|(slice, number)| Some(&**slice.table().get(number)?))
     }
 

@@ -89,7 +89,8 @@ impl<'a> DescView<'a> {
             ViewSource::Stored(stored_ring) => (&[][..], Some(stored_ring)),
         };
         let desc_entries = desc_entries.iter().map(|(id, entry)| (id, entry, entry.timestamp));
-        let entries = desc_entries.chain(stored_ring.into_iter().flat_map(StoredRing::entries_with_heartbeats));
+        let entries =
+            desc_entries.chain(stored_ring.into_iter().flat_map(StoredRing::entries_with_heartbeats));
         entries.filter(|(_, entry, _)| entry.state != InstanceState::Left)
     }
 

@@ -100,9 +100,9 @@ impl MemberlistKv {
         rings.for_each(|(key, value)| self.store.put(key, value));
         self.sync_table();
         for (queue, messages) in [(&mut self.local_queue, own), (&mut self.gossip_queue, forwarded)] {
-            messages
-                .iter()
-                .for_each(|&(number, times_sent)| queue.insert(number, self.table.message_bytes(number), times_sent));
+            messages.iter().for_each(|&(number, times_sent)| {
+                queue.insert(number, self.table.message_bytes(number), times_sent)
+            });
         }
     }
 
@@ -164,7 +164,11 @@ impl MemberlistKv {
         let fields_checksum =
             self.member_count ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
         let queues_checksum = self.gossip_queue.prefetch(pointer_depth, is_sender)
-            ^ if is_sender || pointer_depth == 0 { self.local_queue.prefetch(pointer_depth, is_sender) } else { 0 };
+            ^ if is_sender || pointer_depth == 0 {
+                self.local_queue.prefetch(pointer_depth, is_sender)
+            } else {
+                0
+            };
         match pointer_depth {
             0 => fields_checksum ^ queues_checksum ^ self.seen.word_count() ^ self.store.prefetch(0),
             _ if is_sender => queues_checksum,
@@ -272,15 +276,16 @@ impl MemberlistKv {
             let number = numbers[index];
             let meta = &metas[number as usize];
             // No branch depends on a heartbeat's value, so the CPU can fetch all of them in parallel.
-            let is_new = match self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(meta)) {
-                Some(is_later) => is_later,
-                None => {
-                    let has_new_entries =
-                        self.table.get(number).is_some_and(|message| self.store.has_new_entries(message));
-                    are_all_heartbeats &= !has_new_entries;
-                    has_new_entries
-                }
-            };
+            let is_new =
+                match self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(meta)) {
+                    Some(is_later) => is_later,
+                    None => {
+                        let has_new_entries =
+                            self.table.get(number).is_some_and(|message| self.store.has_new_entries(message));
+                        are_all_heartbeats &= !has_new_entries;
+                        has_new_entries
+                    }
+                };
             // New messages are also marked as seen, because they are handled right after this loop.
             self.seen.insert(number as usize);
             numbers[new_count] = number;
@@ -308,7 +313,9 @@ impl MemberlistKv {
     fn receive_in_order(&mut self, slice: &QueueSlice, numbers: &[u32], now: Instant) {
         for &number in numbers {
             let meta = self.registry.metas[number as usize];
-            if let Some(is_later) = self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(&meta)) {
+            if let Some(is_later) =
+                self.store.get(meta.key).and_then(|value| value.is_later_heartbeat_by_meta(&meta))
+            {
                 if is_later {
                     self.apply_heartbeats(&[number], now);
                 }
@@ -325,7 +332,8 @@ impl MemberlistKv {
             to_forward.into_iter().for_each(|number| self.forward(number, now));
             if self.clear_seen_on_rollback() {
                 let all_numbers = slice.numbers_in_handling_order();
-                let remaining_numbers = all_numbers.rsplit(|candidate| *candidate == number).next().unwrap_or_default();
+                let remaining_numbers =
+                    all_numbers.rsplit(|candidate| *candidate == number).next().unwrap_or_default();
                 return self.receive_without_dedup(slice, remaining_numbers, now);
             }
         }
@@ -387,10 +395,16 @@ impl Delegate for MemberlistKv {
     fn get_broadcasts(&mut self, overhead: usize, limit: usize) -> Option<Batch> {
         self.sync_table();
         let local = self.local_queue.take_broadcasts(self.member_count, overhead, limit, &mut self.registry);
-        let used_bytes = local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
+        let used_bytes =
+            local.as_ref().map_or(0, |slice| slice.bytes as usize + overhead * slice.len as usize);
         let remaining_bytes = limit.saturating_sub(used_bytes);
         let gossip = if remaining_bytes > overhead {
-            self.gossip_queue.take_broadcasts(self.member_count, overhead, remaining_bytes, &mut self.registry)
+            self.gossip_queue.take_broadcasts(
+                self.member_count,
+                overhead,
+                remaining_bytes,
+                &mut self.registry,
+            )
         } else {
             None
         };

@@ -159,7 +159,9 @@ impl BroadcastQueue {
             return None;
         }
         let Self { retransmits, cached_payload, number_set: set } = self;
-        if !retransmits.all_messages_fit(overhead, limit) || cached_payload.is_none() && !retransmits.are_runs_ordered() {
+        if !retransmits.all_messages_fit(overhead, limit)
+            || cached_payload.is_none() && !retransmits.are_runs_ordered()
+        {
             return self.take_fitting(node_count, overhead, limit, registry);
         }
         let (payload, start) = match cached_payload {
@@ -193,8 +195,10 @@ impl BroadcastQueue {
         let size_of_message = |number: &u32| registry.message_bytes(*number);
         let numbers = self.retransmits.send_fitting(node_count, overhead, limit, size_of_message);
         let (len, bytes) = (numbers.len() as u32, numbers.iter().map(size_of_message).sum::<usize>() as u32);
-        let is_segment_end =
-            |end: &u32| *end == len || size_of_message(&numbers[*end as usize - 1]) > size_of_message(&numbers[*end as usize]);
+        let is_segment_end = |end: &u32| {
+            *end == len
+                || size_of_message(&numbers[*end as usize - 1]) > size_of_message(&numbers[*end as usize])
+        };
         let segment_ends = (1..=len).filter(is_segment_end).collect();
         self.number_set = to_bit_set(self.retransmits.messages());
         let payload = RoundPayload {

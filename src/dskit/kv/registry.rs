@@ -112,7 +112,8 @@ impl MessageRegistry {
         let is_equal = |number: &u32| {
             self.table.get(*number).is_some_and(|existing| existing.digest.is_same_update(&message.digest))
         };
-        if let Some(&first) = name.and_then(|name| self.numbers_by_name.get(&name)).filter(|_| !self.looks_at_all)
+        if let Some(&first) =
+            name.and_then(|name| self.numbers_by_name.get(&name)).filter(|_| !self.looks_at_all)
             && let Some(equal_number) = self.same_name_numbers(first).chain([first]).find(is_equal)
         {
             return equal_number;
@@ -163,13 +164,17 @@ impl MessageRegistry {
 
     /// Frees all messages that are not in `needed`, and makes room for more.
     pub(crate) fn retain(&mut self, needed: &BitSet) {
-        let retained_message = |number: usize| self.table.get(number as u32).filter(|_| needed.contains(number));
+        let retained_message =
+            |number: usize| self.table.get(number as u32).filter(|_| needed.contains(number));
         let retained_numbers = || (0..self.table.len()).filter(|number| retained_message(*number).is_some());
         let retained_count = retained_numbers().count();
         let headroom = retained_count / 2 + 16 * MIN_FREE_NUMBERS;
-        let table_len = (1 + retained_count + headroom).max(retained_numbers().next_back().unwrap_or_default() + 1);
-        let build_slot = |number| retained_message(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
-        let table = MessageTable { slots: (0..table_len).map(build_slot).collect(), is_shared: self.table.is_shared };
+        let table_len =
+            (1 + retained_count + headroom).max(retained_numbers().next_back().unwrap_or_default() + 1);
+        let build_slot =
+            |number| retained_message(number).cloned().map_or_else(OnceLock::new, OnceLock::from);
+        let table =
+            MessageTable { slots: (0..table_len).map(build_slot).collect(), is_shared: self.table.is_shared };
         // Only the lowest numbers are handed out, so that the table shrinks again after a burst.
         self.free_numbers.clear();
         self.free_numbers.extend(

@@ -136,7 +136,9 @@ impl KvStore {
     #[inline(always)]
     pub(super) fn prefetch(&self, pointer_depth: u8) -> usize {
         match (pointer_depth, self.values.as_slice()) {
-            (0, values) => values.len() ^ self.transitions.len() ^ usize::from(self.contested_tokens.is_some()),
+            (0, values) => {
+                values.len() ^ self.transitions.len() ^ usize::from(self.contested_tokens.is_some())
+            }
             (_, [Some(ingester_ring), ..]) => ingester_ring.prefetch(pointer_depth),
             _ => 0,
         }
@@ -257,9 +259,12 @@ impl KvStore {
         let mut desc = value.desc().clone();
         value.drop_caches();
         let touched_ids = incoming.ingesters.keys().chain(removed);
-        let old_states = touched_ids.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
+        let old_states =
+            touched_ids.map(|id| (Arc::clone(id), desc.ingesters.get(id).map(|entry| entry.state)));
         let old_states: Vec<_> = old_states.into_iter().collect();
-        let change = desc.apply(incoming, removed, contested_tokens_of(self.contested_tokens.as_ref(), key), now)?.change;
+        let change = desc
+            .apply(incoming, removed, contested_tokens_of(self.contested_tokens.as_ref(), key), now)?
+            .change;
         for (id, old_state) in old_states {
             if let Some(entry) = change.ingesters.get(&id)
                 && old_state != Some(entry.state)
@@ -280,7 +285,8 @@ impl KvStore {
         change: Vec<EntryUpdate>,
         now: WallTime,
     ) -> Option<Vec<EntryUpdate>> {
-        let tombstone_cutoff = now.add_nanos(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
+        let tombstone_cutoff =
+            now.add_nanos(-i64::try_from(self.left_ingesters_timeout.as_nanos()).unwrap_or(i64::MAX));
         let value = self.values.get_mut(key.0 as usize)?.as_mut()?;
         let dropped_before = value.tombstones_removed;
         let remaining_change = value.finish_merge(change, tombstone_cutoff);
@@ -312,7 +318,8 @@ fn may_take_tokens(
     if update.shared.has_left() && !tokens.is_empty() {
         return true;
     }
-    let are_tokens_unchanged = position.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
+    let are_tokens_unchanged =
+        position.map_or(tokens.is_empty(), |index| value.entry_at(index).tokens == *tokens);
     !are_tokens_unchanged
         && contested.is_none_or(|contested_tokens| {
             contested_tokens.iter().any(|token| tokens.binary_search(token).is_ok())

@@ -41,7 +41,10 @@ fn applied_heartbeat_has_the_same_effect_as_a_merge() {
     for (timestamp, is_new, expected) in [(12, true, (12, 1)), (11, false, (12, 1)), (15, true, (15, 2))] {
         assert_eq!(store.apply_heartbeat(&digest("a", entry(timestamp, &[1, 2]), 0)), Some(is_new));
         store.materialize(KEY);
-        assert_eq!((ring_and_version(&store).0.ingesters["a"].timestamp, ring_and_version(&store).1), expected);
+        assert_eq!(
+            (ring_and_version(&store).0.ingesters["a"].timestamp, ring_and_version(&store).1),
+            expected
+        );
     }
 }
 
@@ -81,7 +84,10 @@ fn sharing_entries_preserves_the_heartbeats_of_each_copy() {
     };
     let (first, mut second) = (stored_ring(10, &[1, 2]), stored_ring(20, &[1, 2]));
     assert!(second.try_share_entries(&first) && second.shares_entries(&first));
-    assert_eq!((first.desc(), second.desc()), (stored_ring(10, &[1, 2]).desc(), stored_ring(20, &[1, 2]).desc()));
+    assert_eq!(
+        (first.desc(), second.desc()),
+        (stored_ring(10, &[1, 2]).desc(), stored_ring(20, &[1, 2]).desc())
+    );
     assert!(!stored_ring(20, &[1, 3]).try_share_entries(&first));
 }
 
@@ -123,7 +129,10 @@ fn random_merges_and_writes_match_whole_ring_merges() {
                 let remove: Vec<_> =
                     (0..prng.below(4) / 3).map(|_| random_entry(&mut prng, second).0).collect();
                 let expected = reference.apply(put.clone().into_iter().collect(), &remove, None, now);
-                (actual.apply_edit(KEY, RingEdit { put, remove }, now), expected.map(|applied| applied.change))
+                (
+                    actual.apply_edit(KEY, RingEdit { put, remove }, now),
+                    expected.map(|applied| applied.change),
+                )
             } else {
                 let incoming: Desc =
                     (0..=prng.below(3) * prng.below(8)).map(|_| random_entry(&mut prng, second)).collect();

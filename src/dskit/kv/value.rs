@@ -100,7 +100,9 @@ impl StoredRing {
     }
 
     /// All entries in ID order, each with its latest heartbeat. The entry's own `timestamp` may be older.
-    pub(super) fn entries_with_heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
+    pub(super) fn entries_with_heartbeats(
+        &self,
+    ) -> impl Iterator<Item = (&Arc<str>, &InstanceDesc, i64)> + Clone {
         let pairs = self.shared_entries.iter().zip(&self.heartbeat_offsets);
         pairs.map(|(shared, offset)| (&shared.id, &shared.entry, shared.heartbeat_at(*offset)))
     }

@@ -106,13 +106,16 @@ impl RingKind {
         const INGESTER: LifecyclerKind = LifecyclerKind::Ingester;
         const INGESTER_HEARTBEAT: Duration = default_duration("ingester.lifecycler.heartbeat_period");
         const INGESTER_TOKENS: usize = default_count("ingester.lifecycler.num_tokens");
-        const INGESTER_REPLICATION_FACTOR: usize = default_count("ingester.lifecycler.ring.replication_factor");
+        const INGESTER_REPLICATION_FACTOR: usize =
+            default_count("ingester.lifecycler.ring.replication_factor");
         const COMMON_HEARTBEAT: Duration = default_duration("common.ring.heartbeat_period");
         const COMMON_TOKENS: usize = default_count("common.ring.num_tokens");
         const COMMON_REPLICATION_FACTOR: usize = default_count("common.ring.replication_factor");
         let (name, key, endpoint_path) = self.name_key_and_path(uses_common_ring);
         let (lifecycler, num_tokens, replication_factor, strategy, heartbeat_period) = match self {
-            Self::Ingester => (INGESTER, INGESTER_TOKENS, INGESTER_REPLICATION_FACTOR, Default, INGESTER_HEARTBEAT),
+            Self::Ingester => {
+                (INGESTER, INGESTER_TOKENS, INGESTER_REPLICATION_FACTOR, Default, INGESTER_HEARTBEAT)
+            }
             Self::Distributor => (basic(StartMode::Direct, 2), 1, 1, Default, INGESTER_HEARTBEAT),
             Self::Compactor => (basic(StartMode::Compactor, 10), 1, 1, IgnoreUnhealthy, COMMON_HEARTBEAT),
             Self::Scheduler => (basic(StartMode::RingManager, 10), 1, 2, IgnoreUnhealthy, COMMON_HEARTBEAT),

@@ -83,7 +83,12 @@ impl<M: Clone> TransmitLimitedQueue<M> {
         if self.is_empty() { None } else { self.take_batch(node_count, overhead, byte_limit) }
     }
 
-    fn take_batch(&mut self, node_count: usize, overhead: usize, byte_limit: usize) -> Option<BroadcastBatch<M>> {
+    fn take_batch(
+        &mut self,
+        node_count: usize,
+        overhead: usize,
+        byte_limit: usize,
+    ) -> Option<BroadcastBatch<M>> {
         let Self { retransmits, cached_batch } = self;
         if !retransmits.can_send_all(overhead, byte_limit) {
             *cached_batch = None;

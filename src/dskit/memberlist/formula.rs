@@ -24,7 +24,8 @@ pub fn suspicion_timeout(suspicion_mult: u32, n: usize, interval: Duration) -> D
 pub fn suspicion_bounds(config: &Config, n: usize) -> (u32, Duration, Duration) {
     let configured_confirmations = config.suspicion_mult.saturating_sub(2);
     // The local node and the suspect can't confirm.
-    let expected_confirmations = if n.saturating_sub(2) < configured_confirmations as usize { 0 } else { configured_confirmations };
+    let expected_confirmations =
+        if n.saturating_sub(2) < configured_confirmations as usize { 0 } else { configured_confirmations };
     let min = suspicion_timeout(config.suspicion_mult, n, config.probe_interval);
     (expected_confirmations, min, min.saturating_mul(config.suspicion_max_timeout_mult))
 }
@@ -45,7 +46,13 @@ pub fn push_pull_scale(interval: Duration, n: usize) -> Duration {
 
 /// The time that a suspect has left, in nanoseconds, after `confirmations` of `expected_confirmations` and
 /// `elapsed` time (`remainingSuspicionTime`). Negative if the timeout has passed.
-pub fn remaining_suspicion_time(confirmations: u32, expected_confirmations: u32, elapsed: Duration, min: Duration, max: Duration) -> i64 {
+pub fn remaining_suspicion_time(
+    confirmations: u32,
+    expected_confirmations: u32,
+    elapsed: Duration,
+    min: Duration,
+    max: Duration,
+) -> i64 {
     let (min_secs, max_secs) = (to_seconds(min), to_seconds(max));
     let fraction = log(f64::from(confirmations) + 1.0) / log(f64::from(expected_confirmations) + 1.0);
     let timeout_secs = max_secs - fraction * (max_secs - min_secs);
@@ -142,7 +149,9 @@ mod tests {
     #[test]
     fn confirmations_shorten_the_suspicion_timeout_logarithmically() {
         let (min, max) = (Duration::from_secs(20), Duration::from_secs(120));
-        let remaining = |confirmations| remaining_suspicion_time(confirmations, 2, Duration::from_secs(1), min, max) / 1_000_000;
+        let remaining = |confirmations| {
+            remaining_suspicion_time(confirmations, 2, Duration::from_secs(1), min, max) / 1_000_000
+        };
         assert_eq!([0, 1, 2, 3].map(remaining), [119_000, 55_907, 19_000, 19_000]);
         assert_eq!(remaining_suspicion_time(0, 0, Duration::ZERO, min, max), 20_000_000_000);
     }

@@ -133,7 +133,8 @@ impl Memberlist {
     /// messages (`getBroadcasts`).
     fn packet_from_queues<D: Delegate>(&mut self, delegate: &mut D, byte_limit: usize) -> Packet<D::Batch> {
         let (mut updates, mut used_bytes, mut message_count) = (Vec::new(), 0, 0);
-        if let Some(broadcasts) = self.queue.get_broadcasts(self.members.len(), COMPOUND_OVERHEAD, byte_limit) {
+        if let Some(broadcasts) = self.queue.get_broadcasts(self.members.len(), COMPOUND_OVERHEAD, byte_limit)
+        {
             updates.extend(broadcasts.iter());
             message_count = updates.len();
             used_bytes = broadcasts.bytes() + message_count * COMPOUND_OVERHEAD;

@@ -16,6 +16,7 @@
 //! state exchange does not delay the next one; races between goroutines are decided at random (see
 //! `tickers`).
 
+mod awareness;
 mod broadcast;
 mod config;
 mod delegate;
@@ -34,6 +35,7 @@ mod tickers;
 mod transitions;
 mod zones;
 
+pub use awareness::Awareness;
 pub use broadcast::{BroadcastBatch, TransmitLimitedQueue};
 pub use config::{Config, ZoneAwareRouting};
 pub use delegate::Delegate;
@@ -44,7 +46,6 @@ pub use message::{
 };
 pub use node::Memberlist;
 pub use output::{MemberlistTimer, NodeEvent, NodeOutput};
-pub use probe::Awareness;
 
 #[doc(hidden)]
 pub use crate::compat::in_dskit_memberlist::*;

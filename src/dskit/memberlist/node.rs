@@ -165,12 +165,16 @@ impl Memberlist {
         match timer {
             MemberlistTimer::Probe => self.probe_tick(now, delegate, out),
             MemberlistTimer::ProbeTimeout { seq_no } => self.handle_probe_timeout(now, seq_no, delegate, out),
-            MemberlistTimer::ProbeVerdict { seq_no } => self.handle_probe_deadline(now, seq_no, delegate, out),
+            MemberlistTimer::ProbeVerdict { seq_no } => {
+                self.handle_probe_deadline(now, seq_no, delegate, out)
+            }
             MemberlistTimer::NackTimeout { seq_no } => self.handle_nack_timeout(seq_no, delegate, out),
             MemberlistTimer::Gossip => self.gossip_tick(now, delegate, out),
             MemberlistTimer::PushPullStagger => self.schedule_push_pull(now, out),
             MemberlistTimer::PushPull => self.push_pull_tick(now, out),
-            MemberlistTimer::Suspicion { name, since } => self.handle_suspicion_timeout(now, name, since, out),
+            MemberlistTimer::Suspicion { name, since } => {
+                self.handle_suspicion_timeout(now, name, since, out)
+            }
         }
         self.check_leave_done(out);
     }

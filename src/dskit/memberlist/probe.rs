@@ -7,8 +7,6 @@
 //! 5 s   the prober marks the target as suspect
 //! ```
 
-use std::time::Duration;
-
 use super::members::k_random_nodes;
 use super::node::{Probe, RelayedPing};
 use super::tickers::next_tick;
@@ -59,7 +57,12 @@ impl Memberlist {
         probe.helper_count = Some(helpers.len() as u32);
         for index in helpers.drain(..) {
             let to = self.members.as_slice()[index as usize].address;
-            self.send_probe_message(to, ProbeMessage::IndirectPing { seq_no, target, address }, delegate, out);
+            self.send_probe_message(
+                to,
+                ProbeMessage::IndirectPing { seq_no, target, address },
+                delegate,
+                out,
+            );
         }
         self.peer_buffer = helpers;
     }
@@ -92,7 +95,12 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relayed_ping(seq_no) {
-            self.send_probe_message(requester, ProbeMessage::Nack { seq_no: requester_seq_no }, delegate, out);
+            self.send_probe_message(
+                requester,
+                ProbeMessage::Nack { seq_no: requester_seq_no },
+                delegate,
+                out,
+            );
         }
     }
 
@@ -122,9 +130,15 @@ impl Memberlist {
                 if let Some(probe) = self.probe.take_if(|probe| probe.seq_no == seq_no) {
                     self.awareness.apply_delta(-1);
                     self.finish_probe(now, &probe, delegate, out);
-                } else if let Some(RelayedPing { requester, requester_seq_no, .. }) = self.take_relayed_ping(seq_no)
+                } else if let Some(RelayedPing { requester, requester_seq_no, .. }) =
+                    self.take_relayed_ping(seq_no)
                 {
-                    self.send_probe_message(requester, ProbeMessage::Ack { seq_no: requester_seq_no }, delegate, out);
+                    self.send_probe_message(
+                        requester,
+                        ProbeMessage::Ack { seq_no: requester_seq_no },
+                        delegate,
+                        out,
+                    );
                 }
             }
             ProbeMessage::Nack { seq_no } => {
@@ -224,34 +238,5 @@ impl Memberlist {
     fn take_relayed_ping(&mut self, seq_no: u32) -> Option<RelayedPing> {
         let index = self.relayed_pings.iter().position(|relay| relay.seq_no == seq_no)?;
         Some(self.relayed_pings.swap_remove(index))
-    }
-}
-
-/// A node's own health score (memberlist awareness.go): 0 is healthy, and each point gives its probes more
-/// time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Awareness {
-    score: u32,
-    max_multiplier: u32,
-}
-
-impl Awareness {
-    /// Creates a healthy score of 0. The score always stays below `max_multiplier`.
-    pub fn new(max_multiplier: u32) -> Self {
-        Self { score: 0, max_multiplier }
-    }
-
-    /// Raises the score by `delta`, which may be negative.
-    pub fn apply_delta(&mut self, delta: i32) {
-        self.score = self.score.saturating_add_signed(delta).min(self.max_multiplier.saturating_sub(1));
-    }
-
-    pub const fn health_score(self) -> u32 {
-        self.score
-    }
-
-    /// `timeout` multiplied by the score plus one.
-    pub fn scale_timeout(self, timeout: Duration) -> Duration {
-        timeout.saturating_mul(self.score.saturating_add(1))
     }
 }

@@ -88,7 +88,11 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     /// Drops the messages that match `is_obsolete`, and calls `message_size` once for each of them.
-    pub(crate) fn remove(&mut self, is_obsolete: impl Fn(&M) -> bool, mut message_size: impl FnMut(&M) -> usize) {
+    pub(crate) fn remove(
+        &mut self,
+        is_obsolete: impl Fn(&M) -> bool,
+        mut message_size: impl FnMut(&M) -> usize,
+    ) {
         let mut end = self.len();
         while let Some(index) = self.messages()[..end].iter().rposition(&is_obsolete) {
             let bytes = message_size(&self.messages.remove(self.expired_count + index));
@@ -234,7 +238,9 @@ impl<M: Clone> RetransmitQueue<M> {
             }
         }
         let old_queue = std::mem::replace(self, Self::new(self.retransmit_mult));
-        for (message, transmits) in old_queue.messages.into_iter().skip(old_queue.expired_count).zip(transmit_counts) {
+        for (message, transmits) in
+            old_queue.messages.into_iter().skip(old_queue.expired_count).zip(transmit_counts)
+        {
             let bytes = message_size(&message);
             transmits.into_iter().for_each(|transmits| self.push(message.clone(), bytes, transmits));
         }

@@ -168,8 +168,11 @@ impl Memberlist {
     /// Announces this node with a higher incarnation than the one in the accusation.
     fn refute(&mut self, index: usize, accused_incarnation: u32) {
         let next_incarnation = self.incarnation.wrapping_add(1);
-        let incarnation =
-            if accused_incarnation >= next_incarnation { accused_incarnation.wrapping_add(1) } else { next_incarnation };
+        let incarnation = if accused_incarnation >= next_incarnation {
+            accused_incarnation.wrapping_add(1)
+        } else {
+            next_incarnation
+        };
         self.incarnation = incarnation;
         self.members.set_incarnation(index, incarnation);
         self.awareness.apply_delta(1);

@@ -178,7 +178,8 @@ impl Desc {
     /// Returns whether there was a conflict.
     fn resolve_conflicts(&mut self) -> bool {
         // IDs are sorted, so among equal tokens the first claim wins.
-        let claims = SortedClaims::from_token_lists(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
+        let claims =
+            SortedClaims::from_token_lists(self.ingesters.as_slice().iter().map(|(_, entry)| &*entry.tokens));
         let mut lost_tokens_by_owner: LiteMap<u32, Vec<u32>> = LiteMap::new();
         let mut offset = 0;
         for equal_tokens in claims.tokens.chunk_by(|a, b| a == b) {
@@ -204,7 +205,12 @@ impl Desc {
 
     /// Records `token` in `lost_tokens_by_owner` for every claimant but the winner. `claimants` holds entry
     /// indices, in ascending order.
-    fn resolve_token(&self, token: u32, claimants: &[u32], lost_tokens_by_owner: &mut LiteMap<u32, Vec<u32>>) {
+    fn resolve_token(
+        &self,
+        token: u32,
+        claimants: &[u32],
+        lost_tokens_by_owner: &mut LiteMap<u32, Vec<u32>>,
+    ) {
         if claimants.len() < 2 {
             return;
         }

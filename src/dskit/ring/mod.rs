@@ -6,6 +6,7 @@
 
 mod batch;
 mod desc;
+mod displayed_state;
 mod instance;
 mod instance_map;
 mod lookup;
@@ -22,6 +23,7 @@ pub mod wire;
 
 pub use batch::{BatchOutcome, BatchTracker, ErrorFamily, InstanceResponse};
 pub use desc::{Desc, MergeResult, NotReady, TombstoneCounts};
+pub use displayed_state::DisplayedState;
 pub use instance::{HeartbeatHealth, InstanceDesc};
 pub use instance_map::InstanceMap;
 pub use lookup::{LookupBuffer, Ring, RingConfig, RingUpdate, SkipReason, WalkStep, WalkTrace};
@@ -35,7 +37,7 @@ pub use shuffle_shard::{
     Subring, shuffle_shard_expected_instances, shuffle_shard_expected_instances_per_zone, shuffle_shard_seed,
 };
 pub use spread_minimizing::{SpreadMinimizingError, SpreadMinimizingTokenGenerator};
-pub use state::{DisplayedState, InstanceState};
+pub use state::InstanceState;
 pub use tokens::{RandomTokenGenerator, Tokens};
 pub use topology::Topology;
 

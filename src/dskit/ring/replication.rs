@@ -127,9 +127,14 @@ mod tests {
     fn quorums_match_dskit() {
         assert_eq!([1, 2, 3, 4, 5].map(push_quorum), [1, 2, 2, 3, 3]);
         let query_cases = [(1, 1), (3, 1), (1, 2), (1, 3), (2, 3), (3, 3), (50, 3), (4, 4), (50, 4)];
-        let quorums = query_cases.map(|(instance_count, replication_factor)| query_quorum(instance_count, replication_factor));
+        let quorums = query_cases
+            .map(|(instance_count, replication_factor)| query_quorum(instance_count, replication_factor));
         assert_eq!(quorums, [1, 3, 1, 2, 2, 2, 49, 2, 48]);
         let zone_cases = [(3, 1), (1, 3), (2, 3), (3, 3), (5, 3), (5, 5)];
-        assert_eq!(zone_cases.map(|(zone_count, replication_factor)| query_spare_zones(zone_count, replication_factor)), [0, 0, 1, 1, 1, 2]);
+        assert_eq!(
+            zone_cases
+                .map(|(zone_count, replication_factor)| query_spare_zones(zone_count, replication_factor)),
+            [0, 0, 1, 1, 1, 2]
+        );
     }
 }

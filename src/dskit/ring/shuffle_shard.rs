@@ -182,7 +182,8 @@ impl Ring {
 
     fn without_read_only(&self, lookback: Lookback) -> Subring {
         let read_only = self.instances.iter().filter(|(_, instance)| instance.read_only);
-        let oldest_read_only_change = read_only.map(|(_, instance)| instance.read_only_updated_timestamp).min();
+        let oldest_read_only_change =
+            read_only.map(|(_, instance)| instance.read_only_updated_timestamp).min();
         match (oldest_read_only_change, lookback.0) {
             // dskit only counts read-only instances once a ring has had instances.
             (None, _) if !self.instances.is_empty() => return Subring::Same,

@@ -96,7 +96,8 @@ impl SpreadMinimizingTokenGenerator {
 
     /// Whether the instance may join, which requires that its predecessor has tokens.
     pub fn can_join(&self, ring: &Desc) -> Result<(), SpreadMinimizingError> {
-        let Some(previous_number) = self.instance_number.checked_sub(1).filter(|_| self.can_join_enabled) else {
+        let Some(previous_number) = self.instance_number.checked_sub(1).filter(|_| self.can_join_enabled)
+        else {
             return Ok(());
         };
         let id = format!("{}{previous_number}", self.prefix);
@@ -131,13 +132,17 @@ pub(super) fn tokens_of_all_instances(
         let mut skipped_owners = Vec::new();
         while own_ranges.len() < TOKENS_PER_INSTANCE {
             let remaining_token_count = (TOKENS_PER_INSTANCE - own_ranges.len()) as u32;
-            let share = ((optimal_ownership - owned_key_count as f64) as u32 / remaining_token_count) / MAX_ZONES * MAX_ZONES;
+            let share = ((optimal_ownership - owned_key_count as f64) as u32 / remaining_token_count)
+                / MAX_ZONES
+                * MAX_ZONES;
             let no_room = || SpreadMinimizingError::NoRoom { token: own_ranges.len() + 1, instance, zone };
             let mut largest_owner = match instances.peek_mut() {
                 Some(largest_owner) if largest_owner.ownership > u64::from(share) => largest_owner,
                 _ => return Err(no_room()),
             };
-            let Some(mut widest_range) = ranges_by_instance[largest_owner.item].peek_mut() else { return Err(no_room()) };
+            let Some(mut widest_range) = ranges_by_instance[largest_owner.item].peek_mut() else {
+                return Err(no_room());
+            };
             if widest_range.ownership <= u64::from(share) {
                 drop(widest_range);
                 skipped_owners.push(std::collections::binary_heap::PeekMut::pop(largest_owner));

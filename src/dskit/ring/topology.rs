@@ -230,7 +230,7 @@ impl Topology {
     /// ring/util.go:130-140). Returns 0 without tokens.
     #[inline]
     pub fn search(&self, key: u32) -> usize {
-        let SortedClaims { tokens, slot_starts: slot_starts, slot_shift: shift, .. } = &self.claims;
+        let SortedClaims { tokens, slot_starts, slot_shift: shift, .. } = &self.claims;
         let slot = (key >> shift) as usize;
         let (slot_start, slot_end) = (slot_starts[slot] as usize, slot_starts[slot + 1] as usize);
         let offset_in_slot = match tokens.get(slot_start..slot_start + SEARCH_WINDOW) {

@@ -247,7 +247,8 @@ mod tests {
 
     #[test]
     fn a_ring_section_has_only_the_keys_that_its_component_reads() {
-        let key_names = |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().key_names();
+        let key_names =
+            |path: &str| SECTIONS.iter().find(|section| section.path == path).unwrap().key_names();
         for key in ["instance_availability_zone", "replication_factor", "tokens_file_path"] {
             assert!(
                 !key_names("distributor.ring").contains(&key) && !key_names("ruler.ring").contains(&key),
@@ -256,7 +257,8 @@ mod tests {
             assert!(key_names("compactor.compactor_ring").contains(&key), "{key}");
         }
         assert!(
-            !key_names("distributor.ring").contains(&"num_tokens") && key_names("ruler.ring").contains(&"num_tokens")
+            !key_names("distributor.ring").contains(&"num_tokens")
+                && key_names("ruler.ring").contains(&"num_tokens")
         );
     }
 

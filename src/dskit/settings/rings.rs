@@ -78,7 +78,12 @@ pub const RINGS: [RingSection; 7] = [
         RingSchema::Whole,
         toggle("index_gateway.mode", "ring", "simple"),
     ),
-    ring_section(RingKind::Ruler, "ruler.ring", RingSchema::Bare, toggle("ruler.enable_sharding", "true", "false")),
+    ring_section(
+        RingKind::Ruler,
+        "ruler.ring",
+        RingSchema::Bare,
+        toggle("ruler.enable_sharding", "true", "false"),
+    ),
 ];
 
 const fn ring_section(

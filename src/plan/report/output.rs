@@ -246,7 +246,8 @@ impl Plan {
             1 => format!("{after:after_width$}"),
             _ => format!("{now:now_width$}  {after:after_width$}"),
         };
-        let header = if self.files.len() == 1 { format_values("", now[0]) } else { format_values(now[0], after[0]) };
+        let header =
+            if self.files.len() == 1 { format_values("", now[0]) } else { format_values(now[0], after[0]) };
         let _ = write!(text, "\n{}\n", format!("{:label_width$}  {header}", "").trim_end());
         for row in &self.rows {
             let (now, after) = (row.now.as_deref().unwrap_or("-"), row.after.as_deref().unwrap_or("-"));
@@ -284,7 +285,11 @@ impl Plan {
             .iter()
             .filter(|assumption| assumption.key.is_none())
             .map(|assumption| format!(" {}", assumption.label));
-        format!("{}.{}", overridable_texts.into_iter().collect::<Vec<_>>().join(", "), fixed_texts.collect::<String>())
+        format!(
+            "{}.{}",
+            overridable_texts.into_iter().collect::<Vec<_>>().join(", "),
+            fixed_texts.collect::<String>()
+        )
     }
 }
 
@@ -318,11 +323,8 @@ fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
         what: cluster.summary(),
         changes,
     };
-    let to_value_change = |ConfigChange { key, was: old_value, is: new_value, line }: &ConfigChange| ValueChange {
-        key: key.clone(),
-        was: old_value.clone(),
-        is: new_value.clone(),
-        line: *line,
+    let to_value_change = |ConfigChange { key, was: old_value, is: new_value, line }: &ConfigChange| {
+        ValueChange { key: key.clone(), was: old_value.clone(), is: new_value.clone(), line: *line }
     };
     match &comparison.old {
         Some(old) => {
@@ -413,7 +415,8 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
             .and_then(DeployedCluster::rollout_settings)
             .filter(|rollout_settings| !rollout_settings.is_named);
         assumptions.extend(
-            settings_with_assumed_version.map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
+            settings_with_assumed_version
+                .map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
         );
     }
     let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };

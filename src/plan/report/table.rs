@@ -122,22 +122,29 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         comparison.tolerance_setting()
     };
     let tolerance_row = |key, label, request_kind: &str, tolerance_of: fn(&Rings) -> Option<usize>| {
-        let (before, after) = (tolerance_of(&comparison.rings_before), tolerance_of(comparison.rings_right_after()));
-        let describe_tolerance = |tolerance, rings: &Rings, cluster| match rings.impact_of_losing(|_, _| false).unwritable_share {
-            0.99.. => format_tolerance(tolerance, cluster, request_kind),
-            _ if request_kind == "pushes" => format_tolerance(tolerance, cluster, "some pushes"),
-            _ => format_tolerance(tolerance, cluster, request_kind),
-        };
+        let (before, after) =
+            (tolerance_of(&comparison.rings_before), tolerance_of(comparison.rings_right_after()));
+        let describe_tolerance =
+            |tolerance, rings: &Rings, cluster| match rings.impact_of_losing(|_, _| false).unwritable_share {
+                0.99.. => format_tolerance(tolerance, cluster, request_kind),
+                _ if request_kind == "pushes" => format_tolerance(tolerance, cluster, "some pushes"),
+                _ => format_tolerance(tolerance, cluster, request_kind),
+            };
         let after_text = describe_tolerance(after, comparison.rings_right_after(), new);
-        let suffix =
-            if after.is_none() && comparison.rings_with_stale_entries.is_some() { UNTIL_FORGOTTEN_SUFFIX } else { "" };
-        let before_text = comparison.old.as_ref().map(|old| describe_tolerance(before, &comparison.rings_before, old));
+        let suffix = if after.is_none() && comparison.rings_with_stale_entries.is_some() {
+            UNTIL_FORGOTTEN_SUFFIX
+        } else {
+            ""
+        };
+        let before_text =
+            comparison.old.as_ref().map(|old| describe_tolerance(before, &comparison.rings_before, old));
         let values = (before_text, Some(after_text + suffix));
         let is_worse = tolerance_rank(after, new) < tolerance_rank(before, current);
         let simulator_link = after.and_then(|tolerated| example_runs::loss_link(new, tolerated + 1));
         PlanRow { is_worse, watch: simulator_link, ..new_row(key, label, values, cause) }
     };
-    let describe_zone_loss = |rings: &Rings, cluster: &DeployedCluster| match zone_loss_impact(rings, cluster) {
+    let describe_zone_loss = |rings: &Rings, cluster: &DeployedCluster| match zone_loss_impact(rings, cluster)
+    {
         Some(loss) => describe_loss(loss).unwrap_or_else(|| "nothing".to_owned()),
         None => "depends on where pods run".to_owned(),
     };
@@ -169,7 +176,9 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
 fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let rollout_settings = comparison.new.rollout_settings();
     let cause = rollout_settings.map(|rollout| match comparison.upgrade.strategy {
-        RolloutStrategy::Rolling if comparison.new.has_stateful_set_per_zone() && !rollout.operator.is_explicit() => {
+        RolloutStrategy::Rolling
+            if comparison.new.has_stateful_set_per_zone() && !rollout.operator.is_explicit() =>
+        {
             &rollout.strategy
         }
         RolloutStrategy::Rolling if comparison.new.has_stateful_set_per_zone() => &rollout.operator,
@@ -205,7 +214,10 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
                 )
             })
         };
-        let parts = [describe_failures(RequestKind::Queries, "queries"), describe_failures(RequestKind::Pushes, "streams")];
+        let parts = [
+            describe_failures(RequestKind::Queries, "queries"),
+            describe_failures(RequestKind::Pushes, "streams"),
+        ];
         let parts: Vec<_> = parts.into_iter().flatten().collect();
         if parts.is_empty() { "nothing".to_owned() } else { parts.join("; ") }
     });
@@ -256,7 +268,9 @@ pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKi
         _ if peak > 0.9 => 1.0,
         RequestKind::Queries if exact_impact.queries_fail && peak > 0.5 => 1.0,
         // The simulation only samples some streams, so prefer the exact share.
-        RequestKind::Pushes if peak > 0.0 && exact_impact.unwritable_share > 0.0 => exact_impact.unwritable_share,
+        RequestKind::Pushes if peak > 0.0 && exact_impact.unwritable_share > 0.0 => {
+            exact_impact.unwritable_share
+        }
         _ => peak,
     }
 }
@@ -266,7 +280,9 @@ pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKi
 /// new ones.
 pub(crate) fn initial_loss_impact(comparison: &ClusterComparison) -> Option<LossImpact> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    let value_of = |cluster: &DeployedCluster, key| cluster.effective_value(key).map(|effective| effective.value.clone());
+    let value_of = |cluster: &DeployedCluster, key| {
+        cluster.effective_value(key).map(|effective| effective.value.clone())
+    };
     let is_changed = [REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY]
         .into_iter()
         .any(|key| value_of(old, key) != value_of(new, key));
@@ -278,7 +294,8 @@ pub(crate) fn initial_loss_impact(comparison: &ClusterComparison) -> Option<Loss
 }
 
 fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let (load_before, load_after) = (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
+    let (load_before, load_after) =
+        (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
     let format_load = |share: f64| match comparison.settings.number("megabytes") {
         Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
         None => format!("{} of all logs", format_whole_percent(share * 100.0)),
@@ -286,9 +303,11 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let moved_share = comparison.rings_after.moved_share(&comparison.rings_before);
     let cause = comparison.first_changed_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
     let nothing_moves = comparison.old.is_none() || moved_share < 0.005;
-    let moved_text = if nothing_moves { "none".to_owned() } else { format_whole_percent(moved_share * 100.0) };
+    let moved_text =
+        if nothing_moves { "none".to_owned() } else { format_whole_percent(moved_share * 100.0) };
     let load_before_text = comparison.old.as_ref().map(|_| format_load(load_before));
-    let mut moved_row = new_row("moved", "New logs that go to other ingesters", (None, Some(moved_text)), cause);
+    let mut moved_row =
+        new_row("moved", "New logs that go to other ingesters", (None, Some(moved_text)), cause);
     if !nothing_moves
         && comparison.regenerates_tokens
         && comparison.upgrade.ingester_counts.0 == comparison.upgrade.ingester_counts.1
@@ -299,7 +318,12 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         moved_row,
         PlanRow {
             is_worse: load_after > load_before * LOAD_WARNING_FACTOR,
-            ..new_row("load", "Load on the busiest ingester", (load_before_text, Some(format_load(load_after))), cause)
+            ..new_row(
+                "load",
+                "Load on the busiest ingester",
+                (load_before_text, Some(format_load(load_after))),
+                cause,
+            )
         },
     ]
 }
@@ -336,6 +360,11 @@ fn detection_time_row(comparison: &ClusterComparison) -> PlanRow {
     PlanRow {
         is_worse,
         watch: example_runs::detection_link(new, timeout),
-        ..new_row("noticed", "A dead ingester is noticed after", values, new.effective_value(HEARTBEAT_TIMEOUT_KEY))
+        ..new_row(
+            "noticed",
+            "A dead ingester is noticed after",
+            values,
+            new.effective_value(HEARTBEAT_TIMEOUT_KEY),
+        )
     }
 }

@@ -58,8 +58,10 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
         RolloutStrategy::NoRestart if new_count > old_count => {
             let moved_percent =
                 format_whole_percent(comparison.rings_after.moved_share(&comparison.rings_before) * 100.0);
-            let (new_ingesters, verb) =
-                (plural_without_separators(new_count - old_count, "new ingester"), if new_count - old_count == 1 { "gets" } else { "get" });
+            let (new_ingesters, verb) = (
+                plural_without_separators(new_count - old_count, "new ingester"),
+                if new_count - old_count == 1 { "gets" } else { "get" },
+            );
             (
                 format!("Safe to merge: {new_ingesters} {verb} {moved_percent} of all new logs."),
                 format!("No {} restarts. {tolerance_note}", unaffected_noun(comparison))
@@ -106,7 +108,8 @@ fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
 fn ineffective_store_note(comparison: &ClusterComparison) -> String {
     const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 
-    let store = |cluster: &DeployedCluster| cluster.effective_value(STORE_KEY).map(|store| store.value.to_string());
+    let store =
+        |cluster: &DeployedCluster| cluster.effective_value(STORE_KEY).map(|store| store.value.to_string());
     let (old_store, new_store) = (store(comparison.current()), store(&comparison.new));
     let store_change = comparison.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
     match (store_change.and_then(|change| Some((&change.key, change.is.as_ref()?))), new_store) {

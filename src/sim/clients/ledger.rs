@@ -61,7 +61,13 @@ impl Ledger {
 
     /// Adds a record with `line_count` log lines, and returns its index.
     pub(crate) fn add_record(&mut self, line_count: u32) -> u32 {
-        self.records.push(LedgerRecord { line_count, copy_count: 0, is_flushed: false, is_accepted: false, is_lost: false });
+        self.records.push(LedgerRecord {
+            line_count,
+            copy_count: 0,
+            is_flushed: false,
+            is_accepted: false,
+            is_lost: false,
+        });
         self.records.len() as u32 - 1
     }
 
@@ -112,16 +118,23 @@ impl Ledger {
         let differs = |(index, (recorded, actual)): &(usize, (u16, u16))| {
             !self.records[*index].is_flushed && recorded != actual
         };
-        if let Some((index, (recorded, actual))) = recorded_copies.zip(actual_copies).enumerate().find(differs) {
+        if let Some((index, (recorded, actual))) =
+            recorded_copies.zip(actual_copies).enumerate().find(differs)
+        {
             return Err(format!("record {index} has {recorded} copies by the books, and {actual} are found"));
         }
-        let is_unaccounted =
-            |record: &LedgerRecord| record.is_accepted && record.copy_count == 0 && !record.is_flushed && !record.is_lost;
+        let is_unaccounted = |record: &LedgerRecord| {
+            record.is_accepted && record.copy_count == 0 && !record.is_flushed && !record.is_lost
+        };
         if let Some(index) = self.records.iter().position(is_unaccounted) {
             return Err(format!("record {index} was accepted and is nowhere"));
         }
-        let lost_lines =
-            self.records.iter().filter(|record| record.is_lost).map(|record| u64::from(record.line_count)).sum::<u64>();
+        let lost_lines = self
+            .records
+            .iter()
+            .filter(|record| record.is_lost)
+            .map(|record| u64::from(record.line_count))
+            .sum::<u64>();
         if lost_lines == self.tally.lines_lost && lost_lines <= self.tally.lines_accepted {
             Ok(())
         } else {

@@ -175,7 +175,8 @@ impl Process {
         let timeout = world.options.workload.push_timeout.0;
         for (index, (target, addr)) in targets.iter().enumerate() {
             let target_index = index as u32;
-            let target_records: Arc<[u32]> = target.stream_indices.iter().map(|stream| records[*stream]).collect();
+            let target_records: Arc<[u32]> =
+                target.stream_indices.iter().map(|stream| records[*stream]).collect();
             let push = IngesterPush {
                 push: id,
                 from: self.pod,
@@ -183,8 +184,11 @@ impl Process {
                 instance: target_index,
                 records: target_records,
             };
-            let on_error =
-                |error: String| EventKind::PushBack { push: id, instance: target_index, error: Some(error.into()) };
+            let on_error = |error: String| EventKind::PushBack {
+                push: id,
+                instance: target_index,
+                error: Some(error.into()),
+            };
             self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);
         }
         let push_targets = targets.into_iter().map(|(target, _)| target).collect();
@@ -243,7 +247,12 @@ impl Process {
             }
             Some(BatchOutcome::Failure { .. }) => {
                 let push = self.requests.pushes.swap_remove(index);
-                self.finish_push(push.started_at, error.as_deref().map(String::from), push.accepted_by, world);
+                self.finish_push(
+                    push.started_at,
+                    error.as_deref().map(String::from),
+                    push.accepted_by,
+                    world,
+                );
             }
         }
     }
@@ -293,7 +302,12 @@ impl Process {
         let timeout = world.options.workload.push_timeout.0;
         for (index, (_, addr)) in targets.iter().enumerate() {
             let target_index = index as u32;
-            let request = EventKind::QueryIn { query: id, instance: target_index, from: self.pod, from_epoch: self.epoch };
+            let request = EventKind::QueryIn {
+                query: id,
+                instance: target_index,
+                from: self.pod,
+                from_epoch: self.epoch,
+            };
             let on_error = |_| EventKind::QueryBack { query: id, instance: target_index, ok: false };
             self.call_grpc(addr, timeout, request, on_error, world);
         }
@@ -322,15 +336,21 @@ impl Process {
         }
     }
 
-    pub(crate) fn on_query_response(&mut self, query_id: u32, target_index: u32, is_success: bool, world: &mut World) {
+    pub(crate) fn on_query_response(
+        &mut self,
+        query_id: u32,
+        target_index: u32,
+        is_success: bool,
+        world: &mut World,
+    ) {
         let Some(index) = self.requests.queries.iter().position(|query| query.id == query_id) else { return };
         let query = &mut self.requests.queries[index];
         query.responses[target_index as usize].1.get_or_insert(is_success);
         let Some(has_quorum) = query.quorum_outcome() else { return };
         let queried_count = query.responses.len();
         self.requests.queries.swap_remove(index);
-        let error =
-            (!has_quorum).then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
+        let error = (!has_quorum)
+            .then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
         self.finish_query(error, queried_count, world);
     }
 

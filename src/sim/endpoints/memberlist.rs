@@ -136,7 +136,11 @@ impl Process {
             }
         }
         if let Some(key) = query_parameter(query, "viewKey") {
-            return self.view_key_response(&key, &query_parameter(query, "format").unwrap_or_default(), world);
+            return self.view_key_response(
+                &key,
+                &query_parameter(query, "format").unwrap_or_default(),
+                world,
+            );
         }
         // dskit's handler dereferences a node that doesn't exist yet or has failed, so Go closes the
         // connection.

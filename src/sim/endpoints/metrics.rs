@@ -75,7 +75,8 @@ impl Process {
         let health = HeartbeatHealth::at(counted_at, self.heartbeat_timeout);
         let mut stats_by_state = BTreeMap::from(REPORTED_STATES.map(|state| (state, (0_usize, 0_i64))));
         for (_, instance) in view.iter() {
-            let (member_count, oldest_timestamp) = stats_by_state.entry(state_name(instance, health)).or_default();
+            let (member_count, oldest_timestamp) =
+                stats_by_state.entry(state_name(instance, health)).or_default();
             *member_count += 1;
             if *oldest_timestamp == 0 || instance.timestamp < *oldest_timestamp {
                 *oldest_timestamp = instance.timestamp;
@@ -83,7 +84,13 @@ impl Process {
         }
         for (state, (member_count, oldest_timestamp)) in stats_by_state {
             let labels = [("name", ring_name), ("state", state)];
-            out.add(Gauge, "loki_ring_members", "Number of members in the ring", &labels, member_count as f64);
+            out.add(
+                Gauge,
+                "loki_ring_members",
+                "Number of members in the ring",
+                &labels,
+                member_count as f64,
+            );
             let help = "Timestamp of the oldest member in the ring.";
             out.add(Gauge, "loki_ring_oldest_member_timestamp", help, &labels, oldest_timestamp as f64);
         }
@@ -180,7 +187,13 @@ impl Process {
         let help = "Health score of this cluster. Lower value is better. 0 = healthy";
         out.add(Gauge, memberlist_metric_name("cluster_node_health_score"), help, &[], score.into());
         let help = "Number of values in KV Store";
-        out.add(Gauge, memberlist_metric_name("kv_store_count"), help, &[], self.kv.store.iter().count() as f64);
+        out.add(
+            Gauge,
+            memberlist_metric_name("kv_store_count"),
+            help,
+            &[],
+            self.kv.store.iter().count() as f64,
+        );
         for (key, value) in self.kv.store.iter() {
             let labels = [("key", world.key_name(key))];
             let help = "Number of tombstones currently present in KV store values";

@@ -61,5 +61,7 @@ fn touch_process(process: &Process, pointer_depth: u8, is_sender: bool) -> usize
     if let Some(memberlist) = &process.swim {
         checksum ^= memberlist.prefetch(pointer_depth, is_sender);
     }
-    checksum ^ process.kv.prefetch(pointer_depth, is_sender) ^ process.writers.prefetch(pointer_depth, is_sender)
+    checksum
+        ^ process.kv.prefetch(pointer_depth, is_sender)
+        ^ process.writers.prefetch(pointer_depth, is_sender)
 }

@@ -145,7 +145,10 @@ impl<E> Scheduler<E> {
         let extracted = self.extract_matching(&predicate);
         let count = extracted.len();
         for queued in extracted {
-            self.heap.push(QueuedEvent { at_nanos: (Instant::from_nanos(queued.at_nanos) + delay).nanos(), ..queued });
+            self.heap.push(QueuedEvent {
+                at_nanos: (Instant::from_nanos(queued.at_nanos) + delay).nanos(),
+                ..queued
+            });
         }
         count
     }

@@ -119,7 +119,8 @@ mod tests {
     /// number.
     #[test]
     fn scenario_expectations_hold_for_every_seed() {
-        let seeds = std::env::var("RINGSIDE_SEEDS").map_or(DEFAULT_SEED_COUNT, |seeds| seeds.parse().unwrap());
+        let seeds =
+            std::env::var("RINGSIDE_SEEDS").map_or(DEFAULT_SEED_COUNT, |seeds| seeds.parse().unwrap());
         for (scenario, seed) in
             all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
         {
@@ -134,7 +135,8 @@ mod tests {
 
     #[test]
     fn every_scenario_has_one_fingerprint_and_a_tested_default_seed() {
-        let mut fingerprinted_names: Vec<_> = FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
+        let mut fingerprinted_names: Vec<_> =
+            FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
         let mut built_in_names: Vec<_> = names().collect();
         fingerprinted_names.sort_unstable();
         built_in_names.sort_unstable();
@@ -163,7 +165,8 @@ mod tests {
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/public/scenarios");
         let file_names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
-        let mut file_stems: Vec<_> = file_names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();
+        let mut file_stems: Vec<_> =
+            file_names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();
         file_stems.sort_unstable();
         assert_eq!(listed, file_stems);
     }
@@ -180,7 +183,8 @@ mod tests {
 
     #[test]
     fn paired_scenarios_differ_only_in_one_setting() {
-        let [lasting_split, mut rejoining_split] = ["split-that-stays", "split-and-rejoin"].map(|name| find(name).unwrap());
+        let [lasting_split, mut rejoining_split] =
+            ["split-that-stays", "split-and-rejoin"].map(|name| find(name).unwrap());
         assert_ne!(lasting_split.options, rejoining_split.options);
         rejoining_split.options.memberlist.rejoin_interval = lasting_split.options.memberlist.rejoin_interval;
         let [mixed, mut labelled] = ["two-clusters-mix", "cluster-label"].map(|name| find(name).unwrap());

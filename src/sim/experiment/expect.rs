@@ -56,7 +56,8 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
 /// Describes the first two live processes whose copies of the ingester ring differ.
 pub(super) fn find_disagreement(simulation: &Simulation) -> Option<String> {
     let live_pods = simulation.pods.iter().filter(|pod| !pod.paused && !pod.foreign);
-    let mut views = live_pods.filter_map(|pod| Some((pod, pod.process.as_ref()?.ring_view(RingKind::Ingester))));
+    let mut views =
+        live_pods.filter_map(|pod| Some((pod, pod.process.as_ref()?.ring_view(RingKind::Ingester))));
     let (first_pod, first_view) = views.next()?;
     let (other_pod, _) = views.find(|(_, other_view)| match (first_view, *other_view) {
         (Some(first_view), Some(other_view)) => first_view.first_difference(other_view).is_some(),

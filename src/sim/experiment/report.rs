@@ -109,7 +109,12 @@ impl ScenarioReport {
                 (true, true) => "paused",
                 (true, false) => "up",
             };
-            let _ = writeln!(out, "  {:name_width$}  {status:6}  {}", pod.name, self.format_state_counts(pod.index));
+            let _ = writeln!(
+                out,
+                "  {:name_width$}  {status:6}  {}",
+                pod.name,
+                self.format_state_counts(pod.index)
+            );
         }
         if simulation.pods.len() > 50 {
             let _ = writeln!(out, "  and {} more", simulation.pods.len() - 50);

@@ -97,8 +97,9 @@ impl RolloutRun {
                     after.queries_ok - before.queries_ok,
                 ),
             ]);
-            finished =
-                simulation.now() > last_step_at && !simulation.is_rollout_in_progress() && all_pods_are_ready(&simulation);
+            finished = simulation.now() > last_step_at
+                && !simulation.is_rollout_in_progress()
+                && all_pods_are_ready(&simulation);
         }
         let periods_of = |kind: RequestKind| {
             failure_periods(kind, counts_per_second.iter().map(move |counts| counts[kind as usize]))
@@ -171,7 +172,10 @@ fn all_pods_are_ready(simulation: &Simulation) -> bool {
 }
 
 /// Groups per-second counts into periods in which some requests failed.
-fn failure_periods(kind: RequestKind, counts_per_second: impl Iterator<Item = RequestCounts>) -> Vec<FailurePeriod> {
+fn failure_periods(
+    kind: RequestKind,
+    counts_per_second: impl Iterator<Item = RequestCounts>,
+) -> Vec<FailurePeriod> {
     let mut periods: Vec<(usize, usize, RequestCounts)> = Vec::new();
     let mut since_last_failure = RequestCounts::default();
     for (second, counts) in counts_per_second.enumerate() {

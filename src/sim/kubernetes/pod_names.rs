@@ -98,7 +98,8 @@ enum PodSelector<'a> {
 }
 
 fn parse_selector(selector: &str) -> PodSelector<'_> {
-    let parse_group_or_pod = || selector.strip_prefix("group:").map_or(PodSelector::Pod(selector), PodSelector::Group);
+    let parse_group_or_pod =
+        || selector.strip_prefix("group:").map_or(PodSelector::Pod(selector), PodSelector::Group);
     selector.strip_prefix("zone:").map_or_else(parse_group_or_pod, PodSelector::Zone)
 }
 
@@ -131,7 +132,10 @@ mod tests {
         let unknown_pod_error =
             |name: &str| Err(format!("1: there is no pod {name:?}; pods are loki-1, loki-2, loki-3"));
         for invalid_name in ["loki-0", "loki-7", "loki-04", "loki-+4", "loki-", "other-4"] {
-            assert_eq!(check_steps(&format!("{scale_step}, {}", kill_step(invalid_name))), unknown_pod_error(invalid_name));
+            assert_eq!(
+                check_steps(&format!("{scale_step}, {}", kill_step(invalid_name))),
+                unknown_pod_error(invalid_name)
+            );
         }
         let without_scale = check_steps(&kill_step("loki-4"));
         assert_eq!(

@@ -59,7 +59,12 @@ impl Simulation {
             Rollout::Operator(sets) => self.advance_operator_rollout(sets),
             Rollout::Finished => return,
         };
-        self.world.schedule(self.world.now + POLL_INTERVAL, WORLD_POD_INDEX, 0, EventKind::Rollout(index as u32));
+        self.world.schedule(
+            self.world.now + POLL_INTERVAL,
+            WORLD_POD_INDEX,
+            0,
+            EventKind::Rollout(index as u32),
+        );
     }
 
     fn advance_rolling_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
@@ -96,7 +101,8 @@ impl Simulation {
             set.stopping = running;
             ended.into_iter().for_each(|pod| self.schedule_replacement(pod));
         }
-        let is_unavailable = |set: &OperatorStatefulSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
+        let is_unavailable =
+            |set: &OperatorStatefulSet, pod: u32| set.stopping.contains(&pod) || !self.is_ready(pod);
         let count_unavailable =
             |set: &OperatorStatefulSet| set.pods.iter().filter(|pod| is_unavailable(set, **pod)).count();
         let unavailable_counts: Vec<_> = sets.iter().map(count_unavailable).collect();
@@ -111,7 +117,8 @@ impl Simulation {
             },
         };
         let set = &mut sets[next_set_index];
-        let delete_count = set.max_unavailable.saturating_sub(unavailable_counts[next_set_index]).min(set.remaining.len());
+        let delete_count =
+            set.max_unavailable.saturating_sub(unavailable_counts[next_set_index]).min(set.remaining.len());
         let deleted_pods: Vec<_> = set.remaining.drain(..delete_count).collect();
         set.stopping.extend(&deleted_pods);
         deleted_pods.into_iter().for_each(|pod| self.terminate(pod));

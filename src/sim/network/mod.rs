@@ -147,7 +147,8 @@ impl Network {
         timeout_nanos: u64,
     ) -> Option<DialTiming> {
         let connection_count = &mut self.connection_counts.as_mut_slice()[from as usize];
-        let random_source = ConnectionRandom { seed: self.seed, from, to, connection_number: *connection_count };
+        let random_source =
+            ConnectionRandom { seed: self.seed, from, to, connection_number: *connection_count };
         *connection_count += 1;
         let zones = self.host_zones.as_slice();
         let LatencyRange { min, range_size, between_zones } = self.latency;
@@ -181,14 +182,19 @@ impl Network {
             self.faults_of_link(random_source.to, random_source.from),
         );
         let delay_of = |faults: LinkFaults| faults.delay.map_or(0, saturating_nanos);
-        let mut connected_after = timing.connected_after + delay_of(forward_faults) + delay_of(reverse_faults);
+        let mut connected_after =
+            timing.connected_after + delay_of(forward_faults) + delay_of(reverse_faults);
         let mut send_time = timing.delivered_after - timing.connected_after + delay_of(forward_faults);
         let mut duplicate_after = None;
-        let (forward_loss, reverse_loss) = (self.effective_loss(forward_faults), self.effective_loss(reverse_faults));
+        let (forward_loss, reverse_loss) =
+            (self.effective_loss(forward_faults), self.effective_loss(reverse_faults));
         if forward_loss.max(reverse_loss) > Ratio::ZERO || self.options.duplication > 0 {
             let mut prng = Prng::stream(random_source.random_u64(2), "loss", 0);
-            connected_after +=
-                saturating_nanos(retransmit_delay(&mut prng, CONNECT_RETRY_DELAY, &[forward_loss, reverse_loss]));
+            connected_after += saturating_nanos(retransmit_delay(
+                &mut prng,
+                CONNECT_RETRY_DELAY,
+                &[forward_loss, reverse_loss],
+            ));
             send_time += saturating_nanos(retransmit_delay(&mut prng, SEND_RETRY_DELAY, &[forward_loss]));
             if prng.chance(self.options.duplication()) {
                 duplicate_after = Some(connected_after + send_time + send_time);
@@ -225,7 +231,9 @@ impl Network {
     }
 
     fn faulty_links(&self) -> impl Iterator<Item = (u32, u32, &LinkFaults)> {
-        self.link_faults.iter().flat_map(|(from, links)| links.iter().map(|(to, faults)| (*from, *to, faults)))
+        self.link_faults
+            .iter()
+            .flat_map(|(from, links)| links.iter().map(|(to, faults)| (*from, *to, faults)))
     }
 
     #[inline(always)]

@@ -114,7 +114,7 @@ impl Process {
         if !self.accepts_cluster_label_of(arrival.sender, world) {
             let label = world.hosts[arrival.sender as usize].label.to_string();
             let text = format!("discarding packet with unacceptable label {label:?}: from={}", arrival.from);
-            return self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
+            return self.write_log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
         }
         let payload = GossipPayload::Packet(arrival.packet.batch.as_ref());
         world.trace_receive((arrival.sender, self.pod), arrival.id, payload);
@@ -160,7 +160,14 @@ impl Process {
             });
         }
         match (host, dial_result) {
-            (Some(host), Ok(DialTiming { connected_after: connected, delivered_after: delivered, duplicate_after: duplicate })) => {
+            (
+                Some(host),
+                Ok(DialTiming {
+                    connected_after: connected,
+                    delivered_after: delivered,
+                    duplicate_after: duplicate,
+                }),
+            ) => {
                 self.writers.occupy(writer, send_start.add_nanos(connected));
                 let epoch = world.hosts.as_slice()[host as usize].epoch;
                 let (sender, from) = (self.pod, self.memberlist_address().unwrap_or(to));
@@ -188,7 +195,12 @@ impl Process {
             }
             _ => {
                 self.writers.occupy(writer, send_start.add_nanos(timeout));
-                world.schedule(send_start.add_nanos(timeout), self.pod, self.epoch, EventKind::WriteFailed { to });
+                world.schedule(
+                    send_start.add_nanos(timeout),
+                    self.pod,
+                    self.epoch,
+                    EventKind::WriteFailed { to },
+                );
             }
         }
     }
@@ -200,7 +212,7 @@ impl Process {
             .with_context("component", "memberlist TCPTransport")
             .with_field("addr", to.to_string())
             .with_field("err", StreamError::DialTimeout.go_message(to));
-        self.log(world, line);
+        self.write_log(world, line);
     }
 
     /// Opens a stream and sends the full local state. `peer_name` is `None` during a join.
@@ -216,7 +228,8 @@ impl Process {
                 let Some(memberlist) = &mut self.swim else { return };
                 let state = memberlist.local_push_pull(&mut self.kv, message_info.is_join);
                 let arrives_at = world.now.add_nanos(delivered);
-                let message_id = self.record_push_pull_message(host, message_info, Some(&state), Some(arrives_at), world);
+                let message_id =
+                    self.record_push_pull_message(host, message_info, Some(&state), Some(arrives_at), world);
                 let request = StreamRequest {
                     id: message_id,
                     sender: self.pod,
@@ -277,7 +290,7 @@ impl Process {
         if !self.accepts_cluster_label_of(request.sender, world) {
             let label = world.hosts[request.sender as usize].label.to_string();
             let text = format!("discarding stream with unacceptable label {label:?}");
-            self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
+            self.write_log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
             if let Some(latency) = latency {
                 let event =
                     EventKind::StreamFailed { exchange: request.exchange, error: StreamError::Closed };
@@ -294,7 +307,8 @@ impl Process {
         if let Some(state) = reply {
             let arrives_at = latency.map(|latency| now + latency);
             let message_info = PushPullMessageInfo { is_reply: true, is_join: request.state.join };
-            let id = self.record_push_pull_message(request.sender, message_info, Some(&state), arrives_at, world);
+            let id =
+                self.record_push_pull_message(request.sender, message_info, Some(&state), arrives_at, world);
             if let Some(at) = arrives_at {
                 let stream_reply = StreamReply { id, exchange: request.exchange, state };
                 world.schedule(
@@ -327,7 +341,13 @@ impl Process {
         }
     }
 
-    pub(crate) fn on_stream_failed(&mut self, exchange_id: u32, error: StreamError, pod: &mut Pod, world: &mut World) {
+    pub(crate) fn on_stream_failed(
+        &mut self,
+        exchange_id: u32,
+        error: StreamError,
+        pod: &mut Pod,
+        world: &mut World,
+    ) {
         let Some(exchange) = self.close_exchange(exchange_id) else { return };
         if matches!(error, StreamError::Refused | StreamError::DialTimeout) {
             self.writers.counters.outgoing_stream_errors += 1;
@@ -338,7 +358,7 @@ impl Process {
             Some(name) => {
                 let name = world.names[name.0 as usize].to_string();
                 let text = format!("Push/Pull with {name} failed: {text}");
-                self.log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
+                self.write_log(world, LogLine::new(Level::Error, MEMBERLIST_CALLER, text));
             }
         }
     }
@@ -371,7 +391,7 @@ impl Process {
                     world.schedule(until, self.pod, self.epoch, EventKind::Join { token })
                 }
                 JoinOutput::Exchange(address) => self.open_stream(address, None, world),
-                JoinOutput::Log(line) => self.log(world, line),
+                JoinOutput::Log(line) => self.write_log(world, line),
                 JoinOutput::FastJoined(result) => self.on_fast_join_done(result, pod, world),
                 JoinOutput::Joined { ok } => self.on_join_done(ok, world),
                 JoinOutput::Rejoined => {
@@ -385,11 +405,14 @@ impl Process {
     /// Stops the memberlist client, which sends its queued local broadcasts and then leaves.
     pub(crate) fn leave_memberlist(&mut self, world: &mut World) {
         if let Some(line) = self.joiner.stop(world.now) {
-            self.log(world, line);
+            self.write_log(world, line);
         }
         self.kv_state = ServiceState::Stopping;
         self.kv.stop_broadcasting();
-        self.log(world, LogLine::new(Level::Info, "memberlist_client.go:995", "leaving memberlist cluster"));
+        self.write_log(
+            world,
+            LogLine::new(Level::Info, "memberlist_client.go:995", "leaving memberlist cluster"),
+        );
         let timeout = world.options.memberlist.broadcast_timeout_for_local_updates_on_shutdown.0;
         let deadline = if timeout > Duration::ZERO { world.now + timeout } else { Instant::NEVER };
         self.leave_phase = Some(LeavePhase::Draining { deadline });
@@ -406,13 +429,21 @@ impl Process {
         if queued_count > 0 && member_count > 1 && world.now < deadline {
             let text = "waiting for locally-generated broadcast messages to be sent out";
             let line = LogLine::new(Level::Info, "memberlist_client.go:1006", text);
-            self.log(world, line.with_field("count", queued_count.to_string()).with_field("nodes", member_count.to_string()));
+            self.write_log(
+                world,
+                line.with_field("count", queued_count.to_string())
+                    .with_field("nodes", member_count.to_string()),
+            );
             return world.schedule(world.now + POLL_INTERVAL, self.pod, self.epoch, EventKind::LeavePoll);
         }
         if queued_count > 0 {
             let text = "locally-generated broadcast messages left the queue";
             let line = LogLine::new(Level::Warn, "memberlist_client.go:1014", text);
-            self.log(world, line.with_field("count", queued_count.to_string()).with_field("nodes", member_count.to_string()));
+            self.write_log(
+                world,
+                line.with_field("count", queued_count.to_string())
+                    .with_field("nodes", member_count.to_string()),
+            );
         }
         self.leave_phase = Some(LeavePhase::Leaving);
         let now = world.now;
@@ -432,7 +463,7 @@ impl Process {
                 "memberlist_client.go:1019",
                 "error when leaving memberlist cluster",
             );
-            self.log(world, line.with_field("err", "timeout waiting for leave broadcast"));
+            self.write_log(world, line.with_field("err", "timeout waiting for leave broadcast"));
             self.on_left(pod, world);
         }
     }
@@ -490,12 +521,12 @@ impl Process {
             NodeEvent::ZoneWithoutBridge { zone } => {
                 let zone = world.zones[zone.0 as usize].to_string();
                 let text = "memberlist zone-aware routing is skipped because a zone has no alive bridge";
-                let line =
-                    LogLine::new(Level::Warn, "node_zone_aware_routing.go:176", text).with_field("zone", zone);
-                return self.log(world, line);
+                let line = LogLine::new(Level::Warn, "node_zone_aware_routing.go:176", text)
+                    .with_field("zone", zone);
+                return self.write_log(world, line);
             }
         };
-        self.log(world, LogLine::new(level, MEMBERLIST_CALLER, text));
+        self.write_log(world, LogLine::new(level, MEMBERLIST_CALLER, text));
     }
 }
 

@@ -54,7 +54,9 @@ struct JoinTask {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum JoinKind {
     /// The fast-join, with the number of nodes that it still has to reach.
-    FastJoin { remaining_joins: i64 },
+    FastJoin {
+        remaining_joins: i64,
+    },
     Startup,
     Rejoin,
 }
@@ -194,7 +196,9 @@ impl Joiner {
 
     /// Continues with the result of a full state exchange.
     pub fn on_exchange_done(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
-        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else { return };
+        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else {
+            return;
+        };
         let Some(address) = node_join.pending_address.take() else { return };
         match result {
             Ok(()) => node_join.reached_count += 1,
@@ -287,7 +291,8 @@ impl Joiner {
         match &mut task.kind {
             JoinKind::FastJoin { remaining_joins } => {
                 ctx.prng.shuffle(&mut discovered);
-                *remaining_joins = formula::retransmit_limit(ctx.options.retransmit_factor, discovered.len()) as i64;
+                *remaining_joins =
+                    formula::retransmit_limit(ctx.options.retransmit_factor, discovered.len()) as i64;
                 ctx.out.push(JoinOutput::Log(
                     LogLine::new(Level::Info, "memberlist_client.go:776", "memberlist fast-join starting")
                         .with_field("nodes_found", discovered.len().to_string())
@@ -300,7 +305,9 @@ impl Joiner {
                     discovered.into_iter().filter(|node| !task.attempted_nodes.contains_key(node.as_str()));
                 task.pending_nodes = untried.by_ref().take(JOIN_BATCH_SIZE).collect();
                 task.has_more_nodes = untried.next().is_some();
-                task.pending_nodes.iter().for_each(|node| _ = task.attempted_nodes.insert(node.as_str().into(), ()));
+                task.pending_nodes
+                    .iter()
+                    .for_each(|node| _ = task.attempted_nodes.insert(node.as_str().into(), ()));
             }
         }
         self.join_next_node(ctx);
@@ -308,7 +315,8 @@ impl Joiner {
 
     fn join_next_node(&mut self, ctx: &mut JoinContext<'_>) {
         let Some(task) = &mut self.task else { return };
-        let needs_more_nodes = !matches!(task.kind, JoinKind::FastJoin { remaining_joins: to_join } if to_join <= 0);
+        let needs_more_nodes =
+            !matches!(task.kind, JoinKind::FastJoin { remaining_joins: to_join } if to_join <= 0);
         match task.pending_nodes.pop_front().filter(|_| needs_more_nodes) {
             None if task.has_more_nodes => self.discover(ctx),
             None => self.finish_attempt(ctx),
@@ -329,7 +337,9 @@ impl Joiner {
     }
 
     fn finish_resolution(&mut self, ctx: &mut JoinContext<'_>) {
-        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else { return };
+        let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else {
+            return;
+        };
         let target = HostPort::parse(&node_join.node);
         if let Some(ip) = target.ip() {
             node_join.addresses.push_back(address_with_port(ip, target.port));
@@ -401,21 +411,30 @@ impl Joiner {
                     "joining memberlist cluster succeeded",
                 );
                 ctx.out.push(JoinOutput::Log(
-                    line.with_field("reached_nodes", joined_count.to_string()).with_field("elapsed_time", elapsed),
+                    line.with_field("reached_nodes", joined_count.to_string())
+                        .with_field("elapsed_time", elapsed),
                 ));
                 ctx.out.push(JoinOutput::Joined { ok: true });
             }
             JoinKind::Rejoin if joined_count > 0 => {
                 self.task = None;
-                let line =
-                    log_line_with_phase(kind, Level::Info, "memberlist_client.go:704", "re-joined memberlist cluster");
+                let line = log_line_with_phase(
+                    kind,
+                    Level::Info,
+                    "memberlist_client.go:704",
+                    "re-joined memberlist cluster",
+                );
                 ctx.out.push(JoinOutput::Log(line.with_field("reached_nodes", joined_count.to_string())));
                 ctx.out.push(JoinOutput::Rejoined);
             }
             JoinKind::Startup | JoinKind::Rejoin => {
                 let max_attempts = if kind == JoinKind::Rejoin { 1 } else { ctx.options.max_join_retries };
-                let line =
-                    log_line_with_phase(kind, Level::Warn, "memberlist_client.go:848", "joining memberlist cluster");
+                let line = log_line_with_phase(
+                    kind,
+                    Level::Warn,
+                    "memberlist_client.go:848",
+                    "joining memberlist cluster",
+                );
                 ctx.out.push(JoinOutput::Log(
                     line.with_field("attempts", attempt.to_string())
                         .with_field("max_attempts", max_attempts.to_string())
@@ -436,7 +455,8 @@ impl Joiner {
                         "re-joining memberlist cluster failed",
                     );
                     ctx.out.push(JoinOutput::Log(
-                        line.with_field("err", error).with_field("next_try_in", ctx.options.rejoin_interval.to_string()),
+                        line.with_field("err", error)
+                            .with_field("next_try_in", ctx.options.rejoin_interval.to_string()),
                     ));
                     ctx.out.push(JoinOutput::Rejoined);
                 } else {

@@ -113,10 +113,10 @@ impl Process {
         self.modules.iter().any(|instance| instance.module.name == name)
     }
 
-    pub(super) fn log(&self, world: &mut World, line: LogLine) {
+    pub(super) fn write_log(&self, world: &mut World, line: LogLine) {
         // Loki's default `log_level` is info.
         if line.level > Level::Debug {
-            world.log(self.pod, self.clock_offset, line);
+            world.write_log(self.pod, self.clock_offset, line);
         }
     }
 

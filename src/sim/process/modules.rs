@@ -81,7 +81,11 @@ const fn module(name: &'static str, dependencies: &'static [&'static str], role:
 }
 
 /// A module that depends on the anonymous usage reporting.
-const fn reporting_module(name: &'static str, dependencies: &'static [&'static str], role: RingRole) -> Module {
+const fn reporting_module(
+    name: &'static str,
+    dependencies: &'static [&'static str],
+    role: RingRole,
+) -> Module {
     Module { reports: true, ..module(name, dependencies, role) }
 }
 
@@ -170,7 +174,9 @@ pub(crate) fn modules_for(target: Target, rings: &[RingKind]) -> Vec<ModuleInsta
         }
         let usage_report_deps: &[&str] = if module.reports && has_ingester { &["ring"] } else { &[] };
         let is_direct_dependency = |other: &ModuleInstance| {
-            [module.needs, module.after, usage_report_deps].iter().any(|names| names.contains(&other.module.name))
+            [module.needs, module.after, usage_report_deps]
+                .iter()
+                .any(|names| names.contains(&other.module.name))
         };
         let dependency_mask = modules
             .iter()
@@ -327,7 +333,10 @@ mod tests {
         assert_eq!(dependency_names(Target::Compactor, "compactor"), ["server", "memberlist-kv"]);
         assert_eq!(dependency_names(Target::All, "compactor"), ["server", "memberlist-kv", "ring"]);
         let frontend_dependencies = dependency_names(Target::All, "query-frontend");
-        assert!(frontend_dependencies.contains(&"query-scheduler") && frontend_dependencies.contains(&"ring"), "{frontend_dependencies:?}");
+        assert!(
+            frontend_dependencies.contains(&"query-scheduler") && frontend_dependencies.contains(&"ring"),
+            "{frontend_dependencies:?}"
+        );
         assert!(!dependency_names(Target::QueryFrontend, "query-frontend").contains(&"query-scheduler"));
     }
 }

@@ -85,7 +85,7 @@ impl Process {
             } else {
                 line
             };
-            self.log(world, line);
+            self.write_log(world, line);
         }
     }
 
@@ -140,7 +140,7 @@ impl Process {
         let mut queue = VecDeque::from(effects);
         while let Some(effect) = queue.pop_front() {
             match effect {
-                Effect::Log(line) => self.log(world, line),
+                Effect::Log(line) => self.write_log(world, line),
                 Effect::Timer { at, timer } => {
                     world.schedule(
                         at,
@@ -188,7 +188,13 @@ impl Process {
 
     /// Removes an instance from a ring, like the Forget button on `/ring`. Returns `false` if the process
     /// doesn't use that ring.
-    pub(crate) fn forget_instance(&mut self, kind: RingKind, id: &str, pod: &mut Pod, world: &mut World) -> bool {
+    pub(crate) fn forget_instance(
+        &mut self,
+        kind: RingKind,
+        id: &str,
+        pod: &mut Pod,
+        world: &mut World,
+    ) -> bool {
         let Some(ring_index) = self.rings.iter().position(|slot| slot.kind == kind) else { return false };
         let effects = self.start_cas(ring_index, CasPurpose::Forget(id.into()), world);
         self.apply_effects(ring_index, effects, pod, world);
@@ -448,7 +454,8 @@ impl Process {
             return;
         }
         let central = &world.options.central;
-        let (min_latency, max_latency, watch_delay) = (central.latency_min.0, central.latency_max.0, central.watch_delay.0);
+        let (min_latency, max_latency, watch_delay) =
+            (central.latency_min.0, central.latency_max.0, central.watch_delay.0);
         for pod in 0..world.hosts.len() as u32 {
             let mut prng =
                 Prng::stream(world.seed ^ world.now.nanos(), "watch", u64::from(pod) << 8 | u64::from(key.0));
@@ -508,7 +515,10 @@ impl Process {
         let error = world.options.store.unreachable_error();
         let key = world.key_name(self.rings[pending.ring_index].key);
         let caller = if world.options.store == StoreKind::Etcd { "etcd.go:142" } else { "client.go:151" };
-        self.log(world, LogLine::new(Level::Error, caller, message).with_field("key", key).with_field("err", error));
+        self.write_log(
+            world,
+            LogLine::new(Level::Error, caller, message).with_field("key", key).with_field("err", error),
+        );
         pending.last_error = Some(error.into());
         self.next_central_attempt(pending, Duration::from_millis(500), pod, world);
     }
@@ -527,7 +537,8 @@ impl Process {
             self.pending_cas.push(pending);
             return;
         }
-        let exhausted_error = world.options.store.cas_exhausted_error(world.key_name(self.rings[ring_index].key));
+        let exhausted_error =
+            world.options.store.cas_exhausted_error(world.key_name(self.rings[ring_index].key));
         let error = match (&pending.last_error, world.options.store) {
             (Some(error), StoreKind::Etcd) => error.clone(),
             _ => exhausted_error,

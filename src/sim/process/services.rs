@@ -47,7 +47,7 @@ impl Process {
         if !self.has_started && self.modules.iter().all(|instance| instance.state == ServiceState::Running) {
             self.has_started = true;
             let elapsed = duration::format(world.now.since(self.began));
-            self.log(
+            self.write_log(
                 world,
                 LogLine::new(Level::Info, "loki.go:624", "Loki started").with_field("startup_time", elapsed),
             );
@@ -105,7 +105,7 @@ impl Process {
             self.modules[index].state = ServiceState::Running;
             match kind {
                 RingKind::Ruler => {
-                    self.log(world, LogLine::new(Level::Info, "ruler.go:536", "ruler up and running"));
+                    self.write_log(world, LogLine::new(Level::Info, "ruler.go:536", "ruler up and running"));
                 }
                 RingKind::Compactor => self.schedule_leader_poll(world),
                 _ => {}
@@ -168,8 +168,9 @@ impl Process {
     fn mark_failed(&mut self, index: usize, error: String, world: &mut World) {
         self.modules[index].state = ServiceState::Failed;
         let line = LogLine::new(Level::Error, "loki.go:640", "module failed");
-        let line = line.with_field("module", self.modules[index].module.name).with_field("error", error.clone());
-        self.log(world, line);
+        let line =
+            line.with_field("module", self.modules[index].module.name).with_field("error", error.clone());
+        self.write_log(world, line);
         self.failure.get_or_insert(error);
     }
 
@@ -184,7 +185,7 @@ impl Process {
             return;
         }
         let text = "=== received SIGINT/SIGTERM ===\n*** exiting";
-        self.log(world, LogLine::new(Level::Info, "signals.go:62", text));
+        self.write_log(world, LogLine::new(Level::Info, "signals.go:62", text));
         self.request_stop_of_all_modules(None, pod, world);
     }
 
@@ -194,7 +195,12 @@ impl Process {
 
     /// Asks every module to stop. Modules that are still waiting for a dependency fail. If that dependency is
     /// the module in `failed_module`, their error includes that module's error.
-    fn request_stop_of_all_modules(&mut self, failed_module: Option<(usize, &str)>, pod: &mut Pod, world: &mut World) {
+    fn request_stop_of_all_modules(
+        &mut self,
+        failed_module: Option<(usize, &str)>,
+        pod: &mut Pod,
+        world: &mut World,
+    ) {
         for index in 0..self.modules.len() {
             match self.modules[index].state {
                 ServiceState::Waiting => {
@@ -236,7 +242,7 @@ impl Process {
         }
         if self.exit.is_none() && self.modules.iter().all(|instance| instance.state.is_terminal()) {
             let elapsed = duration::format(self.uptime(world.now));
-            self.log(
+            self.write_log(
                 world,
                 LogLine::new(Level::Info, "loki.go:624", "Loki stopped").with_field("running_time", elapsed),
             );
@@ -249,7 +255,7 @@ impl Process {
         match instance.work {
             RingRole::Member(kind, _) => {
                 if kind == RingKind::Compactor {
-                    self.log(world, LogLine::new(Level::Info, "compactor.go:475", "compactor exiting"));
+                    self.write_log(world, LogLine::new(Level::Info, "compactor.go:475", "compactor exiting"));
                 }
                 self.with_lifecycler(kind, pod, world, Lifecycler::stop);
             }
@@ -324,7 +330,9 @@ impl Process {
             return Some((503, "Application is stopping\n".into()));
         }
         if self.modules.iter().any(|instance| instance.state != ServiceState::Running) {
-            let count_in_state = |state_name| self.modules.iter().filter(|instance| instance.state.name() == state_name).count();
+            let count_in_state = |state_name| {
+                self.modules.iter().filter(|instance| instance.state.name() == state_name).count()
+            };
             let mut body = String::from("Some services are not Running:\n");
             for state_name in ["Starting", "Running", "Stopping", "Terminated", "Failed"] {
                 if count_in_state(state_name) > 0 {
@@ -351,7 +359,7 @@ impl Process {
         self.rings[index].lifecycler = lifecycler;
         for effect in effects {
             if let Effect::Log(line) = effect {
-                self.log(world, line);
+                self.write_log(world, line);
             }
         }
         result

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Process;
-use super::config::{enabled_rings, heartbeat_timeout, memberlist_config, memberlist_options, build_ring_slots};
+use super::config::{
+    build_ring_slots, enabled_rings, heartbeat_timeout, memberlist_config, memberlist_options,
+};
 use super::modules::{self, RingRole, ServiceState};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
@@ -109,7 +111,7 @@ impl Process {
         }
         let name = self.generate_node_name(pod, world);
         let label = Arc::clone(&world.hosts[pod.index as usize].label);
-        self.log(
+        self.write_log(
             world,
             LogLine::new(
                 Level::Info,

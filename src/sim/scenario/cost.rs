@@ -57,7 +57,8 @@ struct CostItem {
 impl Options {
     /// Rejects combinations of settings that are too expensive to run, even if each value is valid.
     pub(crate) fn check_cost(&self, until: GoDuration) -> Result<(), OptionsError> {
-        let (pod_count, ingester_count, token_count) = (self.pod_count(), self.ingester_count(), self.token_count());
+        let (pod_count, ingester_count, token_count) =
+            (self.pod_count(), self.ingester_count(), self.token_count());
         let reject = |item: &CostItem, allowed: String| {
             Err(OptionsError {
                 field: format!("options.{}", item.field),
@@ -169,11 +170,13 @@ impl Options {
     fn work_per_second(&self, pod_count: u128, ingester_count: u128) -> Vec<CostItem> {
         let (memberlist, workload) = (&self.memberlist, &self.workload);
         let ring_count = 1 + self.other_ring_count();
-        let packet_rate =
-            per_second(pod_count * pod_count.min(memberlist.gossip_nodes as u128), memberlist.gossip_interval);
+        let packet_rate = per_second(
+            pod_count * pod_count.min(memberlist.gossip_nodes as u128),
+            memberlist.gossip_interval,
+        );
         let heartbeat_rate = per_second(pod_count * ring_count, self.lifecycler.heartbeat_period);
-        let exchange_rate =
-            per_second(pod_count, memberlist.pull_push_interval) + per_second(pod_count, memberlist.rejoin_interval);
+        let exchange_rate = per_second(pod_count, memberlist.pull_push_interval)
+            + per_second(pod_count, memberlist.rejoin_interval);
         let probe_rate = per_second(pod_count, self.deployment.readiness_period);
         let push_rate = u128::from(workload.pushes_per_second);
         let query_rate = u128::from(workload.queries_per_second);
@@ -222,7 +225,8 @@ impl Options {
         let packets_in_flight = packet_rate * max_latency.as_millis() / 1_000;
         let entry_count = self.ingester_count()
             + self.count_pods(|target| target != Target::Ingester) * self.other_ring_count();
-        let table_bytes = pod_count * (pod_count * MEMBER_BYTES + entry_count * (ENTRY_HEARTBEAT_BYTES + ENTRY_REFERENCE_BYTES));
+        let table_bytes = pod_count
+            * (pod_count * MEMBER_BYTES + entry_count * (ENTRY_HEARTBEAT_BYTES + ENTRY_REFERENCE_BYTES));
         let item = |field, description: String, amount| CostItem { field, description, amount };
         vec![
             item(
@@ -333,9 +337,13 @@ impl Simulation {
                     .and_then(|process| process.swim.as_ref())
                     .is_some_and(|previous| memberlist.shares_members(previous))
             };
-            let member_count = current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_node_count);
-            let entry_count = current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
-            Some(member_count as u64 * MEMBER_BYTES as u64 + entry_count as u64 * ENTRY_REFERENCE_BYTES as u64)
+            let member_count =
+                current.swim.as_ref().filter(is_unshared).map_or(0, Memberlist::estimated_node_count);
+            let entry_count =
+                current.kv.store.unshared_entry_count(previous.map(|previous| &previous.kv.store));
+            Some(
+                member_count as u64 * MEMBER_BYTES as u64 + entry_count as u64 * ENTRY_REFERENCE_BYTES as u64,
+            )
         });
         bytes_per_pod.sum()
     }
@@ -445,8 +453,12 @@ mod tests {
         for _ in 0..200 {
             let (events_before, work_before) = (simulation.event_count(), simulation.total_work());
             simulation.advance(Instant::NEVER, budget);
-            let (event_count, work) = (simulation.event_count() - events_before, simulation.total_work() - work_before);
-            assert!(u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT, "{work} for {event_count} events");
+            let (event_count, work) =
+                (simulation.event_count() - events_before, simulation.total_work() - work_before);
+            assert!(
+                u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT,
+                "{work} for {event_count} events"
+            );
         }
     }
 }

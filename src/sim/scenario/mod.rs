@@ -369,7 +369,11 @@ impl Scenario {
             let no_such_setting = || ScenarioError::NoSuchSetting { path: path.clone() };
             let pointer_under = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
             let top_level_pointer = pointer_under("");
-            let setting_pointer = if value.pointer(&top_level_pointer).is_some() { top_level_pointer } else { pointer_under("/options") };
+            let setting_pointer = if value.pointer(&top_level_pointer).is_some() {
+                top_level_pointer
+            } else {
+                pointer_under("/options")
+            };
             let setting = value.pointer_mut(&setting_pointer).ok_or_else(no_such_setting)?;
             *setting = match setting {
                 Value::String(_) => Value::String(text.clone()),
@@ -447,7 +451,11 @@ mod tests {
         let with_setting = |path: &str, value: &str| scenario.with_settings(&[(path.into(), value.into())]);
         assert_eq!(with_setting("replication_factor", "1").unwrap().options.replication_factor, 1);
         assert_eq!(
-            with_setting("options.memberlist.gossip_interval", "1s").unwrap().options.memberlist.gossip_interval,
+            with_setting("options.memberlist.gossip_interval", "1s")
+                .unwrap()
+                .options
+                .memberlist
+                .gossip_interval,
             GoDuration::secs(1)
         );
         assert_eq!(with_setting("groups.0.count", "7").unwrap().options.groups[0].count, 7);

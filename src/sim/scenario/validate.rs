@@ -146,7 +146,8 @@ impl Options {
                     "false, or a later start_at",
                 );
             }
-            let differing_label = group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
+            let differing_label =
+                group.cluster_label.as_ref().filter(|label| **label != self.memberlist.cluster_label);
             if let Some(label) = differing_label {
                 let field = format!("groups[{index}].cluster_label");
                 return reject_settled(field, format!("{label:?}"), "the same cluster_label everywhere");

@@ -46,35 +46,51 @@ impl<'a> CounterEstimator<'a> {
         const PACKET_OVERHEAD: u64 = 45;
 
         let elapsed_periods = |period: Duration| (uptime.as_nanos() / period.as_nanos().max(1)) as u64;
-        let own_writers =
-            self.rings.iter().flat_map(|ring| &ring.writers).filter(|writer| writer.process_index == process_index);
+        let own_writers = self
+            .rings
+            .iter()
+            .flat_map(|ring| &ring.writers)
+            .filter(|writer| writer.process_index == process_index);
         let write_count: u64 = own_writers.map(|writer| writer.write_count()).sum();
         let peer_count = self.node_count - 1;
         // On average, a node receives each update as many times as a node sends it.
         let received_updates = |ring: &SettledRing| {
             let period = ring.writers.first().map_or(Duration::MAX, |writer| writer.heartbeat_period);
-            elapsed_periods(period) * ring.writers.len() as u64 * if peer_count == 0 { 0 } else { self.retransmit_limit }
+            elapsed_periods(period)
+                * ring.writers.len() as u64
+                * if peer_count == 0 { 0 } else { self.retransmit_limit }
         };
         let update_counts: Vec<_> = self.rings.iter().map(received_updates).collect();
         let received_broadcasts: u64 = update_counts.iter().sum();
-        let received_broadcasts_bytes: u64 =
-            update_counts.iter().zip(&self.update_bytes).map(|(update_count, bytes)| update_count * bytes).sum();
+        let received_broadcasts_bytes: u64 = update_counts
+            .iter()
+            .zip(&self.update_bytes)
+            .map(|(update_count, bytes)| update_count * bytes)
+            .sum();
 
-        let max_packets =
-            elapsed_periods(self.options.gossip_interval.0) * peer_count.min(self.options.gossip_nodes as u64);
+        let max_packets = elapsed_periods(self.options.gossip_interval.0)
+            * peer_count.min(self.options.gossip_nodes as u64);
         // A process's updates for all its rings share packets, so the busiest ring determines how many
         // packets are sent.
-        let updates_per_packet = update_counts.iter().copied().max().unwrap_or(0) as f64 / max_packets.max(1) as f64;
+        let updates_per_packet =
+            update_counts.iter().copied().max().unwrap_or(0) as f64 / max_packets.max(1) as f64;
         // The share of gossip packets with nothing to carry: about e^(-x) for Poisson arrivals, with a
         // truncated series.
-        let idle_share = 1.0 / (1.0 + updates_per_packet + updates_per_packet * updates_per_packet / 2.0 + updates_per_packet * updates_per_packet * updates_per_packet / 6.0);
+        let idle_share = 1.0
+            / (1.0
+                + updates_per_packet
+                + updates_per_packet * updates_per_packet / 2.0
+                + updates_per_packet * updates_per_packet * updates_per_packet / 6.0);
         let probe_packets = elapsed_periods(Config::dskit().probe_interval) * 2 * peer_count.min(1);
         let packet_count = (max_packets as f64 * (1.0 - idle_share)) as u64 + probe_packets;
         let packet_bytes = packet_count * PACKET_OVERHEAD + received_broadcasts_bytes;
 
         let exchange_interval = push_pull_scale(self.options.pull_push_interval.0, self.node_count as usize);
-        let exchange_count =
-            if exchange_interval.is_zero() { 0 } else { elapsed_periods(exchange_interval) * peer_count.min(1) };
+        let exchange_count = if exchange_interval.is_zero() {
+            0
+        } else {
+            elapsed_periods(exchange_interval) * peer_count.min(1)
+        };
         // While joining, each pair of nodes exchanged states once, and some pairs had already done so in the
         // fast-join.
         let join_count = self.node_count / 2 + self.retransmit_limit.min(self.node_count);

@@ -53,7 +53,8 @@ pub(super) fn resume_gossip(
         rings.iter().map(|ring| StoredRing::with_version(ring.desc.clone(), ring.write_count())).collect();
     let mut messages = vec![None; recent_heartbeats.len()];
     let mut message_for_heartbeat = |heartbeat_id: usize, world: &mut World| {
-        let RecentHeartbeat { ring_index: ring, instance_index: instance, age, .. } = recent_heartbeats[heartbeat_id];
+        let RecentHeartbeat { ring_index: ring, instance_index: instance, age, .. } =
+            recent_heartbeats[heartbeat_id];
         let settled_ring = &rings[ring];
         let build_message = || {
             let (id, entry) = &settled_ring.desc.ingesters.as_slice()[instance];
@@ -73,12 +74,15 @@ pub(super) fn resume_gossip(
             let previous_age = *age + rings[*ring].writers[*instance].heartbeat_period;
             stale_heartbeats[*ring].push((*instance, unix_secs_ago(previous_age, world)));
         }
-        let (own_updates, relayed_updates): (Vec<_>, Vec<_>) =
-            warm_up.queued_updates(node).partition(|(heartbeat_id, _)| recent_heartbeats[*heartbeat_id].node_index == node);
+        let (own_updates, relayed_updates): (Vec<_>, Vec<_>) = warm_up
+            .queued_updates(node)
+            .partition(|(heartbeat_id, _)| recent_heartbeats[*heartbeat_id].node_index == node);
         let [own_updates, relayed_updates] = [own_updates, relayed_updates].map(|queued| {
             queued
                 .into_iter()
-                .map(|(heartbeat_id, transmit_count)| (message_for_heartbeat(heartbeat_id, world), transmit_count))
+                .map(|(heartbeat_id, transmit_count)| {
+                    (message_for_heartbeat(heartbeat_id, world), transmit_count)
+                })
                 .collect::<Vec<_>>()
         });
         let rings = rings.iter().zip(&stored_rings).zip(stale_heartbeats);
@@ -147,19 +151,27 @@ fn run_warm_up(
     // A packet takes three one-way trips, because it needs a connection first.
     let flight_time = mean_one_way_latency(&world.options) * 3;
     let gossip_interval = options.gossip_interval.0;
-    let round_count = rounds_to_converge(node_count, max_transmits, options.gossip_nodes as u32, flight_time, gossip_interval);
+    let round_count = rounds_to_converge(
+        node_count,
+        max_transmits,
+        options.gossip_nodes as u32,
+        flight_time,
+        gossip_interval,
+    );
     let warm_up_duration = gossip_interval * round_count;
 
     let writer_count = rings.iter().map(|ring| ring.writers.len()).sum::<usize>();
     // A single node has no peer to send to, so its last update stays queued.
-    let max_per_writer = if node_count == 1 { 1 } else { (MAX_RECENT_HEARTBEATS / writer_count.max(1)).max(1) };
+    let max_per_writer =
+        if node_count == 1 { 1 } else { (MAX_RECENT_HEARTBEATS / writer_count.max(1)).max(1) };
     let mut recent_heartbeats = Vec::new();
     for (ring, settled_ring) in rings.iter().enumerate() {
         for (instance, writer) in settled_ring.writers.iter().enumerate() {
             let Ok(node) = indices.binary_search(&writer.process_index) else { continue };
             let heartbeat_ages = (0..max_per_writer as u32)
                 .map(|periods_back| writer.heartbeat_age() + writer.heartbeat_period * periods_back);
-            let is_recent = |age: &Duration| *age < warm_up_duration.min(writer.time_in_ring) || node_count == 1;
+            let is_recent =
+                |age: &Duration| *age < warm_up_duration.min(writer.time_in_ring) || node_count == 1;
             recent_heartbeats.extend(heartbeat_ages.take_while(is_recent).map(|age| RecentHeartbeat {
                 ring_index: ring,
                 instance_index: instance,
@@ -170,10 +182,9 @@ fn run_warm_up(
     }
     sort::by_key(&mut recent_heartbeats, |heartbeat| Reverse(heartbeat.age));
     let mut latest_heartbeat_ids = LiteMap::new_vec();
-    let superseded_ids = recent_heartbeats
-        .iter()
-        .enumerate()
-        .map(|(heartbeat_id, heartbeat)| latest_heartbeat_ids.insert((heartbeat.ring_index, heartbeat.instance_index), heartbeat_id));
+    let superseded_ids = recent_heartbeats.iter().enumerate().map(|(heartbeat_id, heartbeat)| {
+        latest_heartbeat_ids.insert((heartbeat.ring_index, heartbeat.instance_index), heartbeat_id)
+    });
     let superseded_ids: Vec<_> = superseded_ids.into_iter().collect();
 
     let to_nanos = |time: Duration| time.as_nanos() as u64;
@@ -181,7 +192,11 @@ fn run_warm_up(
         .iter()
         .enumerate()
         .map(|(heartbeat_id, heartbeat)| {
-            (to_nanos(warm_up_duration.saturating_sub(heartbeat.age)), heartbeat.node_index, WarmUpEvent::Update(heartbeat_id))
+            (
+                to_nanos(warm_up_duration.saturating_sub(heartbeat.age)),
+                heartbeat.node_index,
+                WarmUpEvent::Update(heartbeat_id),
+            )
         })
         .collect();
     for (node, outputs) in outputs.iter().enumerate() {
@@ -204,11 +219,12 @@ fn run_warm_up(
             }
         }
     }
-    let mut warm_up = GossipWarmUp::new(node_count, superseded_ids, max_transmits as usize, to_nanos(flight_time));
+    let mut warm_up =
+        GossipWarmUp::new(node_count, superseded_ids, max_transmits as usize, to_nanos(flight_time));
     warm_up.run(events, |node| {
         let memberlist = processes[indices[node]].process.swim.as_mut();
-        let gossip_targets =
-            memberlist.map(|memberlist| memberlist.choose_gossip_target_names::<MemberlistKv>(Instant::START));
+        let gossip_targets = memberlist
+            .map(|memberlist| memberlist.choose_gossip_target_names::<MemberlistKv>(Instant::START));
         // Each node's name is its index.
         gossip_targets.into_iter().flatten().map(|name| name.0 as usize).collect()
     });

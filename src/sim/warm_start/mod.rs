@@ -41,8 +41,10 @@ impl Simulation {
     pub(super) fn start_settled_pods(&mut self) {
         let Self { pods, groups, world, .. } = self;
         let options = Arc::clone(&world.options);
-        let settled_groups = groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
-        let pod_indices = settled_groups.flat_map(|(group_state, _)| group_state.pods.iter().take(group_state.desired_count));
+        let settled_groups =
+            groups.iter().zip(&options.groups).filter(|(_, group)| options.starts_settled(group));
+        let pod_indices = settled_groups
+            .flat_map(|(group_state, _)| group_state.pods.iter().take(group_state.desired_count));
         let pod_indices: Vec<_> = pod_indices.copied().collect();
         let join_duration = estimate_join_duration(&options, pod_indices.len());
         let create_process = |index: &u32| WarmProcess::new(&mut pods[*index as usize], join_duration, world);
@@ -66,7 +68,8 @@ fn estimate_join_duration(options: &Options, node_count: usize) -> Duration {
     const TRIPS_PER_JOIN: u32 = 4;
 
     let nodes_to_join = retransmit_limit(options.memberlist.retransmit_factor, node_count);
-    let fast_join_duration = options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * nodes_to_join;
+    let fast_join_duration =
+        options.dns.latency.0 + mean_one_way_latency(options) * TRIPS_PER_JOIN * nodes_to_join;
     fast_join_duration.max(options.deployment.init.0)
 }
 
@@ -95,8 +98,10 @@ fn resume_processes(processes: &mut [WarmProcess], pods: &mut [Pod], world: &mut
             }
         }
     }
-    let any_compactor = processes.iter_mut().find(|warm_process| warm_process.process.compactor_module().is_some());
-    let leader_address = any_compactor.and_then(|warm_process| warm_process.process.find_compactor_leader(world).ok());
+    let any_compactor =
+        processes.iter_mut().find(|warm_process| warm_process.process.compactor_module().is_some());
+    let leader_address =
+        any_compactor.and_then(|warm_process| warm_process.process.find_compactor_leader(world).ok());
     for warm_process in processes {
         let pod = &mut pods[warm_process.process.pod as usize];
         warm_process.resume_lifecyclers(&rings, pod, world);
@@ -124,7 +129,11 @@ impl WarmProcess {
             (options.deployment.readiness_initial_delay.0, options.deployment.readiness_period.0);
         pod.ready = probe_period > Duration::ZERO;
         if pod.ready {
-            let next_probe_delay = if uptime < initial_probe_delay { initial_probe_delay - uptime } else { until_next_tick(uptime - initial_probe_delay, probe_period) };
+            let next_probe_delay = if uptime < initial_probe_delay {
+                initial_probe_delay - uptime
+            } else {
+                until_next_tick(uptime - initial_probe_delay, probe_period)
+            };
             world.schedule(world.now + next_probe_delay, pod.index, pod.epoch, EventKind::Probe);
         }
         if pod.ready || world.dns.publishes_not_ready_pods() {

@@ -47,11 +47,12 @@ impl SettledRing {
                 continue;
             };
             let persists_tokens = world.options.lifecycler.persist_tokens;
-            let saved_tokens = pods[warm_process.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists_tokens);
+            let saved_tokens =
+                pods[warm_process.process.pod as usize].tokens.get(&slot.kind).filter(|_| persists_tokens);
             let saved_tokens = saved_tokens.cloned().unwrap_or_default();
             taken_tokens.extend(saved_tokens.iter().copied());
-            let generated_tokens =
-                generator.generate_tokens(lifecycler.num_tokens().saturating_sub(saved_tokens.len()), &taken_tokens);
+            let generated_tokens = generator
+                .generate_tokens(lifecycler.num_tokens().saturating_sub(saved_tokens.len()), &taken_tokens);
             taken_tokens.extend(generated_tokens.iter().copied());
             let tokens: Tokens = saved_tokens.iter().chain(generated_tokens.iter()).copied().collect();
             let identity = lifecycler.identity();

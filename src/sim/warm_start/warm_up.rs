@@ -63,7 +63,13 @@ impl GossipWarmUp {
             queue: VecDeque::new(),
             packets_sent: 0,
         };
-        Self { nodes: vec![node; node_count], superseded_ids, retransmit_limit, flight_time_nanos, in_flight: VecDeque::new() }
+        Self {
+            nodes: vec![node; node_count],
+            superseded_ids,
+            retransmit_limit,
+            flight_time_nanos,
+            in_flight: VecDeque::new(),
+        }
     }
 
     /// Processes `(time, node, event)` tuples in order. `choose_peers` picks a node's peers for a round.

@@ -26,7 +26,8 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
     let mut partitions: Vec<_> = partitions.into_iter().map(pod_names).collect();
     if simulation.pods.len() > MAX_PODS_FULLY_LISTED {
         // Pods that aren't listed end up in the first partition, so the largest one needs no names.
-        let largest_index = (0..partitions.len()).rev().max_by_key(|index| partitions[*index].len()).unwrap_or(0);
+        let largest_index =
+            (0..partitions.len()).rev().max_by_key(|index| partitions[*index].len()).unwrap_or(0);
         partitions.swap(0, largest_index);
         partitions[0].clear();
     }

@@ -278,7 +278,11 @@ fn write_verdict(
 
 /// Extends the traced stream's push verdict to cover all streams, because other streams may fail while this
 /// one works. `recovery_advice` is added to the details of a failure.
-fn all_streams_verdict(stats: &WriteStats, mut verdict: RequestVerdict, recovery_advice: &str) -> RequestVerdict {
+fn all_streams_verdict(
+    stats: &WriteStats,
+    mut verdict: RequestVerdict,
+    recovery_advice: &str,
+) -> RequestVerdict {
     let (availability, label) = match (stats.failing_keys, stats.keys_without_slack) {
         (KEY_SPACE_SIZE.., _) => (Availability::Fails, "pushes fail".to_owned()),
         (1.., _) => {
@@ -612,8 +616,11 @@ mod tests {
 
     #[test]
     fn a_leaving_ingester_gets_queries_but_no_pushes_and_blocks_readiness() {
-        let verdicts =
-            verdicts_all_responding(Some(&test_ring(&[(1, ACTIVE), (1, InstanceState::Leaving), (3, ACTIVE)])));
+        let verdicts = verdicts_all_responding(Some(&test_ring(&[
+            (1, ACTIVE),
+            (1, InstanceState::Leaving),
+            (3, ACTIVE),
+        ])));
         assert_eq!(
             (&*verdicts.write.culprits, &*verdicts.read.culprits, &*verdicts.ready.culprits),
             (&[1][..], &[][..], &[1][..])

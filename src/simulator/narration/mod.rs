@@ -15,7 +15,7 @@ use super::health::verdicts::AffectedStreams;
 use super::run::branch::Branch;
 use super::story::ingester_names::{format_ingester_count, sentence_case};
 use super::story::phrases::{command_clause, describe_command, store_name};
-use super::story::{main_events, ingester_names};
+use super::story::{ingester_names, main_events};
 use super::view::cluster_picture::ClusterDiagram;
 use super::view::ring_view::RequestStatus;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
@@ -484,8 +484,9 @@ impl<'r> Narrator<'r> {
             running.filter(|ingester| predicate(ingester.entry.map(|entry| entry.state))).collect::<Vec<_>>()
         };
         let leaving = running_with_state(|state| state == Some(InstanceState::Leaving));
-        let mut joining =
-            running_with_state(|state| !matches!(state, Some(InstanceState::Active | InstanceState::Leaving)));
+        let mut joining = running_with_state(|state| {
+            !matches!(state, Some(InstanceState::Active | InstanceState::Leaving))
+        });
         // A pod that is shutting down removes its entry just before it exits, so it must not be counted as
         // joining.
         let process_of = |ingester: &IngesterView| self.pod(ingester).and_then(|pod| pod.process.as_ref());

@@ -30,7 +30,8 @@ pub(super) fn next_loss_warning(diagram: &ClusterDiagram) -> Option<&'static str
 /// reach.
 pub(super) fn cut_off_note(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
     let process = diagram.request_statuses().find_map(|status| status.cut_off.first())?;
-    let (kinds, reason) = (request_kinds_label(process.failing_requests())?, process.describe(run.simulation()));
+    let (kinds, reason) =
+        (request_kinds_label(process.failing_requests())?, process.describe(run.simulation()));
     Some(format!("Some {kinds} fail, although the ring looks healthy: {reason}."))
 }
 

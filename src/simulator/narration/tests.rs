@@ -163,7 +163,8 @@ fn narration_matches_its_snapshots() {
         // Sample around each event, and every 15 seconds.
         let events = main_events(simulator.current().steps()).map(|(at, _)| at.nanos() / 1_000_000_000);
         let near_events = events.flat_map(|at| [at.saturating_sub(5), at, at + 2, at + 5]);
-        let sample_seconds: BTreeSet<_> = (first_second..=last_second).step_by(15).chain(near_events).collect();
+        let sample_seconds: BTreeSet<_> =
+            (first_second..=last_second).step_by(15).chain(near_events).collect();
         for seconds in sample_seconds.range(first_second..=last_second).copied() {
             seek_secs(&mut simulator, seconds);
             let text = narration(&simulator);

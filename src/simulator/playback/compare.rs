@@ -43,9 +43,7 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
         ([], []) => [a, b].map(|run| run.name.to_string()),
         (differences, []) => [format!("With {}", summarize(differences)), baseline_title(differences)],
         ([], differences) => [baseline_title(differences), format!("With {}", summarize(differences))],
-        (only_a, only_b) => {
-            [only_a, only_b].map(|differences| capitalize(&summarize(differences)))
-        }
+        (only_a, only_b) => [only_a, only_b].map(|differences| capitalize(&summarize(differences))),
     }
 }
 
@@ -88,7 +86,10 @@ fn describe_step(step: &TimedCommand) -> String {
 }
 
 /// The commands of each run that remain after removing the common prefix and suffix.
-fn differing_steps<'s>(a: &'s [TimedCommand], b: &'s [TimedCommand]) -> (&'s [TimedCommand], &'s [TimedCommand]) {
+fn differing_steps<'s>(
+    a: &'s [TimedCommand],
+    b: &'s [TimedCommand],
+) -> (&'s [TimedCommand], &'s [TimedCommand]) {
     let is_same = |(a, b): &(&TimedCommand, &TimedCommand)| (a.at, &a.command) == (b.at, &b.command);
     let prefix_len = a.iter().zip(b).take_while(is_same).count();
     let (a, b) = (&a[prefix_len..], &b[prefix_len..]);

@@ -64,7 +64,8 @@ impl SlowMotion {
         // The fewer hops there are, the longer each message is shown. The last message arrives at the end of
         // `virtual_duration`.
         let max_hops = deliveries.iter().map(|delivery| delivery.hops).max().unwrap_or(0).clamp(1, 6);
-        let virtual_duration = (spread_time * (2 * max_hops + 3) / (2 * max_hops + 1)).max(MIN_VIRTUAL_DURATION);
+        let virtual_duration =
+            (spread_time * (2 * max_hops + 3) / (2 * max_hops + 1)).max(MIN_VIRTUAL_DURATION);
         let flight_time = virtual_duration * 2 / (2 * max_hops + 3);
         Self { sent_at, ends_at: sent_at + spread_time + flight_time * 2, virtual_duration, flight_time }
     }

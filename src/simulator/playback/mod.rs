@@ -361,7 +361,8 @@ impl Simulator {
         let at = self.now();
         let old_branch = self.current();
         let differs_at = first_difference_time(old_branch.steps(), &steps);
-        let only_changes_future = differs_at.is_none_or(|differs_at| differs_at > at && old_branch.is_at_latest());
+        let only_changes_future =
+            differs_at.is_none_or(|differs_at| differs_at > at && old_branch.is_at_latest());
         let (name, forked_from) = if only_changes_future {
             (old_branch.name.to_string(), old_branch.left.clone())
         } else {
@@ -429,7 +430,7 @@ impl Simulator {
 
     fn add_branch(&mut self, branch: Branch) {
         let (created_name, previous_name) = (Arc::clone(&branch.name), Arc::clone(&self.current().name));
-        let undo_entry = UndoEntry::BranchCreated { created_name: created_name, previous_name: previous_name, at: self.now() };
+        let undo_entry = UndoEntry::BranchCreated { created_name, previous_name, at: self.now() };
         self.push_undo(undo_entry);
         self.branches_created += 1;
         self.branches.push(branch);
@@ -470,7 +471,7 @@ impl Simulator {
         };
         match self.undo_stack.pop() {
             None => return,
-            Some(UndoEntry::BranchCreated { created_name: created_name, previous_name: current, at }) => {
+            Some(UndoEntry::BranchCreated { created_name, previous_name: current, at }) => {
                 if let (Some(created_index), Some(_)) =
                     (index_of(&created_name, self), index_of(&current, self))
                 {
@@ -491,7 +492,12 @@ impl Simulator {
                 }
             }
             Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
-            Some(UndoEntry::ScenarioOpened { previous_branches: runs, current_index: current, branches_created: saved_count, at }) => {
+            Some(UndoEntry::ScenarioOpened {
+                previous_branches: runs,
+                current_index: current,
+                branches_created: saved_count,
+                at,
+            }) => {
                 let runs: Vec<_> = runs.into_iter().filter_map(DeletedBranch::restore).collect();
                 if current < runs.len() {
                     (self.branches, self.current, self.compared) = (runs, current, None);

@@ -162,7 +162,11 @@ impl HealthHistory {
                 has_recovered(|health| health.pushes != AffectedStreams::None),
                 has_recovered(|health| health.queries != AffectedStreams::None),
             );
-            (pushes_recovered || queries_recovered).then_some(Recovery { at, pushes: pushes_recovered, queries: queries_recovered })
+            (pushes_recovered || queries_recovered).then_some(Recovery {
+                at,
+                pushes: pushes_recovered,
+                queries: queries_recovered,
+            })
         })
     }
 }

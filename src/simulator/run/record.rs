@@ -304,7 +304,8 @@ impl RunRecord {
     /// requests.
     fn record_health_changes(&mut self, simulation: &Simulation) {
         let at = simulation.now();
-        let [newly_unhealthy, recovered] = self.failure_log.update_unhealthy(at, &self.course.probe.unhealthy_ids);
+        let [newly_unhealthy, recovered] =
+            self.failure_log.update_unhealthy(at, &self.course.probe.unhealthy_ids);
         let pod_index = |id: &Arc<str>| simulation.pod(id).map(|pod| pod.index);
         let is_single_ring = self.course.probe.partition_count() == 1;
         let changes = [

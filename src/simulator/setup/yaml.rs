@@ -449,7 +449,8 @@ index_gateway:
                 let parsed: Value =
                     serde_saphyr::from_str(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
                 for setting in settings::all() {
-                    let Some(key) = setting.loki.filter(|_| !needs_special_handling(setting, &options)) else {
+                    let Some(key) = setting.loki.filter(|_| !needs_special_handling(setting, &options))
+                    else {
                         continue;
                     };
                     let values = serde_json::to_value(&options).unwrap();

@@ -34,7 +34,8 @@ pub(crate) struct UnpackedText {
 pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;
-    let (mut decoder, mut bytes, mut remaining_input) = (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
+    let (mut decoder, mut bytes, mut remaining_input) =
+        (Box::<DecompressorOxide>::default(), Vec::new(), &deflated[..]);
     loop {
         let decoded_len = bytes.len();
         bytes.resize((2 * decoded_len).clamp(4 << 10, MAX_UNPACKED_BYTES + 1), 0);

@@ -49,7 +49,9 @@ impl EmbedFormat {
         let element_attributes = || figure_attributes(permalink, options, self);
         Ok(match self {
             Self::Frame => iframe_snippet(site, title, &element_attributes()?, options),
-            Self::Element => element_snippet(site, title, &element_attributes()?, &permalink.to_query_string()?),
+            Self::Element => {
+                element_snippet(site, title, &element_attributes()?, &permalink.to_query_string()?)
+            }
             Self::Block => {
                 let lines =
                     element_attributes()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
@@ -73,13 +75,17 @@ fn iframe_snippet(
     attributes: &[(String, String)],
     options: &EmbedOptions,
 ) -> String {
-    let attribute_value = |key: &str| attributes.iter().find(|(name, _)| name == key).map(|(_, value)| &**value);
+    let attribute_value =
+        |key: &str| attributes.iter().find(|(name, _)| name == key).map(|(_, value)| &**value);
     let defaults = [("controls", "time"), ("theme", "light")];
     let pairs = attributes.iter().map(|(name, value)| (&**name, &**value));
     let pairs = pairs.filter(|pair| !defaults.contains(pair) && !["state", "height"].contains(&pair.0));
     let encoded_pairs = query::encode(pairs);
-    let query_parts: Vec<_> =
-        attribute_value("state").into_iter().chain([&*encoded_pairs]).filter(|part| !part.is_empty()).collect();
+    let query_parts: Vec<_> = attribute_value("state")
+        .into_iter()
+        .chain([&*encoded_pairs])
+        .filter(|part| !part.is_empty())
+        .collect();
     let (extra_height, height) = (options.extra_height(), attribute_value("height").unwrap_or("560"));
     format!(
         "<iframe src=\"{}embed.html?{}\" title=\"{}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \

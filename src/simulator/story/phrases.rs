@@ -51,7 +51,9 @@ pub(crate) fn command_clause(command: &Command, is_past: bool, store_label: &str
         Command::Kill { pod, dark: false } => format!("{} {is} killed", describe_target(pod)),
         Command::Kill { pod, dark: true } => format!("{} {goes} down with its node", describe_target(pod)),
         Command::Terminate { pod } => format!("{} {is} shut down", describe_target(pod)),
-        Command::Start { pod, .. } => format!("{} {} again", describe_target(pod), tense("starts", "started")),
+        Command::Start { pod, .. } => {
+            format!("{} {} again", describe_target(pod), tense("starts", "started"))
+        }
         Command::Pause { pod } => format!("{} {is} paused", describe_target(pod)),
         Command::Resume { pod } => format!("{} {}", describe_target(pod), tense("resumes", "resumed")),
         Command::Clock { pod, step_ms } => {

@@ -207,7 +207,10 @@ fn seek_end_goes_to_the_scenario_end_then_to_the_furthest_visited_time() {
     // This also holds for a run that undo has restored.
     simulator.open(catalog::find("six-ingesters").unwrap()).unwrap();
     simulator.undo();
-    assert_eq!([seek_to_end(&mut simulator), seek_to_end(&mut simulator)], [at_second(end), at_second(end + 20)]);
+    assert_eq!(
+        [seek_to_end(&mut simulator), seek_to_end(&mut simulator)],
+        [at_second(end), at_second(end + 20)]
+    );
 }
 
 #[test]

@@ -145,8 +145,11 @@ impl HeadlessUi {
             5..=14 => (self.navigate(choice, prng), Ok(())),
             15 => {
                 let replication_factor = ["1", "3", "5"][prng.index(3)];
-                let scenario =
-                    settings::set(&self.simulator.current().scenario(), "replication_factor", replication_factor);
+                let scenario = settings::set(
+                    &self.simulator.current().scenario(),
+                    "replication_factor",
+                    replication_factor,
+                );
                 let restart_result = scenario
                     .map_err(SimulatorError::from)
                     .and_then(|scenario| self.simulator.restart(scenario));
@@ -252,7 +255,14 @@ impl HeadlessUi {
         }
         self.belief_matrix.paint(&self.snapshot, &interaction, SIZE, &mut self.scene);
         let window = TimeWindow { from: Instant::START, to: record.history.explored };
-        self.timeline_diagram.paint(&record.history, &self.snapshot, window, &interaction, SIZE, &mut self.scene);
+        self.timeline_diagram.paint(
+            &record.history,
+            &self.snapshot,
+            window,
+            &interaction,
+            SIZE,
+            &mut self.scene,
+        );
 
         let partition_observers = match observer {
             Some(_) => vec![observer],

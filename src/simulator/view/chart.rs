@@ -159,8 +159,10 @@ impl ChartSubject {
             } else {
                 0
             });
-            let window_start_index = samples[..sample_index].partition_point(|sample| sample.at_nanos < window_start_nanos);
-            let baseline = samples.get(window_start_index.min(sample_index.saturating_sub(1))).unwrap_or(sample);
+            let window_start_index =
+                samples[..sample_index].partition_point(|sample| sample.at_nanos < window_start_nanos);
+            let baseline =
+                samples.get(window_start_index.min(sample_index.saturating_sub(1))).unwrap_or(sample);
             let seconds = sample.at_nanos.saturating_sub(baseline.at_nanos) as f64 / 1e9;
             count(sample).saturating_sub(count(baseline)) as f64 / seconds.max(1e-9)
         };
@@ -183,8 +185,11 @@ impl ChartSubject {
         let next_index = series.samples().partition_point(|sample| sample.at_nanos <= at.nanos());
         let index = next_index.checked_sub(1)?;
         let end = series.samples().last()?.at_nanos.saturating_add(series.interval().as_nanos() as u64);
-        (at.nanos() <= end)
-            .then(|| (0..self.line_styles().len()).map(|line_index| self.line_value(series, index, line_index)).collect())
+        (at.nanos() <= end).then(|| {
+            (0..self.line_styles().len())
+                .map(|line_index| self.line_value(series, index, line_index))
+                .collect()
+        })
     }
 
     /// Formats a value with its unit.
@@ -225,14 +230,20 @@ impl TimeChart {
             let rows: Vec<_> = (0..series.samples().len())
                 .map(|index| {
                     let at = series.samples()[index].at_nanos as f64 / 1e9;
-                    (at, (0..styles.len()).map(|line_index| subject.line_value(series, index, line_index)).collect::<Vec<_>>())
+                    (
+                        at,
+                        (0..styles.len())
+                            .map(|line_index| subject.line_value(series, index, line_index))
+                            .collect::<Vec<_>>(),
+                    )
                 })
                 .collect();
             let visible_indices = downsample(&rows, columns);
             lines.extend(styles.iter().enumerate().map(|(line_index, &style)| ChartLine {
                 trace: style,
                 is_other: is_compared,
-                points: visible_indices.iter().map(|&index| (rows[index].0, rows[index].1[line_index])).collect(),
+                points:
+                    visible_indices.iter().map(|&index| (rows[index].0, rows[index].1[line_index])).collect(),
             }));
         }
         let highest =
@@ -433,7 +444,10 @@ mod tests {
         let (main, compared) = (sample_series(30, 9), sample_series(90, 40));
         let chart = TimeChart::new(ChartSubject::Pushes, &main, Some(&compared), at_secs(90), 500);
         let line_labels: Vec<_> = chart.lines.iter().map(|line| (line.trace.name, line.is_other)).collect();
-        assert_eq!(line_labels, [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]);
+        assert_eq!(
+            line_labels,
+            [("succeeded", false), ("failed", false), ("succeeded", true), ("failed", true)]
+        );
         assert_eq!((chart.lines[1].points.len(), chart.lines[3].points.len()), (31, 91));
         assert_eq!(chart.window.to, at_secs(90));
     }

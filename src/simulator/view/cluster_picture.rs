@@ -11,7 +11,7 @@ use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring::{
-    self, Rect, ButtonPlacer, FlightTiming, RingCut, RingInteraction, RingLayout, RingTarget, RingView,
+    self, ButtonPlacer, FlightTiming, Rect, RingCut, RingInteraction, RingLayout, RingTarget, RingView,
 };
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
@@ -139,9 +139,13 @@ impl ClusterDiagram {
         for (partition, Island { observer, pods }) in self.partitions.iter_mut().zip(islands) {
             let mut view = RingView::default();
             partition.status = match merged_ring {
-                Some(merged_ring) => {
-                    partition.view_builder.update_from_merged_ring(merged_ring, simulation, observer, &self.traced, &mut view)
-                }
+                Some(merged_ring) => partition.view_builder.update_from_merged_ring(
+                    merged_ring,
+                    simulation,
+                    observer,
+                    &self.traced,
+                    &mut view,
+                ),
                 None => partition.view_builder.update(simulation, observer, &self.traced, &mut view),
             };
             if is_partitioned {
@@ -289,7 +293,9 @@ impl ClusterDiagram {
             if partition_count > 1 {
                 let position = Point::new(bounds.center().x, bounds.to.y + CAPTION_HEIGHT / 2.0);
                 let hidden_note = match self.hidden_count {
-                    hidden if hidden > 0 && index + 1 == partition_count => format!(", and {hidden} more like it"),
+                    hidden if hidden > 0 && index + 1 == partition_count => {
+                        format!(", and {hidden} more like it")
+                    }
                     _ => String::new(),
                 };
                 let caption = format_args!("{}{hidden_note}", partition.caption);

@@ -148,7 +148,9 @@ fn has_heartbeat(pod: &Pod, heartbeat: &TracedHeartbeat) -> bool {
     let slot = process.ring_slot(RingKind::Ingester).filter(|slot| slot.key == heartbeat.key);
     let value = slot.and_then(|slot| process.kv.store.get(slot.key));
     value.is_some_and(|value| {
-        value.states_and_heartbeats().any(|(id, _, timestamp)| *id == heartbeat.id && timestamp > heartbeat.after)
+        value
+            .states_and_heartbeats()
+            .any(|(id, _, timestamp)| *id == heartbeat.id && timestamp > heartbeat.after)
     })
 }
 

@@ -54,7 +54,9 @@ fn group_by_ring(running: &[(&Pod, RingCopy<'_>)], max_lag_secs: i64) -> Vec<Vec
         running.iter().partition::<Vec<_>, _>(|(_, copy)| lists_running_process(copy));
     let has_recent_heartbeat = |copy: &RingCopy<'_>, pod: &Pod, own_copy: &RingCopy<'_>| {
         let is_recent = |received_timestamp: i64| {
-            own_copy.heartbeat(&pod.name).is_none_or(|sent_timestamp| sent_timestamp - received_timestamp <= max_lag_secs)
+            own_copy
+                .heartbeat(&pod.name)
+                .is_none_or(|sent_timestamp| sent_timestamp - received_timestamp <= max_lag_secs)
         };
         copy.heartbeat(&pod.name).is_some_and(is_recent)
     };

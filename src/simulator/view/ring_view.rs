@@ -277,8 +277,9 @@ fn observed_state(simulation: &Simulation, observer: Option<u32>, pod: Option<&P
             let swim = observer_process.and_then(|process| process.swim.as_ref());
             let is_alive = swim.is_none_or(|swim| {
                 let members = swim.members();
-                let belongs_to_pod =
-                    |name| simulation.world.owner_of_node_name(name).is_some_and(|(owner, _)| owner == pod.index);
+                let belongs_to_pod = |name| {
+                    simulation.world.owner_of_node_name(name).is_some_and(|(owner, _)| owner == pod.index)
+                };
                 members.iter().any(|member| member.state == MemberState::Alive && belongs_to_pod(member.name))
             });
             if is_alive { ProcessState::Up } else { ProcessState::Unknown }

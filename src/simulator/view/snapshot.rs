@@ -491,8 +491,9 @@ fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
             Some(RingCopy::Gossiped(value)) => {
                 let cached =
                     previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
-                let agrees = cached
-                    .unwrap_or_else(|| DescView::from_stored_ring(value).first_difference(true_view).is_none());
+                let agrees = cached.unwrap_or_else(|| {
+                    DescView::from_stored_ring(value).first_difference(true_view).is_none()
+                });
                 previous = Some((value, agrees));
                 agrees
             }

@@ -18,7 +18,7 @@ use crate::web::text::render_prose;
 pub(super) fn OutcomePanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
     move || match session.stage.get() {
-        DrillStage::Finished { assessment: assessment, action, review } => {
+        DrillStage::Finished { assessment, action, review } => {
             Some(view! { <OutcomeView assessment action review /> })
         }
         _ => None,

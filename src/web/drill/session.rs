@@ -179,7 +179,9 @@ impl DrillSession {
             errors: drill.recent_errors(),
             actions: actions.clone(),
         };
-        let generation = self.open_drill.with_value(|open_drill| open_drill.as_ref().map_or(0, |open_drill| open_drill.generation + 1));
+        let generation = self
+            .open_drill
+            .with_value(|open_drill| open_drill.as_ref().map_or(0, |open_drill| open_drill.generation + 1));
         let untried_actions = actions.into_iter().rev().collect();
         self.trial_progress.set((0, snapshot.actions.len()));
         self.open_drill.set_value(Some(OpenDrill {
@@ -216,7 +218,10 @@ impl DrillSession {
             Some((false, open_drill.outcomes.len()))
         };
         // `None` means that the page or this drill has been closed.
-        let Some((is_finished, finished_count)) = self.open_drill.try_update_value(run_slice).flatten() else { return };
+        let Some((is_finished, finished_count)) = self.open_drill.try_update_value(run_slice).flatten()
+        else {
+            return;
+        };
         if self.trial_progress.get_untracked().0 != finished_count {
             self.trial_progress.update(|progress| progress.0 = finished_count);
         }
@@ -247,7 +252,9 @@ impl DrillSession {
     fn show_outcome_if_ready(self) {
         let DrillStage::Running { assessment, action } = self.stage.get_untracked() else { return };
         let review = self.open_drill.with_value(|open_drill| {
-            let open_drill = open_drill.as_ref().filter(|open| open.untried_actions.is_empty() && open.current_trial.is_none())?;
+            let open_drill = open_drill
+                .as_ref()
+                .filter(|open| open.untried_actions.is_empty() && open.current_trial.is_none())?;
             let review = DrillReview::new(open_drill.outcomes.clone(), open_drill.drill.is_healthy());
             Some((review, open_drill.drill.level, open_drill.drill.seed))
         });
@@ -260,10 +267,17 @@ impl DrillSession {
     }
 
     /// Returns a pod's `/ring` entries, port check and latest log lines; `None` if no drill is open.
-    pub(super) fn inspect_pod(self, pod_index: u32) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
+    pub(super) fn inspect_pod(
+        self,
+        pod_index: u32,
+    ) -> Option<(RingRowsResult, Option<PortCheck>, Vec<LogGroup>)> {
         let inspect = |open_drill: &mut Option<OpenDrill>| {
             open_drill.as_mut().map(|open_drill| {
-                (open_drill.drill.ring_rows(pod_index), open_drill.drill.check_ports(pod_index), open_drill.drill.log_tail(pod_index))
+                (
+                    open_drill.drill.ring_rows(pod_index),
+                    open_drill.drill.check_ports(pod_index),
+                    open_drill.drill.log_tail(pod_index),
+                )
             })
         };
         self.open_drill.try_update_value(inspect).flatten()

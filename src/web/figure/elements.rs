@@ -200,7 +200,8 @@ impl FigureElements {
     /// Reads the diagram's colours from the host page's CSS. `read_colour` is a JavaScript function that
     /// takes an element and a property name, and returns the value as `#rrggbb`.
     pub(super) fn css_colours(&self, read_colour: &js_sys::Function) -> Vec<String> {
-        let colour = |name: &str| read_colour.call2(&JsValue::NULL, &self.container, &name.into()).ok()?.as_string();
+        let colour =
+            |name: &str| read_colour.call2(&JsValue::NULL, &self.container, &name.into()).ok()?.as_string();
         palette::colour_table(|name| colour(name).unwrap_or_default())
     }
 
@@ -228,7 +229,8 @@ impl FigureElements {
                 let _ = self.text_alternative.append_child(&item);
             }
         }
-        let Buttons { kill, pause, partition, follow, play, replay: _, time_slider: _, restart: _ } = &self.buttons;
+        let Buttons { kill, pause, partition, follow, play, replay: _, time_slider: _, restart: _ } =
+            &self.buttons;
         let set_text = |button: &Element, text: &str| button.set_text_content(Some(text));
         match button_target(model, |pod| !pod.is_up()) {
             ButtonTarget::Applied(name) => set_text(kill, &format!("Start {name}")),

@@ -180,8 +180,10 @@ impl FigureState {
     fn handle_key(&mut self, key: &str) -> bool {
         let names: Vec<_> =
             self.model.ring_view().ingesters.iter().map(|ingester| Arc::clone(&ingester.name)).collect();
-        let selected_index =
-            self.model.selected_pod_name().and_then(|name| names.iter().position(|candidate| candidate == name));
+        let selected_index = self
+            .model
+            .selected_pod_name()
+            .and_then(|name| names.iter().position(|candidate| candidate == name));
         let count = names.len();
         let next_index = match key {
             "ArrowRight" | "ArrowDown" => selected_index.map_or(0, |index| (index + 1) % count.max(1)),

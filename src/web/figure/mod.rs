@@ -432,8 +432,7 @@ impl FigureState {
         self.elements.set_goal(&text, Some(progress));
         self.goal_text = text;
         if let Some(GoalReached { at, steps }) = progress.reached {
-            let detail =
-                json!({ "at": seconds_since_start(at), "text": progress.goal.text, "steps": steps });
+            let detail = json!({ "at": seconds_since_start(at), "text": progress.goal.text, "steps": steps });
             self.queue_event("goal", &detail);
         }
     }

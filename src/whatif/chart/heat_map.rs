@@ -55,13 +55,22 @@ impl HeatMap<'_> {
                 ];
                 scene.add_layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
             }
-            let label =
-                scene.add_label(centre, Role::Ink, Anchor::Middle, format_args!("{}", answer.unit.format(value)));
+            let label = scene.add_label(
+                centre,
+                Role::Ink,
+                Anchor::Middle,
+                format_args!("{}", answer.unit.format(value)),
+            );
             (label.size, label.strong) = (14.0, index == answer.marked);
             if row == 0 {
                 let column_label_position = Point::new(centre.x, size.height - BOTTOM_MARGIN + 16.0);
                 scene
-                    .add_label(column_label_position, Role::InkSoft, Anchor::Middle, format_args!("{}", point.at))
+                    .add_label(
+                        column_label_position,
+                        Role::InkSoft,
+                        Anchor::Middle,
+                        format_args!("{}", point.at),
+                    )
                     .size = 13.0;
             }
             if column == 0 {
@@ -79,7 +88,12 @@ impl HeatMap<'_> {
         let axis_title_position =
             Point::new(LEFT_MARGIN + (size.width - LEFT_MARGIN) / 2.0, size.height - BOTTOM_MARGIN + 36.0);
         scene
-            .add_label(axis_title_position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
+            .add_label(
+                axis_title_position,
+                Role::InkSoft,
+                Anchor::Middle,
+                format_args!("{}", answer.axis_words),
+            )
             .size = 13.0;
         let title = answer.charted.iter().map(|(_, title)| *title).collect::<Vec<_>>().join(" and ");
         let mean_suffix = if answer.charted.len() > 1 { ", the mean of both" } else { "" };

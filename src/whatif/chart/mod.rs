@@ -122,8 +122,9 @@ impl ComparisonChart<'_> {
         let half_width = text_width(answer.axis_words, 13.0) / 2.0;
         let position =
             Point::new(f64::midpoint(plot.left, plot.right).min(size.width - half_width), plot.bottom + 36.0);
-        scene.add_label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words)).size =
-            13.0;
+        scene
+            .add_label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
+            .size = 13.0;
         self.paint_legend(size, &plot, scene);
         // The web UI uses these invisible rectangles to find and tint the group under the pointer.
         for index in 0..answer.points.len() {
@@ -182,7 +183,12 @@ impl ComparisonChart<'_> {
             let prefix = if plot.scale.is_log && index == 0 { "≤" } else { "" };
             let position = Point::new(plot.left - 8.0, y);
             scene
-                .add_label(position, Role::InkSoft, Anchor::End, format_args!("{prefix}{}", unit.format(*tick)))
+                .add_label(
+                    position,
+                    Role::InkSoft,
+                    Anchor::End,
+                    format_args!("{prefix}{}", unit.format(*tick)),
+                )
                 .size = 12.0;
         }
         let log_suffix = if plot.scale.is_log { ", log scale" } else { "" };
@@ -209,8 +215,8 @@ impl ComparisonChart<'_> {
             }
         }
         let own_label = self.answer.charted[metric_index].1;
-        METRIC_COLOURS
-            [labels.iter().position(|label| *label == own_label).unwrap_or(metric_index) % METRIC_COLOURS.len()]
+        METRIC_COLOURS[labels.iter().position(|label| *label == own_label).unwrap_or(metric_index)
+            % METRIC_COLOURS.len()]
     }
 
     fn paint_bar_group(
@@ -229,11 +235,9 @@ impl ComparisonChart<'_> {
             let left = centre_x + (metric_index as f64 - metric_count as f64 / 2.0) * bar_width;
             // Give each bar a height of at least 2 px, so that a measured zero is still visible.
             let top = plot.y_for_value(estimate.value).min(plot.bottom - 2.0);
-            let layer = scene.add_layer(self.metric_colour(metric_index), Style::Fill).with_opacity(if is_marked {
-                1.0
-            } else {
-                0.5
-            });
+            let layer = scene
+                .add_layer(self.metric_colour(metric_index), Style::Fill)
+                .with_opacity(if is_marked { 1.0 } else { 0.5 });
             layer.rect(Point::new(left + 1.0, top), bar_width - 2.0, plot.bottom - top);
             if estimate.high > estimate.low {
                 let ends = [estimate.low, estimate.high]
@@ -249,7 +253,12 @@ impl ComparisonChart<'_> {
                 (_, 0) => centre_x - half_width - 3.0,
                 _ => centre_x + half_width + 3.0,
             };
-            value_labels.push((x, half_width, plot.y_for_value(estimate.value.max(estimate.high)) - 12.0, text));
+            value_labels.push((
+                x,
+                half_width,
+                plot.y_for_value(estimate.value.max(estimate.high)) - 12.0,
+                text,
+            ));
         }
         // Only the marked group gets value labels. They are omitted if one would overlap a neighbouring
         // group, to which it would seem to belong. The text below the chart also shows the values.
@@ -273,8 +282,12 @@ impl ComparisonChart<'_> {
             .fold(0.0, f64::max);
         for (metric_index, (x, _, y, text)) in value_labels.iter().enumerate() {
             let position = Point::new(x + left_overhang - right_overhang, *y);
-            let label =
-                scene.add_label(position, self.metric_colour(metric_index), Anchor::Middle, format_args!("{text}"));
+            let label = scene.add_label(
+                position,
+                self.metric_colour(metric_index),
+                Anchor::Middle,
+                format_args!("{text}"),
+            );
             (label.size, label.strong, label.halo) = (13.0, true, true);
         }
     }
@@ -307,8 +320,12 @@ impl ComparisonChart<'_> {
             };
             next_free_y = position.y + LINE_HEIGHT;
             x += text_width(name, BOLD_EQUIVALENT_SIZE) + 12.0;
-            let label =
-                scene.add_label(position, self.metric_colour(metric_index), Anchor::Start, format_args!("{name}"));
+            let label = scene.add_label(
+                position,
+                self.metric_colour(metric_index),
+                Anchor::Start,
+                format_args!("{name}"),
+            );
             (label.size, label.strong) = (13.0, true);
         }
     }

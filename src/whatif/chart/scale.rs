@@ -33,7 +33,8 @@ impl AxisScale {
             _ => &SECOND_TICKS,
         };
         let top_index = log_ticks.iter().position(|tick| *tick >= highest);
-        if let Some(top_index) = top_index.filter(|_| unit != ChartUnit::Share && lowest < highest * MIN_READABLE_RATIO)
+        if let Some(top_index) =
+            top_index.filter(|_| unit != ChartUnit::Share && lowest < highest * MIN_READABLE_RATIO)
         {
             let bottom_index = log_ticks.iter().rposition(|tick| *tick <= lowest).unwrap_or_default();
             let bottom_index = bottom_index.max((top_index + 1).saturating_sub(MAX_LOG_TICKS));

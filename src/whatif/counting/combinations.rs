@@ -16,7 +16,8 @@ pub(crate) fn loss_combinations(
     sample_size: usize,
     seed: u64,
 ) -> (Vec<u128>, bool) {
-    let combination_count = (0..lost_count).fold(1.0, |product, i| product * (ingesters.len() - i) as f64 / (i + 1) as f64);
+    let combination_count =
+        (0..lost_count).fold(1.0, |product, i| product * (ingesters.len() - i) as f64 / (i + 1) as f64);
     if combination_count > max_exhaustive as f64 {
         let mut prng = Prng::stream(seed, "losses", lost_count as u64);
         let mut sample_loss = || {
@@ -34,7 +35,8 @@ pub(crate) fn loss_combinations(
         combinations.push(indices.iter().fold(0, |lost, index| lost | 1_u128 << ingesters[*index]));
         // Advance to the next combination in lexicographic order by incrementing the last index that can
         // still grow.
-        let Some(pivot) = (0..lost_count).rev().find(|index| indices[*index] < ingesters.len() - lost_count + index)
+        let Some(pivot) =
+            (0..lost_count).rev().find(|index| indices[*index] < ingesters.len() - lost_count + index)
         else {
             return (combinations, true);
         };

@@ -22,7 +22,8 @@ pub(crate) struct DowntimeModel<'a> {
 
 impl DowntimeModel<'_> {
     pub(crate) fn replicas_per_stream(&self) -> usize {
-        let failure_domains = if self.zone_sizes.is_empty() { self.ingester_count } else { self.zone_sizes.len() };
+        let failure_domains =
+            if self.zone_sizes.is_empty() { self.ingester_count } else { self.zone_sizes.len() };
         failure_domains.min(self.replication_factor)
     }
 
@@ -71,7 +72,9 @@ impl DowntimeModel<'_> {
             let probabilities =
                 down_count_distribution(self.ingester_count, self.down_probability).into_iter().enumerate();
             return probabilities
-                .map(|(lost_count, probability)| probability * probability_of_any(stream_count, unwritable_share(lost_count)))
+                .map(|(lost_count, probability)| {
+                    probability * probability_of_any(stream_count, unwritable_share(lost_count))
+                })
                 .sum();
         }
         let zone_sets = replica_zone_sets(self.zone_sizes, self.replicas_per_stream());
@@ -103,7 +106,8 @@ fn probability_of_more_than(down_probabilities: &[f64], tolerated: usize) -> f64
     for down_probability in down_probabilities {
         probabilities[tolerated + 1] += probabilities[tolerated] * down_probability;
         for count in (1..=tolerated).rev() {
-            probabilities[count] = probabilities[count] * (1.0 - down_probability) + probabilities[count - 1] * down_probability;
+            probabilities[count] =
+                probabilities[count] * (1.0 - down_probability) + probabilities[count - 1] * down_probability;
         }
         probabilities[0] *= 1.0 - down_probability;
     }
@@ -154,10 +158,13 @@ fn for_each_combination(
     lost_per_zone: &mut Vec<usize>,
     visit: &mut dyn FnMut(f64, &[usize]),
 ) {
-    let Some(distribution) = distributions.get(lost_per_zone.len()) else { return visit(probability, lost_per_zone) };
+    let Some(distribution) = distributions.get(lost_per_zone.len()) else {
+        return visit(probability, lost_per_zone);
+    };
     // Zones of equal size are interchangeable, so only non-decreasing counts are tried, each weighted by its
     // number of permutations.
-    let same_size_zones = (0..lost_per_zone.len()).rev().take_while(|other| distributions[*other].len() == distribution.len());
+    let same_size_zones =
+        (0..lost_per_zone.len()).rev().take_while(|other| distributions[*other].len() == distribution.len());
     let same_size_counts: Vec<_> = same_size_zones.map(|other| lost_per_zone[other]).collect();
     for (count, count_probability) in
         distribution.iter().enumerate().skip(same_size_counts.first().copied().unwrap_or(0))
@@ -206,7 +213,7 @@ mod tests {
         ] {
             let model = DowntimeModel {
                 ingester_count,
-                zone_sizes: zone_sizes,
+                zone_sizes,
                 replication_factor,
                 down_probability: DOWN_PROBABILITY,
             };
@@ -222,9 +229,9 @@ mod tests {
                 let failing_orders = orders.iter().filter(|order| {
                     let mut replicas = Vec::new();
                     for next in order.iter().copied() {
-                        let is_zone_unused = replicas
-                            .iter()
-                            .all(|ingester: &usize| zone_sizes.is_empty() || zone_of[*ingester] != zone_of[next]);
+                        let is_zone_unused = replicas.iter().all(|ingester: &usize| {
+                            zone_sizes.is_empty() || zone_of[*ingester] != zone_of[next]
+                        });
                         if is_zone_unused && replicas.len() < replication_factor {
                             replicas.push(next);
                         }

@@ -56,9 +56,10 @@ pub(crate) fn group_into_cases(
         };
         let case = cases.entry((queries_fail, failed_share > 0.0)).or_insert(empty_case);
         let failed_pushes = &mut case.failed_pushes;
-        failed_pushes.value =
-            (failed_pushes.value * case.probability + failed_share * probability) / (case.probability + probability);
-        (failed_pushes.low, failed_pushes.high) = (failed_pushes.low.min(failed_share), failed_pushes.high.max(failed_share));
+        failed_pushes.value = (failed_pushes.value * case.probability + failed_share * probability)
+            / (case.probability + probability);
+        (failed_pushes.low, failed_pushes.high) =
+            (failed_pushes.low.min(failed_share), failed_pushes.high.max(failed_share));
         case.probability += probability;
         case.zones_hit = (case.zones_hit.0.min(zone_count), case.zones_hit.1.max(zone_count));
     }
@@ -73,7 +74,8 @@ impl LossCase {
     /// Returns a clause about what fails, and an optional second clause about the other kind of request.
     fn clauses(&self, stream_count: usize) -> (String, Option<String>) {
         let on_average = if self.is_mean && self.failed_pushes.value < 0.995 { " on average" } else { "" };
-        let push_clause = || format!("{}{on_average}", describe_push_failures(self.failed_pushes, stream_count));
+        let push_clause =
+            || format!("{}{on_average}", describe_push_failures(self.failed_pushes, stream_count));
         match (self.failed_pushes.value > 0.0, self.queries_fail) {
             (false, false) => ("nothing fails".to_owned(), None),
             (false, true) => ("every query for recent logs fails".to_owned(), None),
@@ -104,14 +106,21 @@ impl LossCase {
 
 /// Describes the outcome of losing `lost_count` ingesters, in a text that starts with `opening`: `Lose 2 of 6
 /// ingesters in the same zone, and nothing fails. If they’re in different zones, …`
-pub(crate) fn describe_cases(opening: &str, cases: &[LossCase], lost_count: usize, stream_count: usize) -> String {
+pub(crate) fn describe_cases(
+    opening: &str,
+    cases: &[LossCase],
+    lost_count: usize,
+    stream_count: usize,
+) -> String {
     if let [case] = cases {
         return format!("{opening}, and {}", case.describe(stream_count));
     }
     let subject = if lost_count == 1 { "it’s" } else { "they’re" };
     let describe_case = |(index, case): (usize, &LossCase)| {
-        let (scope, outcome) =
-            (case_scope(cases, index, lost_count).unwrap_or_default(), case.describe_in_one_sentence(stream_count));
+        let (scope, outcome) = (
+            case_scope(cases, index, lost_count).unwrap_or_default(),
+            case.describe_in_one_sentence(stream_count),
+        );
         match index {
             0 if differ_by_zone_count(cases) => format!("{opening} {scope}, and {outcome}"),
             0 => format!("{opening}, and {scope} {outcome}"),
@@ -131,7 +140,12 @@ fn differ_by_zone_count(cases: &[LossCase]) -> bool {
 
 /// The condition under which a case applies, as the start of a sentence: `if they’re in different zones`.
 /// `None` if there is only one case.
-pub(crate) fn case_condition(cases: &[LossCase], index: usize, lost_count: usize, subject: &str) -> Option<String> {
+pub(crate) fn case_condition(
+    cases: &[LossCase],
+    index: usize,
+    lost_count: usize,
+    subject: &str,
+) -> Option<String> {
     let scope = case_scope(cases, index, lost_count)?;
     Some(if differ_by_zone_count(cases) { format!("if {subject} {scope}") } else { scope })
 }

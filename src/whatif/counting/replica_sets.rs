@@ -14,7 +14,8 @@ pub(crate) const TOKENS_PER_INGESTER: usize = 128;
 /// The share of streams whose replicas are all on lost ingesters, averaged over all rings.
 pub(crate) fn share_without_replicas(ingester_count: usize, lost_count: usize, replica_count: usize) -> f64 {
     let multiply_by_loss_chance = |share: f64, replica: usize| {
-        share * lost_count.saturating_sub(replica) as f64 / ingester_count.saturating_sub(replica).max(1) as f64
+        share * lost_count.saturating_sub(replica) as f64
+            / ingester_count.saturating_sub(replica).max(1) as f64
     };
     (0..replica_count).fold(1.0, multiply_by_loss_chance)
 }
@@ -54,7 +55,11 @@ impl ReplicaMap {
 
     /// Builds the map from a `/ring` response. States and heartbeats decide which ingesters take part in
     /// requests, as they do for distributors and queriers.
-    pub(crate) fn from_ring_response(page: &RingPage, replication_factor: usize, is_zone_aware: bool) -> Self {
+    pub(crate) fn from_ring_response(
+        page: &RingPage,
+        replication_factor: usize,
+        is_zone_aware: bool,
+    ) -> Self {
         let config =
             RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
         let excluded_from = |operation: Operation| {

@@ -12,7 +12,10 @@ pub(crate) const ZONE_SIZES: Parameter =
 
 /// Divides the ingesters among the zones as evenly as possible, and omits empty zones.
 pub(crate) fn even_zone_sizes(ingester_count: usize, zone_count: usize) -> Vec<usize> {
-    (0..zone_count).map(|zone| (ingester_count + zone_count - 1 - zone) / zone_count).filter(|size| *size > 0).collect()
+    (0..zone_count)
+        .map(|zone| (ingester_count + zone_count - 1 - zone) / zone_count)
+        .filter(|size| *size > 0)
+        .collect()
 }
 
 /// Reads the number of ingesters in each zone from the query's parameters; empty without zones.
@@ -22,19 +25,24 @@ pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, Whatif
     if text.is_empty() {
         return Ok(even_zone_sizes(ingester_count, zone_count));
     }
-    let size = |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingester_count).contains(size));
+    let size =
+        |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingester_count).contains(size));
     let sizes = text.split(',').map(size).collect::<Option<Vec<_>>>();
     let expected = match (&query.ring, zone_count) {
         (Some(_), _) => "nothing, because the ring of the page has its own zones".to_owned(),
         (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zone_count}"),
         (None, zone_count) => {
-            if let Some(sizes) =
-                sizes.filter(|parsed| parsed.len() == zone_count && parsed.iter().sum::<usize>() == ingester_count)
+            if let Some(sizes) = sizes
+                .filter(|parsed| parsed.len() == zone_count && parsed.iter().sum::<usize>() == ingester_count)
             {
                 return Ok(sizes);
             }
-            let example: Vec<_> = even_zone_sizes(ingester_count, zone_count).iter().map(ToString::to_string).collect();
-            format!("{zone_count} numbers that add up to {ingester_count} ingesters, such as {}", example.join(","))
+            let example: Vec<_> =
+                even_zone_sizes(ingester_count, zone_count).iter().map(ToString::to_string).collect();
+            format!(
+                "{zone_count} numbers that add up to {ingester_count} ingesters, such as {}",
+                example.join(",")
+            )
         }
     };
     let value = text.chars().take(40).collect();

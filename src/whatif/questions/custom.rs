@@ -194,11 +194,11 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let is_grid = !query.text_value("vary_too").is_empty();
     let rows: Vec<_> = listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned).collect();
     let labels = columns.iter().copied().cycle();
-    let points =
-        crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::all_metrics);
+    let points = crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::all_metrics);
     let metric_sum =
         |point: &DataPoint| -> f64 { metric_choice.metrics.iter().map(|(name, _)| point.value(name)).sum() };
-    let best_index = (0..points.len()).min_by(|a, b| metric_sum(&points[*a]).total_cmp(&metric_sum(&points[*b])));
+    let best_index =
+        (0..points.len()).min_by(|a, b| metric_sum(&points[*a]).total_cmp(&metric_sum(&points[*b])));
     let best_index = best_index.unwrap_or_default();
     // Two points differ significantly if, for at least one metric, their intervals don't overlap.
     let differ_significantly = |a: &DataPoint, b: &DataPoint| {

@@ -28,10 +28,16 @@ pub(crate) static ADD_INGESTERS: Question = Question {
     ],
     runs: 20,
     create_jobs: |query| {
-        let (old_count, replication_factor) = (query.number_value("ingesters"), query.number_value("replication_factor"));
+        let (old_count, replication_factor) =
+            (query.number_value("ingesters"), query.number_value("replication_factor"));
         let zone_count = query.number_value(ZONES.name);
         let job = |added| WhatIfJob {
-            kind: JobKind::Growth(RingGrowth { old_count, new_count: old_count + added, replication_factor, zone_count }),
+            kind: JobKind::Growth(RingGrowth {
+                old_count,
+                new_count: old_count + added,
+                replication_factor,
+                zone_count,
+            }),
         };
         Ok((1..=MAX_ADDED_INGESTERS).map(job).collect())
     },
@@ -55,7 +61,8 @@ impl RingGrowth {
     pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Vec<f64> {
         // Both rings use the same seed, so the existing ingesters keep their tokens.
         let seed = seed.wrapping_mul(1_000_003).wrapping_add(u64::from(run_index));
-        let (before, after) = (self.replica_sets(self.old_count, seed), self.replica_sets(self.new_count, seed));
+        let (before, after) =
+            (self.replica_sets(self.old_count, seed), self.replica_sets(self.new_count, seed));
         let (mut streams_moved, mut replicas_moved) = (0.0, 0.0);
         let mut old_index = 0;
         let mut range_start = 0_u64;
@@ -73,7 +80,12 @@ impl RingGrowth {
             replicas_moved += share * moved_count as f64 / new_replicas.len() as f64;
             range_start = u64::from(*token);
         }
-        vec![streams_moved, replicas_moved, busiest_share(&before, self.old_count), busiest_share(&after, self.new_count)]
+        vec![
+            streams_moved,
+            replicas_moved,
+            busiest_share(&before, self.old_count),
+            busiest_share(&after, self.new_count),
+        ]
     }
 
     /// Generates a random ring and returns each token with the ingesters that replicate the key range that
@@ -89,7 +101,11 @@ impl RingGrowth {
             ..RingConfig::default()
         };
         let zone_assignment = assign_zones(&even_zone_sizes(ingester_count, self.zone_count));
-        random_ring::replica_sets(&random_ring::build_ring((0..ingester_count as u64).map(random_tokens), &zone_assignment, config))
+        random_ring::replica_sets(&random_ring::build_ring(
+            (0..ingester_count as u64).map(random_tokens),
+            &zone_assignment,
+            config,
+        ))
     }
 }
 
@@ -116,12 +132,14 @@ fn hash_mod_n_moved_share(old_count: usize, new_count: usize, replication_factor
         (0..replica_count).all(|old| (hash + old) % old_count != ingester)
     };
     let all_replicas = (0..period).flat_map(|hash| (0..replica_count).map(move |replica| (hash, replica)));
-    all_replicas.filter(|(hash, replica)| is_moved(*hash, *replica)).count() as f64 / (period * replica_count) as f64
+    all_replicas.filter(|(hash, replica)| is_moved(*hash, *replica)).count() as f64
+        / (period * replica_count) as f64
 }
 
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (old_count, added) = (query.number_value("ingesters"), query.number_value("added"));
-    let (replication_factor, zone_count) = (query.number_value("replication_factor"), query.number_value(ZONES.name));
+    let (replication_factor, zone_count) =
+        (query.number_value("replication_factor"), query.number_value(ZONES.name));
     let bytes_per_second = query.number_value(INGEST_RATE_MB.name) as f64 * 1e6;
     let busiest_load = |runs: &Samples, metric: usize| {
         Estimate::median(runs.iter().map(|run| run[metric] * bytes_per_second))
@@ -135,7 +153,11 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
                 ("copies_moved", median_of(1)),
                 (
                     "hash_mod_n_moved",
-                    Estimate::exact(hash_mod_n_moved_share(old_count, old_count + index + 1, replication_factor)),
+                    Estimate::exact(hash_mod_n_moved_share(
+                        old_count,
+                        old_count + index + 1,
+                        replication_factor,
+                    )),
                 ),
                 ("busiest_bytes_per_second", busiest_load(runs, 3)),
             ],
@@ -146,7 +168,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let moved_share = selected_point.estimate("copies_moved");
     let noun = if added == 1 { "ingester" } else { "ingesters" };
     let format_load = |estimate: Estimate| ChartUnit::BytesPerSecond.format(estimate.rounded(estimate.value));
-    let [load_before, load_after] = [2, 3].map(|metric| format_load(busiest_load(&samples[added - 1], metric)));
+    let [load_before, load_after] =
+        [2, 3].map(|metric| format_load(busiest_load(&samples[added - 1], metric)));
     let load_clause = if load_before == load_after {
         format!("still takes {load_after}")
     } else {

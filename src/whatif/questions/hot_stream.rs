@@ -158,13 +158,18 @@ impl LoadModel {
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let bytes_per_second = query.number_value(INGEST_RATE_MB.name) as f64 * 1e6;
     // The load of each ingester if the load were spread evenly.
-    let mean_load = bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number_value("ingesters") as f64;
+    let mean_load =
+        bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number_value("ingesters") as f64;
     let metrics = |runs: &Samples| {
         let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
         let Estimate { value, low, high, runs } = median_of(1);
         let busiest =
             Estimate { value: value * mean_load, low: low * mean_load, high: high * mean_load, runs };
-        vec![("ownership_peak", median_of(0)), ("load_peak", median_of(1)), ("busiest_bytes_per_second", busiest)]
+        vec![
+            ("ownership_peak", median_of(0)),
+            ("load_peak", median_of(1)),
+            ("busiest_bytes_per_second", busiest),
+        ]
     };
     let (shard_counts, selected_index) = query.axis_values("shards");
     let points = build_points(shard_counts.iter().map(String::as_str), samples, metrics);

@@ -69,7 +69,8 @@ fn ingester_names(query: &WhatIfQuery) -> Vec<String> {
 fn chosen_ingesters(query: &WhatIfQuery) -> Result<Vec<usize>, WhatifError> {
     let names = ingester_names(query);
     let mut chosen = Vec::new();
-    for requested_name in query.text_value("which").split(',').map(str::trim).filter(|name| !name.is_empty()) {
+    for requested_name in query.text_value("which").split(',').map(str::trim).filter(|name| !name.is_empty())
+    {
         let suffix = format!("-{requested_name}");
         let mut suffix_matches = (0..names.len()).filter(|index| names[*index].ends_with(&suffix));
         let unique_match = suffix_matches.next().filter(|_| suffix_matches.next().is_none());
@@ -122,19 +123,37 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let outcomes: Vec<_> = (0..=model.max_lost).map(|lost_count| model.evaluate(lost_count)).collect();
     let selected_outcome = &outcomes[selected_lost_count];
     let names = ingester_names(query);
-    let mut headline =
-        loss_headline(replica_map, &selected_outcome.cases, selected_lost_count, stream_count, &format_names(&names, chosen));
+    let mut headline = loss_headline(
+        replica_map,
+        &selected_outcome.cases,
+        selected_lost_count,
+        stream_count,
+        &format_names(&names, chosen),
+    );
     let mut detail = describe_tolerance(replica_map);
     let single_stream_failures =
         selected_outcome.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
-    let condition_subject = if selected_lost_count == 1 { "the lost ingester is" } else { "the lost ingesters are" };
+    let condition_subject =
+        if selected_lost_count == 1 { "the lost ingester is" } else { "the lost ingesters are" };
     detail += &typical_push_note(
         selected_outcome.typical_push_failure_rate,
         single_stream_failures,
-        case_condition(&selected_outcome.cases, selected_outcome.cases.len() - 1, selected_lost_count, condition_subject),
+        case_condition(
+            &selected_outcome.cases,
+            selected_outcome.cases.len() - 1,
+            selected_lost_count,
+            condition_subject,
+        ),
     );
     if let Some(page) = &query.ring {
-        headline = real_ring_headline(page, replica_map, &outcomes[0].cases, selected_lost_count, stream_count, &headline);
+        headline = real_ring_headline(
+            page,
+            replica_map,
+            &outcomes[0].cases,
+            selected_lost_count,
+            stream_count,
+            &headline,
+        );
         headline += &model.critical_ingester_note(&outcomes[0], &names);
         detail += &model.worst_loss_note(selected_outcome, &names);
         detail += &zone_awareness_note(selected_outcome, stream_count);
@@ -204,8 +223,10 @@ struct LossModel {
 
 impl LossModel {
     fn new(query: &WhatIfQuery) -> Self {
-        let (replication_factor, ingester_count) = (query.number_value("replication_factor"), query.number_value("ingesters"));
-        let (stream_count, is_zone_aware) = (query.number_value(STREAMS_PER_PUSH.name), query.number_value(ZONES.name) > 1);
+        let (replication_factor, ingester_count) =
+            (query.number_value("replication_factor"), query.number_value("ingesters"));
+        let (stream_count, is_zone_aware) =
+            (query.number_value(STREAMS_PER_PUSH.name), query.number_value(ZONES.name) > 1);
         // `create_jobs` has already rejected invalid zone sizes and unknown names.
         let (zone_sizes, chosen) = (
             zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
@@ -213,7 +234,9 @@ impl LossModel {
         );
         let replica_map = match &query.ring {
             Some(page) => ReplicaMap::from_ring_response(page, replication_factor, is_zone_aware),
-            None => ReplicaMap::random(ingester_count, replication_factor, &zone_sizes, is_zone_aware, query.seed),
+            None => {
+                ReplicaMap::random(ingester_count, replication_factor, &zone_sizes, is_zone_aware, query.seed)
+            }
         };
         let zone_unaware_map = query
             .ring
@@ -221,8 +244,10 @@ impl LossModel {
             .filter(|_| is_zone_aware)
             .map(|page| ReplicaMap::from_ring_response(page, replication_factor, false));
         let live_ingesters = replica_map.live_ingesters();
-        let max_lost = if chosen.is_empty() { MAX_LOST_INGESTERS.min(live_ingesters.len()) } else { chosen.len() };
-        let selected_count = if chosen.is_empty() { query.number_value("lost").min(max_lost) } else { max_lost };
+        let max_lost =
+            if chosen.is_empty() { MAX_LOST_INGESTERS.min(live_ingesters.len()) } else { chosen.len() };
+        let selected_count =
+            if chosen.is_empty() { query.number_value("lost").min(max_lost) } else { max_lost };
         let is_generic_loss = query.ring.is_none() && chosen.is_empty();
         Self {
             ingester_count,
@@ -267,7 +292,8 @@ impl LossModel {
         let Self { ingester_count, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
         if is_generic_loss {
             // The mean over all losses is the same for every ring, so no sampling is needed.
-            let without_replicas = share_without_replicas(ingester_count, lost_count, replica_map.replicas_per_stream());
+            let without_replicas =
+                share_without_replicas(ingester_count, lost_count, replica_map.replicas_per_stream());
             let unwritable = failed_fraction_with_replicas(
                 ingester_count,
                 lost_count,
@@ -277,12 +303,22 @@ impl LossModel {
             (Estimate::exact(unwritable), Estimate::exact(without_replicas))
         } else {
             let unwritable = estimate_mean(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
-            (unwritable, estimate_mean(is_exhaustive, impacts.iter().map(|(_, without_replicas)| *without_replicas)))
+            (
+                unwritable,
+                estimate_mean(is_exhaustive, impacts.iter().map(|(_, without_replicas)| *without_replicas)),
+            )
         }
     }
 
     fn evaluate(&self, lost_count: usize) -> LossOutcome {
-        let Self { stream_count, selected_lost_count, is_generic_loss, ref replica_map, ref live_ingesters, .. } = *self;
+        let Self {
+            stream_count,
+            selected_lost_count,
+            is_generic_loss,
+            ref replica_map,
+            ref live_ingesters,
+            ..
+        } = *self;
         let (loss_sets, is_exhaustive) = self.loss_sets(lost_count);
         let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
         let (failed_streams, without_replicas) = self.stream_shares(lost_count, &impacts, is_exhaustive);
@@ -293,8 +329,11 @@ impl LossModel {
                 impacts.iter().map(|(unwritable, _)| probability_of_any(stream_count, *unwritable)),
             ),
         };
-        let rare_losses =
-            if is_exhaustive { Vec::new() } else { losses_by_zone_count(live_ingesters, lost_count, &replica_map.zones) };
+        let rare_losses = if is_exhaustive {
+            Vec::new()
+        } else {
+            losses_by_zone_count(live_ingesters, lost_count, &replica_map.zones)
+        };
         let cases_for = |stream_count: usize| {
             let evaluated_losses =
                 loss_sets.iter().zip(&impacts).map(|(lost, (unwritable, _))| (*lost, *unwritable));
@@ -339,16 +378,19 @@ impl LossModel {
             0.0
         };
         let zone_unaware_case =
-            self.zone_unaware_map.as_ref().filter(|_| lost_count == selected_lost_count).and_then(|unaware_map| {
-                let with_failure_share =
-                    |lost: &u128| (*lost, push_failure_share(stream_count, unaware_map.unwritable_share(*lost)));
-                group_into_cases(unaware_map, loss_sets.iter().map(with_failure_share)).pop()
-            });
+            self.zone_unaware_map.as_ref().filter(|_| lost_count == selected_lost_count).and_then(
+                |unaware_map| {
+                    let with_failure_share = |lost: &u128| {
+                        (*lost, push_failure_share(stream_count, unaware_map.unwritable_share(*lost)))
+                    };
+                    group_into_cases(unaware_map, loss_sets.iter().map(with_failure_share)).pop()
+                },
+            );
         LossOutcome {
             point: DataPoint { at: lost_count.to_string(), metrics },
             cases: loss_cases,
             typical_push_failure_rate,
-            zone_unaware_case: zone_unaware_case,
+            zone_unaware_case,
             worst_loss: loss_sets[worst_index],
             is_exhaustive,
         }
@@ -377,7 +419,8 @@ impl LossModel {
                 .copied()
                 .filter(|ingester| selected_outcome.worst_loss >> ingester & 1 == 1)
                 .collect();
-            let subject = if selected_outcome.is_exhaustive { "The worst loss" } else { "The worst loss found" };
+            let subject =
+                if selected_outcome.is_exhaustive { "The worst loss" } else { "The worst loss found" };
             let failures = loss_cases::describe_push_failures(Estimate::exact(share), 1);
             format!(" {subject} is {}: {failures}.", format_names(names, &lost))
         } else {

@@ -62,15 +62,23 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let tolerated = model.query_tolerance().min(model.push_tolerance()).unwrap_or(0);
     let tolerance_clause = match (tolerated, zone_sizes.len()) {
         (_, 0) if is_too_small => {
-            format!("{} {} too few", plural_without_separators(ingester_count, "ingester"), is_or_are(ingester_count))
+            format!(
+                "{} {} too few",
+                plural_without_separators(ingester_count, "ingester"),
+                is_or_are(ingester_count)
+            )
         }
-        (_, zone_count) if is_too_small => format!("{} {} too few", plural_without_separators(zone_count, "zone"), is_or_are(zone_count)),
+        (_, zone_count) if is_too_small => {
+            format!("{} {} too few", plural_without_separators(zone_count, "zone"), is_or_are(zone_count))
+        }
         // Every ingester replicates every stream.
         (0, _) if model.replicas_per_stream() == ingester_count => {
             "losing 1 ingester makes every push fail".to_owned()
         }
         (0, _) => "losing 1 ingester makes some pushes fail".to_owned(),
-        (tolerated, 0) => format!("you can lose {} and nothing fails", plural_without_separators(tolerated, "ingester")),
+        (tolerated, 0) => {
+            format!("you can lose {} and nothing fails", plural_without_separators(tolerated, "ingester"))
+        }
         (1, _) => "you can lose a whole zone and nothing fails".to_owned(),
         (tolerated, _) => format!("you can lose {tolerated} whole zones and nothing fails"),
     };
@@ -108,8 +116,10 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: &[("query_minutes", "queries fail"), ("push_minutes", "pushes fail")],
         grid: None,
         unit: ChartUnit::Minutes,
-        link: linked_cluster
-            .loss_link(&format!("{} lost with replication factor {replication_factor}", lost_targets.len()), &lost_targets),
+        link: linked_cluster.loss_link(
+            &format!("{} lost with replication factor {replication_factor}", lost_targets.len()),
+            &lost_targets,
+        ),
     }
 }
 
@@ -134,14 +144,21 @@ fn describe_query_failures(model: &DowntimeModel<'_>, selected_point: &DataPoint
     }
 }
 
-fn describe_push_failures(model: &DowntimeModel<'_>, selected_point: &DataPoint, stream_count: usize) -> String {
+fn describe_push_failures(
+    model: &DowntimeModel<'_>,
+    selected_point: &DataPoint,
+    stream_count: usize,
+) -> String {
     let describe_failure_time = |minutes: f64| match minutes {
         MINUTES_PER_MONTH.. => "always fail".to_owned(),
         0.02.. => format!("fail for {} a month", format_duration_prose(minutes * 60.0)),
         _ => "practically never fail".to_owned(),
     };
     let failure_time = describe_failure_time(selected_point.value("push_minutes"));
-    match (stream_count, describe_failure_time(model.push_failure_rate(TYPICAL_STREAM_COUNT) * MINUTES_PER_MONTH)) {
+    match (
+        stream_count,
+        describe_failure_time(model.push_failure_rate(TYPICAL_STREAM_COUNT) * MINUTES_PER_MONTH),
+    ) {
         (1, typical_time) if typical_time == failure_time => format!("Pushes {failure_time}."),
         (1, typical_time) => {
             format!(

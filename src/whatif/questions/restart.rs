@@ -60,7 +60,7 @@ pub(crate) static RESTART: Question = Question {
         };
         choose_axis(query).2.iter().map(job).collect()
     },
-    build_answer: build_answer,
+    build_answer,
 };
 
 /// The name, the label and the values of the parameter that the chart compares.
@@ -75,7 +75,11 @@ fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'
 /// Simulates one rollout. The first five numbers match those of `store_outage::ScenarioJob::run`. They are
 /// followed by the rollout's duration in seconds, and by the share of streams that can't be written while
 /// pushes fail.
-pub(crate) fn simulate_rollout(rollout: &RolloutRun, seed: u64, run_index: u32) -> Result<Vec<f64>, WhatifError> {
+pub(crate) fn simulate_rollout(
+    rollout: &RolloutRun,
+    seed: u64,
+    run_index: u32,
+) -> Result<Vec<f64>, WhatifError> {
     let outcome = rollout.run(seed.wrapping_add(u64::from(run_index)))?;
     let duration_secs = outcome.lasts.as_secs_f64().max(1.0);
     let failure_seconds = |kind: RequestKind| {
@@ -176,7 +180,9 @@ impl<'a> RestartPlan<'a> {
     /// The number of batches whose pods are down at the same time.
     fn overlapping_batches(self) -> usize {
         let batch_count = self.restart_batches().len();
-        self.interval_secs.map_or(1, |interval| (RESTART_GAP_SECS + self.wal_replay_secs) / interval + 1).min(batch_count)
+        self.interval_secs
+            .map_or(1, |interval| (RESTART_GAP_SECS + self.wal_replay_secs) / interval + 1)
+            .min(batch_count)
     }
 
     /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
@@ -192,8 +198,9 @@ impl<'a> RestartPlan<'a> {
                     let pods = batches.iter().flatten().filter(|(group, _)| *group == zone);
                     pods.count() as f64 / self.ingesters_per_zone as f64
                 };
-                let missing_share =
-                    |batches: &[Vec<(usize, usize)>]| (0..zone_count).map(|zone| share_down(batches, zone)).product();
+                let missing_share = |batches: &[Vec<(usize, usize)>]| {
+                    (0..zone_count).map(|zone| share_down(batches, zone)).product()
+                };
                 batches.windows(overlap).map(missing_share).fold(0.0, f64::max)
             }
         }
@@ -221,8 +228,11 @@ impl<'a> RestartPlan<'a> {
         let mut steps = vec![step(start_secs - 20, json!({ "workload": workload }))];
         match self.interval_secs {
             None if self.zone_count == 0 || self.strategy == "one-in-each-zone" => {
-                steps
-                    .extend(group_names.iter().map(|group| step(start_secs, json!({ "rollout": { "group": group } }))));
+                steps.extend(
+                    group_names
+                        .iter()
+                        .map(|group| step(start_secs, json!({ "rollout": { "group": group } }))),
+                );
             }
             None => {
                 let mut rollout = json!({ "groups": group_names });
@@ -234,8 +244,10 @@ impl<'a> RestartPlan<'a> {
             Some(interval) => {
                 for (index, pods) in self.restart_batches().iter().enumerate() {
                     for (group, pod) in pods {
-                        let (at, pod) =
-                            (start_secs + index * interval, json!({ "pod": format!("{}-{pod}", group_names[*group]) }));
+                        let (at, pod) = (
+                            start_secs + index * interval,
+                            json!({ "pod": format!("{}-{pod}", group_names[*group]) }),
+                        );
                         steps.push(step(at, json!({ "terminate": pod })));
                         steps.push(step(at + RESTART_GAP_SECS, json!({ "start": pod })));
                     }
@@ -280,7 +292,9 @@ impl<'a> RestartPlan<'a> {
                 format!("Let the rollout operator restart {total} ingesters, zone after zone")
             }
             None => format!("Restart {total} ingesters one at a time"),
-            Some(interval) if is_parallel => format!("Restart 1 ingester in each zone every {interval} seconds"),
+            Some(interval) if is_parallel => {
+                format!("Restart 1 ingester in each zone every {interval} seconds")
+            }
             Some(interval) if self.strategy == "zone-after-zone" && self.zone_count > 0 => {
                 format!("Restart a third of a zone every {interval} seconds")
             }
@@ -300,7 +314,8 @@ fn describe_measured_time(seconds: f64) -> String {
 
 /// For example, `queries fail for 76 seconds, and pushes to half of the streams fail for 75 seconds`.
 fn describe_failures(point: &DataPoint) -> String {
-    let (query_failure_secs, push_failure_secs) = (point.value("queries_fail_for"), point.value("pushes_fail_for"));
+    let (query_failure_secs, push_failure_secs) =
+        (point.value("queries_fail_for"), point.value("pushes_fail_for"));
     let affected_pushes = || match point.value("streams_refused") {
         0.95.. => "all pushes".to_owned(),
         0.45..0.55 => "pushes to half of the streams".into(),
@@ -316,7 +331,9 @@ fn describe_failures(point: &DataPoint) -> String {
         }
         (false, false) => "nothing fails".into(),
         (true, false) => format!("queries fail for {}", describe_measured_time(query_failure_secs)),
-        (false, true) => format!("{} fail for {}", affected_pushes(), describe_measured_time(push_failure_secs)),
+        (false, true) => {
+            format!("{} fail for {}", affected_pushes(), describe_measured_time(push_failure_secs))
+        }
         (true, true) => {
             format!(
                 "queries fail for {}, and {} fail for {}",

@@ -156,7 +156,10 @@ pub(crate) fn describe_failure_shares(point: &DataPoint) -> String {
         (share.value > 0.0)
             .then(|| format!("{} of the {noun}", ChartUnit::Share.format(share.rounded(share.value))))
     };
-    match (describe_failed_share("pushes_failed", "pushes"), describe_failed_share("queries_failed", "queries")) {
+    match (
+        describe_failed_share("pushes_failed", "pushes"),
+        describe_failed_share("queries_failed", "queries"),
+    ) {
         (None, None) => "nothing fails".into(),
         (Some(share), None) | (None, Some(share)) => format!("{share} fail"),
         (Some(pushes), Some(queries)) => format!("{pushes} and {queries} fail"),

@@ -50,7 +50,8 @@ pub(crate) static CLUSTER_SIZE: Question = Question {
 };
 
 fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (period_secs, pause_secs) = (query.number_value("heartbeat_period") as f64, query.number_value("pause") as f64);
+    let (period_secs, pause_secs) =
+        (query.number_value("heartbeat_period") as f64, query.number_value("pause") as f64);
     let point = |timeout: &String| {
         let timeout_secs: f64 = timeout.parse().unwrap_or_default();
         let period_exceeds_timeout = period_secs >= timeout_secs;
@@ -62,11 +63,15 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
         } else {
             timeout_secs - period_secs / 2.0
         };
-        let detection_time = Estimate { value: mean_detection, low: earliest_detection, high: timeout_secs, runs: 0 };
+        let detection_time =
+            Estimate { value: mean_detection, low: earliest_detection, high: timeout_secs, runs: 0 };
         // The process sends a heartbeat as soon as it resumes, so the gap between heartbeats is the pause
         // plus the time from the last heartbeat to the start of the pause.
-        let false_alarm_probability =
-            if period_exceeds_timeout { 1.0 } else { ((pause_secs - earliest_detection) / period_secs).clamp(0.0, 1.0) };
+        let false_alarm_probability = if period_exceeds_timeout {
+            1.0
+        } else {
+            ((pause_secs - earliest_detection) / period_secs).clamp(0.0, 1.0)
+        };
         DataPoint {
             at: timeout.clone(),
             metrics: vec![
@@ -122,7 +127,12 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
 fn node_death_link(node_count: usize, lifecycler: Value, detection_secs: f64) -> Option<String> {
     let options = json!({ "groups": [{ "name": "loki", "count": node_count }], "lifecycler": lifecycler });
     let kill = json!({ "kill": { "pod": "loki-1" } });
-    example_runs::steps_link(&format!("One of {node_count} dies"), options, &[(0, kill)], detection_secs as u64 + 2)
+    example_runs::steps_link(
+        &format!("One of {node_count} dies"),
+        options,
+        &[(0, kill)],
+        detection_secs as u64 + 2,
+    )
 }
 
 /// Simulates one cluster. Returns the seconds until a message reaches half of the nodes and all of them,
@@ -139,7 +149,8 @@ pub(crate) fn measure_gossip_spread(node_count: usize, seed: u64, run_index: u32
 
 fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let metrics = |runs: &Samples| {
-        let median_of = |metric: ConvergenceMetric| Estimate::median(runs.iter().map(|run| run[metric as usize]));
+        let median_of =
+            |metric: ConvergenceMetric| Estimate::median(runs.iter().map(|run| run[metric as usize]));
         vec![
             ("message_to_half", median_of(ConvergenceMetric::MessageToHalf)),
             ("message_to_all", median_of(ConvergenceMetric::MessageToAll)),
@@ -150,7 +161,8 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
     let (sizes, selected_index) = query.axis_values("nodes");
     let points = build_points(sizes.iter().map(String::as_str), samples, metrics);
     let selected_point = &points[selected_index];
-    let (node_count, death_known_secs) = (query.number_value("nodes"), selected_point.value("death_known_everywhere"));
+    let (node_count, death_known_secs) =
+        (query.number_value("nodes"), selected_point.value("death_known_everywhere"));
     WhatIfAnswer {
         headline: format!(
             "In a {}-node cluster, an update reaches every node in {:.1} s. When a node dies, all \

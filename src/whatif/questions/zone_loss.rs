@@ -35,14 +35,17 @@ pub(crate) static LOSE_A_ZONE: Question = Question {
 };
 
 fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
-    let (ingester_count, stream_count) = (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
+    let (ingester_count, stream_count) =
+        (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
     let is_zone_aware = query.text_value("zone_awareness") == "on";
     // `create_jobs` has already rejected invalid zone sizes.
     let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
     let replica_map =
         ReplicaMap::random(ingester_count, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
     let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
-        .map(|requested_extra_pods| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested_extra_pods))
+        .map(|requested_extra_pods| {
+            evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested_extra_pods)
+        })
         .map(|(point, cases, typical_failure_rate)| (point, (cases, typical_failure_rate)))
         .unzip();
     let extra_lost_pods = query.number_value("more");
@@ -122,7 +125,8 @@ fn evaluate_loss(
     is_zone_aware: bool,
     requested_extra_pods: usize,
 ) -> (DataPoint, Vec<LossCase>, f64) {
-    let (ingester_count, stream_count) = (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
+    let (ingester_count, stream_count) =
+        (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
     let zone_of = zone_sizes::assign_zones(sizes);
     let (lost_zone, other_ingesters): (Vec<_>, Vec<_>) =
         (0..ingester_count).partition(|ingester| zone_of[*ingester] == 0);
@@ -134,8 +138,9 @@ fn evaluate_loss(
         .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
         .collect();
     let cases_for = |stream_count: usize| {
-        let push_failure_share =
-            |unwritable| if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) };
+        let push_failure_share = |unwritable| {
+            if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) }
+        };
         group_into_cases(
             replica_map,
             losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
@@ -169,7 +174,8 @@ fn evaluate_loss(
             failed_pushes
         }
     };
-    let typical_failure_rate = cases_for(TYPICAL_STREAM_COUNT).last().map_or(0.0, |worst| worst.failed_pushes.value);
+    let typical_failure_rate =
+        cases_for(TYPICAL_STREAM_COUNT).last().map_or(0.0, |worst| worst.failed_pushes.value);
     let metrics = vec![
         ("streams_failed", failed_streams),
         ("pushes_failed", failed_pushes),

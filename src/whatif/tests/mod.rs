@@ -55,17 +55,22 @@ fn replica_map_agrees_with_ring_lookups() {
         let instance = |index: usize| {
             let desc = InstanceDesc {
                 timestamp: 999,
-                zone: if zone_count > 0 { format!("zone-{}", index % zone_count) } else { String::new() }.into(),
+                zone: if zone_count > 0 { format!("zone-{}", index % zone_count) } else { String::new() }
+                    .into(),
                 tokens: (0..16).map(|token| token * 250_000_007 + index as u32 * 13_000_003).collect(),
                 ..InstanceDesc::default()
             };
             (format!("{index:03}"), desc)
         };
-        let config =
-            RingConfig { replication_factor, zone_awareness_enabled: zone_count > 0, ..RingConfig::default() };
+        let config = RingConfig {
+            replication_factor,
+            zone_awareness_enabled: zone_count > 0,
+            ..RingConfig::default()
+        };
         let ring = Ring::new(&(0..ingester_count).map(instance).collect::<Desc>(), config);
         for lost in 0_u128..1 << ingester_count {
-            let queries_fail = service::predict_query(&ring, now, |ingester| lost >> ingester & 1 == 0).service
+            let queries_fail = service::predict_query(&ring, now, |ingester| lost >> ingester & 1 == 0)
+                .service
                 == Availability::Fails;
             assert_eq!(
                 replica_map.queries_fail(lost),
@@ -193,8 +198,11 @@ fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
     for (ingester_count, zone_count, replication_factor) in
         [(6, 0, 3), (6, 2, 3), (9, 3, 5), (8, 2, 5), (7, 3, 3), (2, 0, 3), (1, 0, 3)]
     {
-        let settings =
-            [("ingesters", ingester_count), ("zones", zone_count), ("replication_factor", replication_factor)];
+        let settings = [
+            ("ingesters", ingester_count),
+            ("zones", zone_count),
+            ("replication_factor", replication_factor),
+        ];
         let settings = settings.map(|(name, value)| (name, value.to_string()));
         let answer =
             query_with("lose-ingesters", &settings.each_ref().map(|(name, value)| (*name, &**value)))
@@ -208,8 +216,9 @@ fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
             1,
         );
         for lost_count in 0..=ingester_count {
-            let loss_sets: Vec<_> =
-                (0_u128..1 << ingester_count).filter(|loss| loss.count_ones() as usize == lost_count).collect();
+            let loss_sets: Vec<_> = (0_u128..1 << ingester_count)
+                .filter(|loss| loss.count_ones() as usize == lost_count)
+                .collect();
             let mean = loss_sets.iter().map(|loss| replica_map.unwritable_share(*loss)).sum::<f64>()
                 / loss_sets.len() as f64;
             let predicted = metric_at(&answer, &lost_count.to_string(), "streams_failed");
@@ -329,7 +338,8 @@ fn adding_ingesters_moves_only_their_share_of_replicas() {
     // Each zone holds a third of all replicas, and the new ingester is one of three in its zone.
     let zoned_answer = query_with("add-ingesters", &[("zones", "3")]).answer().unwrap();
     assert!((0.09..0.14).contains(&metric_at(&zoned_answer, "1", "copies_moved")), "one of nine");
-    let busiest_share = |answer: &WhatIfAnswer, added| metric_at(answer, added, "busiest_bytes_per_second") / 10e6;
+    let busiest_share =
+        |answer: &WhatIfAnswer, added| metric_at(answer, added, "busiest_bytes_per_second") / 10e6;
     assert!((0.5..0.65).contains(&busiest_share(&zoned_answer, "1")), "2 zones still have 2 ingesters");
     assert!((0.33..0.45).contains(&busiest_share(&zoned_answer, "3")), "3 in each");
 }
@@ -355,7 +365,8 @@ fn sharding_balances_load_down_to_the_token_imbalance() {
 #[test]
 fn pushes_with_many_streams_fail_for_longer() {
     let failure_minutes = |stream_count| {
-        let answer = query_with("replication-factor", &[("streams_per_push", stream_count)]).answer().unwrap();
+        let answer =
+            query_with("replication-factor", &[("streams_per_push", stream_count)]).answer().unwrap();
         metric_at(&answer, "3", "push_minutes")
     };
     assert!((failure_minutes("1") * 60.0 - 15.0).abs() < 0.5 && (failure_minutes("20") - 2.8).abs() < 0.05);
@@ -491,7 +502,10 @@ fn two_varied_settings_give_a_grid_with_labelled_cells() {
     assert_eq!(answer.points.len(), 6);
     assert!(answer.to_csv().contains("\n3,5m,pushes_failed,"), "{}", answer.to_csv());
     let last_coordinates = answer.to_json(&grid_query)["points"][5]["at"].clone();
-    assert_eq!((last_coordinates["value"].as_u64(), last_coordinates["value_too"].as_str()), (Some(3), Some("5m")));
+    assert_eq!(
+        (last_coordinates["value"].as_u64(), last_coordinates["value_too"].as_str()),
+        (Some(3), Some("5m"))
+    );
     // Varying only the first setting gives the same results as the matching row of the grid.
     let mut single_axis = query_with("custom", &[("values", "1, 3")]);
     single_axis.runs = 1;

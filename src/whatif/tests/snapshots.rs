@@ -109,7 +109,11 @@ fn simulated_answers_match_their_snapshots() {
     for (name, settings, runs) in [
         ("restart", &[][..], [CLEAN_ROLLOUT, FAILING_ROLLOUT]),
         ("restart", &[("pace", "90")], [FAILING_ROLLOUT, CLEAN_ROLLOUT]),
-        ("restart", &[("pace", "30"), ("unregister_on_shutdown", "false")], [FAILING_ROLLOUT, FAILING_ROLLOUT]),
+        (
+            "restart",
+            &[("pace", "30"), ("unregister_on_shutdown", "false")],
+            [FAILING_ROLLOUT, FAILING_ROLLOUT],
+        ),
         ("restart", &[("pace", "10"), ("wal_replay", "120")], [CLEAN_ROLLOUT, CLEAN_ROLLOUT]),
         ("restart", &[("zones", "3")], [FAILING_ROLLOUT, CLEAN_ROLLOUT]),
         (
@@ -146,8 +150,9 @@ fn simulated_answers_match_their_snapshots() {
         let query = query_with(name, settings);
         let point_count = query.jobs().unwrap().len();
         // The first half of the points get the first result, and the other half get the second.
-        let samples: Vec<_> =
-            (0..point_count).map(|point| vec![runs[usize::from(2 * point >= point_count)].to_vec(); 2]).collect();
+        let samples: Vec<_> = (0..point_count)
+            .map(|point| vec![runs[usize::from(2 * point >= point_count)].to_vec(); 2])
+            .collect();
         *snapshots.entry(name).or_default() += &format_entry(&query, &query.build_answer(&samples));
     }
     assert_snapshots("whatif/simulated", snapshots);

@@ -63,5 +63,8 @@ fn two_zone_ring_needs_both_zones_for_pushes_and_one_for_queries() {
     // the streams if its zone has 3 pods, and of all streams if it is alone in its zone.
     let uneven = query_with("lose-a-zone", &[("zone_sizes", "5,3,1")]).answer().unwrap();
     let failed_pushes = uneven.points[1].estimate("pushes_failed");
-    assert!((failed_pushes.low - 1.0 / 3.0).abs() < 1e-6 && (failed_pushes.high - 1.0).abs() < 1e-6, "{failed_pushes:?}");
+    assert!(
+        (failed_pushes.low - 1.0 / 3.0).abs() < 1e-6 && (failed_pushes.high - 1.0).abs() < 1e-6,
+        "{failed_pushes:?}"
+    );
 }

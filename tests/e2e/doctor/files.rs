@@ -16,10 +16,15 @@ fn read_capture_body(name: &str) -> String {
 fn valid_dropped_files_load_and_the_invalid_one_is_named() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    let (killed_ring, single_ingester_ring) = (read_capture_body(ONE_KILLED_CAPTURE), read_capture_body(SINGLE_INGESTER_CAPTURE));
+    let (killed_ring, single_ingester_ring) =
+        (read_capture_body(ONE_KILLED_CAPTURE), read_capture_body(SINGLE_INGESTER_CAPTURE));
     page.drop_files(
         "#ring-canvas",
-        &[("killed.json", &killed_ring), ("broken.json", &killed_ring[..killed_ring.len() / 2]), ("alone.json", &single_ingester_ring)],
+        &[
+            ("killed.json", &killed_ring),
+            ("broken.json", &killed_ring[..killed_ring.len() / 2]),
+            ("alone.json", &single_ingester_ring),
+        ],
     );
     page.wait_for_any_text("[data-testid=input-problem]");
     page.wait_until("both rings", |page| page.count("[data-testid=source]") == 2);

@@ -90,7 +90,8 @@ fn wheel_drag_and_buttons_move_the_diagram_and_double_click_resets_it() {
     for click_count in [1, 2] {
         for event_type in ["mousePressed", "mouseReleased"] {
             let Point { x, y } = canvas_to_window(&page, camera.center());
-            let event = json!({ "type": event_type, "x": x, "y": y, "button": "left", "clickCount": click_count });
+            let event =
+                json!({ "type": event_type, "x": x, "y": y, "button": "left", "clickCount": click_count });
             page.devtools("Input.dispatchMouseEvent", event);
         }
     }

@@ -23,7 +23,10 @@ const ONE_KILLED_CAPTURE: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.
 fn pasted_ring_is_shown_as_a_diagram_a_table_and_a_verdict() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    assert_eq!((page.verdict(), page.instance_states()), ("cant-tell".to_owned(), vec!["ACTIVE".to_owned(); 3]));
+    assert_eq!(
+        (page.verdict(), page.instance_states()),
+        ("cant-tell".to_owned(), vec!["ACTIVE".to_owned(); 3])
+    );
     assert_eq!(page.count("#source"), 1, "it is called an example");
     let healthy_image = page.canvas_image("#ring-canvas");
     assert!(page.painted_share("#ring-canvas") > 0.02, "{}", page.painted_share("#ring-canvas"));

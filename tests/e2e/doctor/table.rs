@@ -73,7 +73,11 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
         .filter(th => th.ariaSort !== 'none').map(th => [th.querySelector('button').dataset.testid, th.ariaSort])";
     assert_eq!(page.eval(sort_state_script, &[]), json!([]));
     let displayed_ids = || page.rows().into_iter().map(|row| row.id).collect::<Vec<_>>();
-    assert_eq!(displayed_ids(), sorted_ids(&shards, false, |shard| sort_key("state", shard)), "problems first");
+    assert_eq!(
+        displayed_ids(),
+        sorted_ids(&shards, false, |shard| sort_key("state", shard)),
+        "problems first"
+    );
 
     let columns = [
         "state",
@@ -95,7 +99,8 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
             assert_eq!(page.eval(sort_state_script, &[]), json!([[format!("sort-{column}"), order]]));
             if let "ownership" | "expected" = column {
                 let cell_index = if column == "ownership" { 5 } else { 6 };
-                let numbers: Vec<_> = page.rows().iter().map(|row| parse_percent(&row.cells[cell_index])).collect();
+                let numbers: Vec<_> =
+                    page.rows().iter().map(|row| parse_percent(&row.cells[cell_index])).collect();
                 assert!(numbers.is_sorted_by(|a, b| if descending { a >= b } else { a <= b }), "{numbers:?}");
                 assert!(numbers[0] != numbers[11], "{numbers:?}");
                 continue;
@@ -152,7 +157,10 @@ fn filter_keeps_the_rows_that_contain_every_word() {
     page.wait_for_text("#no-match", "No instance matches “no such instance”");
     page.click("#filter-clear");
     page.wait_for_text("#table-count", "30 of 30");
-    assert_eq!((page.focused_element(), page.value("#table-filter")), ("table-filter".to_owned(), String::new()));
+    assert_eq!(
+        (page.focused_element(), page.value("#table-filter")),
+        ("table-filter".to_owned(), String::new())
+    );
 
     // Only visible rows are rendered, and scrolling renders the rest.
     let last_row_selector = "[data-testid=ring-row][aria-rowindex='31']";
@@ -170,7 +178,9 @@ fn no_number_or_state_is_truncated() {
     let page = ClusterPage::open(&site);
     let truncated_script = "return [...document.querySelectorAll('#ring-table .number, #ring-table .state')]
         .filter(cell => cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)";
-    for (sample, instance_count) in [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)] {
+    for (sample, instance_count) in
+        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)]
+    {
         page.show_sample(sample, instance_count);
         assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{sample}");
     }

@@ -41,13 +41,16 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
         page.paste(&text);
         for (tenant, labels) in streams {
             let parsed_labels = Labels::parse(labels).unwrap();
-            for (discovers_service_name, hashed_labels) in [(true, with_service_name(&parsed_labels)), (false, parsed_labels)] {
+            for (discovers_service_name, hashed_labels) in
+                [(true, with_service_name(&parsed_labels)), (false, parsed_labels)]
+            {
                 let expected = TraceTexts::expected(
                     &ring,
                     &trace_stream(&ring, tenant, &hashed_labels, parsed_page.now.unwrap()),
                 );
-                let actual: TraceTexts =
-                    from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(labels), json!(discovers_service_name)]));
+                let actual: TraceTexts = from_json(
+                    page.eval(TRACE_SCRIPT, &[json!(tenant), json!(labels), json!(discovers_service_name)]),
+                );
                 assert_eq!(actual, expected, "{name}, {tenant}, {labels}, {discovers_service_name}");
             }
         }
@@ -86,11 +89,15 @@ impl TraceTexts {
         let mut candidates = trace.write.candidates.iter();
         let mut replica_number = 0;
         let steps = trace.write.walk.steps.iter().map(|step| {
-            let step_label = format!("{} {}", ring.id(step.instance), ring.topology().tokens()[step.position]);
+            let step_label =
+                format!("{} {}", ring.id(step.instance), ring.topology().tokens()[step.position]);
             match step.outcome {
                 Err(SkipReason::SameInstance) => format!("{step_label}skipped: same instance"),
                 Err(SkipReason::ZoneHasReplica) => {
-                    format!("{step_label}skipped: zone {} already has a replica", ring.instance(step.instance).zone)
+                    format!(
+                        "{step_label}skipped: zone {} already has a replica",
+                        ring.instance(step.instance).zone
+                    )
                 }
                 Ok(replica) => {
                     replica_number += 1;
@@ -102,7 +109,9 @@ impl TraceTexts {
                         Some(Candidate { health: Err(error), .. }) => {
                             format!("chosen, but not healthy: {error}")
                         }
-                        _ if replica.extends => format!("replica {replica_number}; its state adds one more replica"),
+                        _ if replica.extends => {
+                            format!("replica {replica_number}; its state adds one more replica")
+                        }
                         _ => format!("replica {replica_number}"),
                     };
                     format!("{replica_number}{step_label}{reason}")
@@ -113,7 +122,8 @@ impl TraceTexts {
             |title: &str, outcome: &Result<Replicas, RingError>, quorum_explanation: &String| match outcome {
                 Ok(Replicas { instances, max_errors, .. }) => {
                     let may_fail = if *max_errors == 0 { "none".to_owned() } else { max_errors.to_string() };
-                    let tolerance_text = format!("{} instances asked; {may_fail} of them may fail", instances.len());
+                    let tolerance_text =
+                        format!("{} instances asked; {may_fail} of them may fail", instances.len());
                     let status = match max_errors {
                         0 => format!("!{title} works, without a spare"),
                         _ => format!("✓{title} works"),
@@ -121,7 +131,12 @@ impl TraceTexts {
                     vec!["ok".to_owned(), status, tolerance_text, quorum_explanation.clone()]
                 }
                 Err(error) => {
-                    vec!["error".to_owned(), format!("✕{title} fails"), error.to_string(), quorum_explanation.clone()]
+                    vec![
+                        "error".to_owned(),
+                        format!("✕{title} fails"),
+                        error.to_string(),
+                        quorum_explanation.clone(),
+                    ]
                 }
             };
         Self {
@@ -193,7 +208,8 @@ fn clicking_a_step_of_the_walk_selects_its_token() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
     page.expand_and_paint();
-    let (initial_image, steps) = (page.canvas_image("#ring-canvas"), page.texts("[data-testid=trace-step] button"));
+    let (initial_image, steps) =
+        (page.canvas_image("#ring-canvas"), page.texts("[data-testid=trace-step] button"));
     let (name, token) = steps[0].split_once(' ').unwrap();
     page.click("[data-testid=trace-step] button");
     page.wait_for_text("#readout", &format!("token {token}"));

@@ -62,7 +62,8 @@ fn serve_handbook(site: &Site, tool: &str) -> String {
                 String::from_utf8_lossy(&fs::read(&path).unwrap()).replace("RINGSIDE/", &site.address);
             let url_path = format!("/{}", path.strip_prefix(&root).unwrap().display());
             let handler = move || async move { ([(CONTENT_TYPE, content_type)], content) };
-            router = router.route(url_path.strip_suffix("index.html").unwrap_or(&url_path), get(handler.clone()));
+            router =
+                router.route(url_path.strip_suffix("index.html").unwrap_or(&url_path), get(handler.clone()));
         }
     }
     listen(router)
@@ -283,7 +284,8 @@ fn share_snippets_work_in_a_host_page() {
         page.click(&format!("[data-testid=share-{snippet_kind}]"));
         field_value(&page, "[data-testid=share-snippet]")
     };
-    let html = format!("<!doctype html><title>x</title>{}{}", share_snippet("element"), share_snippet("frame"));
+    let html =
+        format!("<!doctype html><title>x</title>{}{}", share_snippet("element"), share_snippet("frame"));
     assert!(share_snippet("picture").contains("](sigkill-one-of-three.svg)]("));
     let host_page = Page::open(
         &serve_host_page(&site, &html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),

@@ -11,7 +11,8 @@ const KILL_ALL_SCRIPT: &str = "for (const row of document.querySelectorAll('[dat
     }";
 
 /// A script that sets the number of pods in the first group.
-const SCALE_SCRIPT: &str = "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
+const SCALE_SCRIPT: &str =
+    "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
     if (!field) return;
     field.value = arguments[0];
     field.dispatchEvent(new Event('change', { bubbles: true }));";

@@ -95,8 +95,13 @@ impl SimulatorPage {
         let position = node_position(scenario, pod_index, Size { width, height });
         let (x, y) = (x + position.x, y + position.y);
         if width < 600.0 {
-            for (event_type, touch_points) in [("touchStart", json!([{ "x": x, "y": y }])), ("touchEnd", json!([]))] {
-                self.devtools("Input.dispatchTouchEvent", json!({ "type": event_type, "touchPoints": touch_points }));
+            for (event_type, touch_points) in
+                [("touchStart", json!([{ "x": x, "y": y }])), ("touchEnd", json!([]))]
+            {
+                self.devtools(
+                    "Input.dispatchTouchEvent",
+                    json!({ "type": event_type, "touchPoints": touch_points }),
+                );
             }
             return;
         }
@@ -155,7 +160,8 @@ fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
     while simulator.is_busy() {
         simulator.advance_frame(Duration::ZERO, || true);
     }
-    let traced_stream = StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
+    let traced_stream =
+        StreamSelection { tenant: "fake".into(), labels: Labels::parse(DEFAULT_STREAM).unwrap() };
     let mut diagram = ClusterDiagram::new(traced_stream);
     diagram.update(simulator.simulation(), None, Duration::ZERO);
     diagram.paint(&Interaction::default(), size, &mut Scene::default());

@@ -32,7 +32,10 @@ fn killed_instance_turns_unhealthy_after_a_minute_and_the_run_can_be_branched() 
     page.click("[data-testid=until-unhealthy]");
     page.wait_for_node_text("loki-1", "UNHEALTHY");
     let unhealthy_at_secs = page.cursor_secs();
-    assert!((HEALTHY_AT_SECS + 55.0..HEALTHY_AT_SECS + 66.0).contains(&unhealthy_at_secs), "{unhealthy_at_secs}");
+    assert!(
+        (HEALTHY_AT_SECS + 55.0..HEALTHY_AT_SECS + 66.0).contains(&unhealthy_at_secs),
+        "{unhealthy_at_secs}"
+    );
     page.wait_for_text("[data-testid=verdict-0]", "2 of 3 copies, no spare");
     page.click("[data-testid=verdict-1]");
     page.wait_for_text("[data-testid=explained]", "loki-1");

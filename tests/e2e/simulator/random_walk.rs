@@ -186,6 +186,7 @@ fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation
         scenarios.iter().map(|name| format!("#/simulate?scenario={name}")).collect();
     routes.push("#/drill".to_owned());
     let walks = (0..seed_count).flat_map(|seed| routes.iter().map(move |route| (route, seed)));
-    let failures: Vec<String> = walks.filter_map(|(route, seed)| run_walk(&site, route, seed).err()).collect();
+    let failures: Vec<String> =
+        walks.filter_map(|(route, seed)| run_walk(&site, route, seed).err()).collect();
     assert!(failures.is_empty(), "{} walks failed:\n\n{}", failures.len(), failures.join("\n\n"));
 }

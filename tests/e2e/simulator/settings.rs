@@ -26,7 +26,10 @@ fn set_field(page: &Page, path: &str, text: &str) {
 #[track_caller]
 fn field_value(page: &Page, path: &str) -> String {
     let script = "return document.querySelector(arguments[0]).value";
-    page.eval(script, &[format!("{} input", field_selector(path)).into()]).as_str().unwrap_or_default().to_owned()
+    page.eval(script, &[format!("{} input", field_selector(path)).into()])
+        .as_str()
+        .unwrap_or_default()
+        .to_owned()
 }
 
 #[test]

@@ -165,6 +165,8 @@ fn real_pod_names_can_be_left_out_of_a_share() {
     page.wait_for_text("[data-testid=share-svg]", "Save mine.svg");
     page.click("[data-testid=share-rename] input");
     // An image would reveal the names.
-    page.wait_until("no picture", |_| count_by_test_id("share-svg") == 0 && count_by_test_id("share-picture") == 0);
+    page.wait_until("no picture", |_| {
+        count_by_test_id("share-svg") == 0 && count_by_test_id("share-picture") == 0
+    });
     page.assert_console_is_clean();
 }

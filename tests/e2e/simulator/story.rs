@@ -23,7 +23,10 @@ fn run_palette_command(page: &Page, text: &str) {
 }
 
 fn focus_canvas(page: &Page, pane_test_id: &str) {
-    page.eval("document.querySelector(`[data-testid=${arguments[0]}] canvas`).focus()", &[pane_test_id.into()]);
+    page.eval(
+        "document.querySelector(`[data-testid=${arguments[0]}] canvas`).focus()",
+        &[pane_test_id.into()],
+    );
 }
 
 /// Checks that a link to a scenario plays from shortly before the first kill, and offers a remedy for the

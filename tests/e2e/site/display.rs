@@ -67,11 +67,14 @@ fn nothing_is_wider_than_a_small_phone() {
         let widths_script = "const wide = [...document.querySelectorAll('body *')]
                 .filter(at => at.getBoundingClientRect().right > 360.5 && !at.closest('.scroller, .unseen'));
             return [innerWidth, document.documentElement.scrollWidth, wide.map(at => at.outerHTML.slice(0, 120))]";
-        let (window_width, scroll_width, overflowing): (u32, u32, Vec<String>) = from_json(page.eval(widths_script, &[]));
+        let (window_width, scroll_width, overflowing): (u32, u32, Vec<String>) =
+            from_json(page.eval(widths_script, &[]));
         assert_eq!((window_width, scroll_width), (360, 360), "{context}: {overflowing:#?}");
     };
     assert_fits("three ingesters");
-    for (sample, instance_count) in [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)] {
+    for (sample, instance_count) in
+        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)]
+    {
         page.show_sample(sample, instance_count);
         page.eval("document.querySelectorAll('details').forEach(details => details.open = true)", &[]);
         assert_fits(sample);
@@ -79,7 +82,8 @@ fn nothing_is_wider_than_a_small_phone() {
     page.click("[data-testid=ring-row] button");
     page.wait_for_text("#readout", "tokens");
     assert_fits("a selected instance");
-    let long_name_ring = read_capture("02_healthy/loki-1.ring.json.http").replace("loki-1", &"long-name".repeat(40));
+    let long_name_ring =
+        read_capture("02_healthy/loki-1.ring.json.http").replace("loki-1", &"long-name".repeat(40));
     page.paste(&long_name_ring);
     assert_fits("long names");
     page.set_value("#trace-labels", &format!("{{app=\"{}\"}}", "x".repeat(300)));

@@ -39,7 +39,11 @@ fn assert_serves_site(address: &str, encoding: &str) {
     };
     assert_eq!(header(&hashed_response, "content-type"), "application/wasm");
     assert_eq!(header(&hashed_response, "content-encoding"), encoding);
-    assert!(header(&hashed_response, "cache-control").contains("immutable"), "{}", header(&hashed_response, "cache-control"));
+    assert!(
+        header(&hashed_response, "cache-control").contains("immutable"),
+        "{}",
+        header(&hashed_response, "cache-control")
+    );
     assert_eq!(header(&unhashed_response, "cache-control"), "no-cache");
     assert_eq!(header(&unhashed_response, "access-control-allow-origin"), "*");
 }

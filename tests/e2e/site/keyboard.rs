@@ -62,7 +62,9 @@ fn everything_can_be_done_with_the_keyboard() {
     page.wait_until("the first token", |page| page.text("#readout") == first_readout);
     // The selection wraps around from the first token to the last.
     page.press("ArrowLeft");
-    page.wait_until("the last token", |page| ![&*first_readout, &*second_readout].contains(&&*page.text("#readout")));
+    page.wait_until("the last token", |page| {
+        ![&*first_readout, &*second_readout].contains(&&*page.text("#readout"))
+    });
 
     page.press("Escape");
     page.wait_for_text("#readout", "Point at an arc");

@@ -54,10 +54,14 @@ fn every_cluster_diagram_fits_every_screen() {
         let at = Instant::from_nanos(20_500_000_000);
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
         let permalink = Permalink { at, picture: diagram.to_owned(), ..Permalink::new(scenario) };
-        (format!("#/simulate?{}", permalink.to_query_string().unwrap()), format!("simulate-{node_count}-{diagram}"))
+        (
+            format!("#/simulate?{}", permalink.to_query_string().unwrap()),
+            format!("simulate-{node_count}-{diagram}"),
+        )
     };
     let diagrams = ["cluster", "beliefs"];
-    let routes = [3, 30, 300].iter().flat_map(|node_count| diagrams.map(|diagram| route_for(*node_count, diagram)));
+    let routes =
+        [3, 30, 300].iter().flat_map(|node_count| diagrams.map(|diagram| route_for(*node_count, diagram)));
     assert_routes_fit(&routes.into_iter().collect::<Vec<_>>());
 }
 

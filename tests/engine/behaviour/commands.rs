@@ -40,7 +40,10 @@ fn invalid_command_lists_the_valid_choices() {
     let cluster = zoned_cluster(6);
     let error_for = |command: Command| cluster.sim.clone().apply(command).unwrap_err().to_string();
     let kill = |pod: &str| Command::Kill { pod: pod.into(), dark: false };
-    assert_eq!(error_for(kill("zone:zone-x")), "there is no zone \"zone-x\"; zones are zone-a, zone-b, zone-c");
+    assert_eq!(
+        error_for(kill("zone:zone-x")),
+        "there is no zone \"zone-x\"; zones are zone-a, zone-b, zone-c"
+    );
     assert_eq!(error_for(kill("group:x")), "there is no group \"x\"; groups are loki");
     assert!(error_for(kill("loki-6")).starts_with("there is no pod \"loki-6\"; pods are loki-0, "));
     let rename_group = Command::Start { pod: "group:loki".into(), rename: Some("x".into()), address: None };
@@ -48,7 +51,10 @@ fn invalid_command_lists_the_valid_choices() {
     let address_in_use =
         Command::Start { pod: "loki-1".into(), rename: None, address: Some("10.244.0.10".into()) };
     assert_eq!(error_for(address_in_use), "address \"10.244.0.10\" is not a free IPv4 address");
-    assert_eq!(error_for(Command::Drop { message: u64::MAX }), format!("message {} is not in flight", u64::MAX));
+    assert_eq!(
+        error_for(Command::Drop { message: u64::MAX }),
+        format!("message {} is not in flight", u64::MAX)
+    );
     let inverted_latencies = Command::Network {
         latency_min: Some(GoDuration::millis(5)),
         latency_max: Some(GoDuration::millis(1)),
@@ -92,7 +98,10 @@ fn command_that_comes_too_late_is_logged_as_having_no_effect() {
 }
 
 fn set_push_rate(pushes_per_second: u32) -> Command {
-    Command::Workload(WorkloadChange { pushes_per_second: Some(pushes_per_second), ..WorkloadChange::default() })
+    Command::Workload(WorkloadChange {
+        pushes_per_second: Some(pushes_per_second),
+        ..WorkloadChange::default()
+    })
 }
 
 #[test]
@@ -154,7 +163,8 @@ fn every_message_is_counted_and_watched_ones_record_their_arrival() {
     );
     let before = cluster.sim.world.traffic;
     assert!(
-        before.totals_for(MessageKind::Ping).messages > 0 && before.totals_for(MessageKind::PushPull).bytes > 0
+        before.totals_for(MessageKind::Ping).messages > 0
+            && before.totals_for(MessageKind::PushPull).bytes > 0
     );
     cluster.sim.world.watch_packets = true;
     cluster.kill("loki-2").run_for(secs(60));
@@ -233,7 +243,9 @@ fn blocked_port_cut_and_lossy_link_can_be_undone_one_by_one() {
     cluster.apply(block(true)).apply(Command::Cut { from: from.clone(), to: to.clone() }).apply(loss);
     let network = &cluster.sim.world.network;
     assert!(
-        network.hosts_with_blocked_port().eq([2]) && network.cuts().eq([(0, 1)]) && network.link_losses().count() == 1
+        network.hosts_with_blocked_port().eq([2])
+            && network.cuts().eq([(0, 1)])
+            && network.link_losses().count() == 1
     );
     cluster.apply(block(false)).apply(Command::Mend { from, to });
     assert!(cluster.sim.world.network.is_healthy());
@@ -244,7 +256,8 @@ fn lossy_link_causes_suspicion_and_refutation() {
     let mut cluster = Cluster::new(5).settled();
     let loss = Command::LinkLoss { from: "loki-0".into(), to: "group:loki".into(), millionths: 600_000 };
     cluster.apply(loss).run_for(secs(180));
-    let states = cluster.pod_names().into_iter().flat_map(|via| cluster.member_state_changes(&via, "loki-0-"));
+    let states =
+        cluster.pod_names().into_iter().flat_map(|via| cluster.member_state_changes(&via, "loki-0-"));
     let states: Vec<_> = states.map(|(_, state)| state).collect();
     assert!(states.contains(&MemberState::Suspect), "{states:?}");
     assert!(!cluster.log_times("loki-0", "Refuting a suspect message").is_empty());
@@ -258,7 +271,11 @@ fn memberlist_name_maps_to_its_pod_and_process() {
     cluster.kill("loki-2").start("loki-2").run_for(secs(5));
     let new_name = cluster.process("loki-2").swim.as_ref().unwrap().name();
     assert_eq!(cluster.sim.world.owner_of_node_name(new_name), Some((2, 2)));
-    assert_eq!(cluster.sim.world.owner_of_node_name(old_name), Some((2, 1)), "an old one is of the old process");
+    assert_eq!(
+        cluster.sim.world.owner_of_node_name(old_name),
+        Some((2, 1)),
+        "an old one is of the old process"
+    );
 }
 
 #[test]

@@ -212,7 +212,8 @@ fn parallel_rollouts_of_stateful_sets_wait_for_the_slowest_pod() {
         assert!(first_pod_starts[1] < secs(70), "{zone}: {first_pod_starts:?}");
         // No new pod is ready until the last entry is ACTIVE again and another 15 seconds have passed.
         assert!(
-            next_pod_starts[1] > slowest_active_at + secs(15) && next_pod_starts[1] < slowest_active_at + secs(50),
+            next_pod_starts[1] > slowest_active_at + secs(15)
+                && next_pod_starts[1] < slowest_active_at + secs(50),
             "{zone}: {next_pod_starts:?}, {slowest_active_at:?}"
         );
         assert_eq!(cluster.displayed_state("zone-a-0", &format!("{zone}-0")), "ACTIVE");
@@ -274,7 +275,8 @@ fn an_instance_that_stays_in_the_ring_or_has_a_tokens_file_keeps_its_tokens() {
 
 #[test]
 fn with_a_tokens_file_an_instance_is_active_at_once() {
-    let mut cluster = Cluster::new(3).with_options(|options| options.lifecycler.persist_tokens = true).settled();
+    let mut cluster =
+        Cluster::new(3).with_options(|options| options.lifecycler.persist_tokens = true).settled();
     cluster.terminate("loki-2").run_for(secs(5)).start("loki-2").run_for(secs(8));
     assert_eq!(cluster.log_times("loki-2", "info adding tokens from file").len(), 1);
     let states = cluster.ring_state_changes("loki-2", "loki-2");
@@ -320,8 +322,9 @@ fn scaling_up_adds_pods_and_scaling_down_removes_the_last_ones() {
 
 #[test]
 fn a_pod_that_is_scaled_away_while_it_crashes_does_not_come_back() {
-    let mut cluster =
-        Cluster::new(3).with_options(|options| options.deployment.restart_backoff = GoDuration::secs(10)).settled();
+    let mut cluster = Cluster::new(3)
+        .with_options(|options| options.deployment.restart_backoff = GoDuration::secs(10))
+        .settled();
     cluster
         .kill("loki-2")
         .run_for(secs(2))
@@ -348,8 +351,9 @@ fn crash_loop_backoff_doubles_each_time() {
 
 #[test]
 fn backoff_resets_after_a_container_was_ready() {
-    let mut cluster =
-        Cluster::new(3).with_options(|options| options.deployment.restart_backoff = GoDuration::secs(10)).settled();
+    let mut cluster = Cluster::new(3)
+        .with_options(|options| options.deployment.restart_backoff = GoDuration::secs(10))
+        .settled();
     for _ in 0..3 {
         cluster.kill("loki-2").run_for(secs(120));
     }
@@ -442,8 +446,8 @@ fn without_the_ring_health_check_a_dead_ingester_does_not_block_readiness() {
 #[test]
 fn min_ready_duration_counts_from_the_first_request() {
     let time_to_ready = |min_ready_secs: u64| {
-        let mut cluster =
-            Cluster::new(1).with_options(|options| options.lifecycler.min_ready_duration = GoDuration::secs(min_ready_secs));
+        let mut cluster = Cluster::new(1)
+            .with_options(|options| options.lifecycler.min_ready_duration = GoDuration::secs(min_ready_secs));
         cluster.run_for(secs(120));
         readiness_changes(&cluster, "loki-0")[0].0 - start_times(&cluster, "loki-0")[0]
     };
@@ -453,8 +457,9 @@ fn min_ready_duration_counts_from_the_first_request() {
 #[test]
 fn autoforget_removes_dead_ingesters_if_enough_are_left() {
     let final_state = |count: usize, autoforget: bool| {
-        let mut cluster =
-            Cluster::new(count).with_options(|options| options.ingester.autoforget_unhealthy = autoforget).settled();
+        let mut cluster = Cluster::new(count)
+            .with_options(|options| options.ingester.autoforget_unhealthy = autoforget)
+            .settled();
         cluster.kill("loki-1");
         let last_heartbeat = cluster.entry("loki-0", "loki-1").unwrap().timestamp;
         cluster.run_for(secs(50));
@@ -462,7 +467,8 @@ fn autoforget_removes_dead_ingesters_if_enough_are_left() {
         cluster.run_for(secs(20));
         let state = cluster.displayed_state("loki-0", "loki-1");
         if state == "absent" {
-            let forgotten_after_secs = cluster.raw_entry("loki-0", "loki-1").unwrap().timestamp - last_heartbeat;
+            let forgotten_after_secs =
+                cluster.raw_entry("loki-0", "loki-1").unwrap().timestamp - last_heartbeat;
             assert!((60..=66).contains(&forgotten_after_secs), "{forgotten_after_secs}");
             let text =
                 "info autoforget removed ingester loki-1 from the ring because it was not healthy after 1m0s";
@@ -483,7 +489,8 @@ fn autoforget_removes_dead_ingesters_if_enough_are_left() {
 
 #[test]
 fn autoforget_on_a_single_ingester_warns_of_a_partition_every_period() {
-    let cluster = Cluster::new(1).with_options(|options| options.ingester.autoforget_unhealthy = true).settled();
+    let cluster =
+        Cluster::new(1).with_options(|options| options.ingester.autoforget_unhealthy = true).settled();
     let text = "autoforget have seen 0 unhealthy ingesters out of 1, network may be partioned";
     assert!((10..=12).contains(&cluster.log_times("loki-0", text).len()));
 }

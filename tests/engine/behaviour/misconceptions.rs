@@ -17,8 +17,9 @@ fn memberlist_state_and_ring_health_are_independent() {
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     assert_eq!(cluster.entry("loki-0", "loki-2").unwrap().tokens.len(), 128, "it still owns its ranges");
     // Conversely, a live process can have a heartbeat that is too old.
-    let mut cluster =
-        Cluster::new(3).with_options(|options| options.lifecycler.heartbeat_timeout = GoDuration::secs(20)).settled();
+    let mut cluster = Cluster::new(3)
+        .with_options(|options| options.lifecycler.heartbeat_timeout = GoDuration::secs(20))
+        .settled();
     cluster.step_clock("loki-2", -18_000).run_for(secs(8));
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "ACTIVE");
     cluster.step_clock("loki-2", -18_000).run_for(secs(15));
@@ -102,7 +103,10 @@ fn gossip_tick_reaches_at_most_three_nodes_and_sometimes_fewer() {
     for tick_packets in gossip_packets.chunk_by(|(a, _), (b, _)| a == b) {
         ticks_by_fanout[tick_packets.len()] += 1;
     }
-    assert!(ticks_by_fanout[3] > ticks_by_fanout[2] && ticks_by_fanout[2] > 0 && ticks_by_fanout[4] == 0, "{ticks_by_fanout:?}");
+    assert!(
+        ticks_by_fanout[3] > ticks_by_fanout[2] && ticks_by_fanout[2] > 0 && ticks_by_fanout[4] == 0,
+        "{ticks_by_fanout:?}"
+    );
 }
 
 #[test]
@@ -152,7 +156,10 @@ fn restart_after_a_crash_keeps_the_entry_and_only_writes_at_the_next_heartbeat()
     assert_eq!(cluster.displayed_state("loki-0", "loki-2"), "UNHEALTHY");
     cluster.run_for(secs(3));
     let new_entry = cluster.entry("loki-0", "loki-2").unwrap();
-    assert_eq!((cluster.displayed_state("loki-0", "loki-2"), &new_entry.tokens), ("ACTIVE", &old_entry.tokens));
+    assert_eq!(
+        (cluster.displayed_state("loki-0", "loki-2"), &new_entry.tokens),
+        ("ACTIVE", &old_entry.tokens)
+    );
     assert_eq!(new_entry.registered_timestamp, old_entry.registered_timestamp);
 }
 
@@ -213,7 +220,8 @@ fn ring_pages_may_differ_for_as_long_as_the_network_is_cut() {
 #[test]
 fn first_periodic_push_pull_comes_after_30_to_60_seconds() {
     let delays = for_each_seed(0..10, |seed| {
-        let mut cluster = Cluster::new(2).with_seed(seed).with_options(|options| options.journal_packets = true);
+        let mut cluster =
+            Cluster::new(2).with_seed(seed).with_options(|options| options.journal_packets = true);
         cluster.run_for(secs(70));
         let started_at = cluster
             .events("loki-0", |event| matches!(event, JournalEvent::Started { .. }).then_some(()))[0]

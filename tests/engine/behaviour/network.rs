@@ -11,7 +11,9 @@ const RIGHT_SIDE: &[&str] = &["loki-2", "loki-3"];
 
 /// Four pods whose network is cut in half for `cut_secs`, and then healed.
 fn cluster_after_split(cut_secs: u64, rejoin_interval: GoDuration) -> Cluster {
-    let mut cluster = Cluster::new(4).with_options(|options| options.memberlist.rejoin_interval = rejoin_interval).settled();
+    let mut cluster = Cluster::new(4)
+        .with_options(|options| options.memberlist.rejoin_interval = rejoin_interval)
+        .settled();
     cluster.partition(&[LEFT_SIDE, RIGHT_SIDE]).run_for(secs(cut_secs)).heal().run_for(secs(200));
     cluster
 }
@@ -59,8 +61,9 @@ fn long_split_heals_with_a_rejoin_interval() {
 
 #[test]
 fn both_sides_of_a_split_are_merged_by_heartbeat_time() {
-    let mut cluster =
-        Cluster::new(4).with_options(|options| options.memberlist.rejoin_interval = GoDuration::secs(20)).settled();
+    let mut cluster = Cluster::new(4)
+        .with_options(|options| options.memberlist.rejoin_interval = GoDuration::secs(20))
+        .settled();
     cluster.partition(&[LEFT_SIDE, RIGHT_SIDE]).run_for(secs(10)).forget("loki-0", "loki-3");
     // The packet writers are blocked on the unreachable side, so packets within this side may be dropped. The
     // next full state exchange then delivers the update.
@@ -187,7 +190,8 @@ fn cluster_with_reused_address(cluster_label: Option<&str>) -> Cluster {
         join_members: Some(Vec::new()),
         ..PodGroup::default()
     };
-    let mut cluster = Cluster::new(1).with_options(|options| options.groups = vec![loki_group, mimir_group]).settled();
+    let mut cluster =
+        Cluster::new(1).with_options(|options| options.groups = vec![loki_group, mimir_group]).settled();
     cluster.kill("loki-2");
     let address = Some("10.244.0.12".into());
     cluster.apply(Command::Start { pod: "mimir-0".into(), rename: None, address }).run_for(secs(60));
@@ -307,7 +311,10 @@ fn no_node_gossips_to_nodes_that_left_or_are_long_dead() {
         assert!(gossip_to(4).iter().all(|(at, ())| *at <= left_by), "{via} gossips to who left");
         let gossip_to_dead = gossip_to(3);
         assert!(gossip_to_dead.iter().any(|(at, ())| *at > dead_by), "{via} lets the dead refute");
-        assert!(gossip_to_dead.iter().all(|(at, ())| *at <= dead_by + secs(30)), "{via} gossips to the long dead");
+        assert!(
+            gossip_to_dead.iter().all(|(at, ())| *at <= dead_by + secs(30)),
+            "{via} gossips to the long dead"
+        );
     }
 }
 

@@ -96,7 +96,8 @@ fn the_error_lists_the_addresses_of_unhealthy_instances() {
 
 #[test]
 fn empty_ring_fails_requests_with_its_own_error() {
-    let mut cluster = microservices_cluster(3, 3).with_options(|options| options.groups[0].started = Some(0)).settled();
+    let mut cluster =
+        microservices_cluster(3, 3).with_options(|options| options.groups[0].started = Some(0)).settled();
     assert_eq!(push_line(&mut cluster).0.unwrap(), "empty ring");
     assert_eq!(cluster.query("querier-0").unwrap(), "empty ring");
 }
@@ -140,8 +141,9 @@ fn a_blackholed_or_paused_ingester_makes_a_push_time_out() {
 
 #[test]
 fn a_leaving_ingester_gets_no_pushes_but_is_still_queried() {
-    let mut cluster =
-        microservices_cluster(3, 3).with_options(|options| options.lifecycler.final_sleep = GoDuration::secs(30)).settled();
+    let mut cluster = microservices_cluster(3, 3)
+        .with_options(|options| options.lifecycler.final_sleep = GoDuration::secs(30))
+        .settled();
     cluster.terminate("ingester-1").run_for(secs(2));
     assert_eq!(cluster.displayed_state("distributor-0", "ingester-1"), "LEAVING");
     let (error, written) = push_line(&mut cluster);
@@ -295,7 +297,9 @@ fn wal_replay_restores_lines_to_memory() {
 #[test]
 fn a_large_push_of_one_stream_is_spread_over_its_shards() {
     let ingesters_with_lines = |shard_count: u32| {
-        let mut cluster = microservices_cluster(6, 1).with_options(|options| options.workload.shards = shard_count).settled();
+        let mut cluster = microservices_cluster(6, 1)
+            .with_options(|options| options.workload.shards = shard_count)
+            .settled();
         let push = Command::Push { via: "distributor-0".into(), labels: "{app=\"big\"}".into(), lines: 64 };
         cluster.apply(push).run_for(secs(1));
         (0..6)
@@ -308,7 +312,8 @@ fn a_large_push_of_one_stream_is_spread_over_its_shards() {
 
 #[test]
 fn two_distributors_may_decide_differently_while_their_clocks_differ() {
-    let mut cluster = microservices_cluster(3, 3).with_options(|options| options.groups[1].count = 2).settled();
+    let mut cluster =
+        microservices_cluster(3, 3).with_options(|options| options.groups[1].count = 2).settled();
     cluster.step_clock("distributor-1", 30_000).kill("ingester-0").kill("ingester-1").run_for(secs(40));
     let skewed_error = cluster.push("distributor-1", "{app=\"a\"}").0.unwrap();
     let normal_error = cluster.push("distributor-0", "{app=\"a\"}").0.unwrap();
@@ -325,10 +330,16 @@ fn two_distributors_may_decide_differently_while_their_clocks_differ() {
 #[test]
 fn push_through_a_down_or_paused_distributor_is_not_counted() {
     let mut cluster = microservices_cluster(3, 3).settled();
-    let push_command = || Command::Push { via: "distributor-0".into(), labels: "{app=\"a\"}".into(), lines: 1 };
+    let push_command =
+        || Command::Push { via: "distributor-0".into(), labels: "{app=\"a\"}".into(), lines: 1 };
     cluster.pause("distributor-0").apply(push_command()).run_for(secs(10));
     assert_eq!(cluster.request_totals().pushes_ok + cluster.request_totals().pushes_failed, 0);
-    cluster.resume("distributor-0").run_for(ms(100)).kill("distributor-0").apply(push_command()).run_for(secs(10));
+    cluster
+        .resume("distributor-0")
+        .run_for(ms(100))
+        .kill("distributor-0")
+        .apply(push_command())
+        .run_for(secs(10));
     assert_eq!(cluster.request_totals().pushes_ok + cluster.request_totals().pushes_failed, 0);
 }
 

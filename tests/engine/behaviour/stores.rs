@@ -72,7 +72,10 @@ fn heartbeats_fail_during_a_store_outage_and_recover_after_it() {
         for id in ["loki-0", "loki-1", "loki-2"] {
             assert_eq!(cluster.displayed_state("loki-0", id), "UNHEALTHY", "{store:?} {id}");
             let failure_lines = cluster.logged_lines(id, "error failed to write to the KV store, sleeping");
-            assert!(!failure_lines.is_empty() && failure_lines.iter().all(|(_, line)| line.ends_with(error)), "{failure_lines:?}");
+            assert!(
+                !failure_lines.is_empty() && failure_lines.iter().all(|(_, line)| line.ends_with(error)),
+                "{failure_lines:?}"
+            );
             assert!(cluster.is_up(id));
         }
         let (failure, _) = cluster.push("loki-0", "{app=\"a\"}");
@@ -104,8 +107,9 @@ fn a_pod_that_starts_while_the_store_is_down_gives_up_and_joins_after_a_restart(
 
 #[test]
 fn in_memory_rings_are_private_and_lost_on_restart() {
-    let mut cluster =
-        cluster_with_store(StoreKind::Inmemory, 2).with_options(|options| options.replication_factor = 1).settled();
+    let mut cluster = cluster_with_store(StoreKind::Inmemory, 2)
+        .with_options(|options| options.replication_factor = 1)
+        .settled();
     for via in ["loki-0", "loki-1"] {
         assert_eq!(cluster.ring_size(via), 1);
         assert_eq!(cluster.displayed_state(via, via), "ACTIVE");
@@ -156,7 +160,8 @@ fn all_rings_share_one_store() {
         assert_eq!(desc.ingesters.len(), 3, "{ring:?}");
         assert!(desc.ingesters.values().all(|entry| entry.tokens.len() == token_count), "{ring:?}");
     }
-    let compactor_leader_count = cluster.pod_names().iter().filter(|name| cluster.process(name).compacts).count();
+    let compactor_leader_count =
+        cluster.pod_names().iter().filter(|name| cluster.process(name).compacts).count();
     assert_eq!(compactor_leader_count, 1);
 }
 

@@ -64,8 +64,10 @@ fn ignore_fast_join_order(all_logs: &mut [ProcessLogs]) -> bool {
     let is_join_failure = |line: &CapturedLine| line.caller == "memberlist_client.go:782";
     let mut was_applied = false;
     for logs in all_logs {
-        let mut loki_lines: Vec<_> = logs.loki_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
-        let mut simulated_lines: Vec<_> = logs.simulated_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
+        let mut loki_lines: Vec<_> =
+            logs.loki_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
+        let mut simulated_lines: Vec<_> =
+            logs.simulated_lines.iter().filter(|line| is_join_failure(line)).cloned().collect();
         if loki_lines != simulated_lines {
             loki_lines.sort();
             simulated_lines.sort();
@@ -105,8 +107,9 @@ fn ignore_drain_progress(all_logs: &mut [ProcessLogs]) -> bool {
 }
 
 fn ignore_leave_timeouts(all_logs: &mut [ProcessLogs]) -> bool {
-    let is_leaving =
-        |logs: &&mut ProcessLogs| logs.loki_lines.iter().any(|line| line.message() == "leaving memberlist cluster");
+    let is_leaving = |logs: &&mut ProcessLogs| {
+        logs.loki_lines.iter().any(|line| line.message() == "leaving memberlist cluster")
+    };
     let mut was_applied = false;
     if all_logs.iter_mut().filter(|logs| is_leaving(logs)).count() > 1 {
         for logs in all_logs {
@@ -160,7 +163,9 @@ fn ignore_missing_last_lines(all_logs: &mut [ProcessLogs]) -> bool {
 
 fn ignore_missing_ring_lines(all_logs: &mut [ProcessLogs], process: &str) -> bool {
     let mut was_applied = false;
-    for logs in all_logs.iter_mut().filter(|logs| logs.capture == "02_three_rf3_healthy" && logs.process == process) {
+    for logs in
+        all_logs.iter_mut().filter(|logs| logs.capture == "02_three_rf3_healthy" && logs.process == process)
+    {
         was_applied |= logs.remove_from_both(|line| line.caller == "ring.go:390");
     }
     was_applied

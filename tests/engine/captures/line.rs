@@ -50,7 +50,10 @@ impl CapturedLine {
 
     /// Replaces a field's value.
     pub(super) fn set_field(&mut self, key: &str, value: &str) {
-        self.fields.iter_mut().filter(|(name, _)| name == key).for_each(|(_, old_value)| *old_value = value.into());
+        self.fields
+            .iter_mut()
+            .filter(|(name, _)| name == key)
+            .for_each(|(_, old_value)| *old_value = value.into());
     }
 }
 

@@ -88,12 +88,18 @@ fn best_replay(name: &str, folder: &Path) -> ReplayResult {
     best.unwrap()
 }
 
-fn replay_capture(name: &str, folder: &Path, scenario: &Scenario, observations: &[Observation]) -> ReplayResult {
+fn replay_capture(
+    name: &str,
+    folder: &Path,
+    scenario: &Scenario,
+    observations: &[Observation],
+) -> ReplayResult {
     let mut simulation =
         Simulation::from_scenario(scenario).unwrap_or_else(|error| panic!("{name}: {error}"));
     let mut differences = find_mismatches(observations, &mut simulation, scenario.until);
     let mut all_logs = ProcessLogs::load_all(name, folder, &simulation);
-    let known_differences_found = KNOWN_DIFFERENCES.iter().map(|difference| (difference.normalize)(&mut all_logs)).collect();
+    let known_differences_found =
+        KNOWN_DIFFERENCES.iter().map(|difference| (difference.normalize)(&mut all_logs)).collect();
     differences.extend(all_logs.iter().flat_map(ProcessLogs::differences));
     ReplayResult { seed: scenario.seed, known_differences_found, differences }
 }

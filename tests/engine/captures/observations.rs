@@ -42,8 +42,12 @@ pub(super) fn find_mismatches(
     let mut checks: Vec<(GoDuration, &str, ObservationCheck<'_>)> = Vec::new();
     for Observation { at, via, seen: observed } in observations {
         match observed {
-            ObservedValue::Ready(status, text) => checks.push((*at, via, ObservationCheck::Ready(*status, text))),
-            ObservedValue::Ring { name, shows } => checks.push((*at, via, ObservationCheck::Ring(name, shows))),
+            ObservedValue::Ready(status, text) => {
+                checks.push((*at, via, ObservationCheck::Ready(*status, text)))
+            }
+            ObservedValue::Ring { name, shows } => {
+                checks.push((*at, via, ObservationCheck::Ring(name, shows)))
+            }
             ObservedValue::Members(count) => checks.push((*at, via, ObservationCheck::Members(*count, true))),
             ObservedValue::MembersBecome { count, not_before, not_after } => {
                 checks.push((*not_before, via, ObservationCheck::Members(*count, false)));

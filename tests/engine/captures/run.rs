@@ -46,18 +46,22 @@ impl ProcessLogs {
     pub(super) fn differences(&self) -> Vec<String> {
         let process = &self.process;
         let mut differences = Vec::new();
-        let (loki_threads, simulated_threads) = (group_by_thread(&self.loki_lines), group_by_thread(&self.simulated_lines));
+        let (loki_threads, simulated_threads) =
+            (group_by_thread(&self.loki_lines), group_by_thread(&self.simulated_lines));
         for thread in loki_threads.keys().chain(simulated_threads.keys()).collect::<BTreeSet<_>>() {
             let lines_of_thread = |threads: &BTreeMap<String, Vec<CapturedLine>>| {
                 threads.get(thread).cloned().unwrap_or_default()
             };
-            let (loki_lines, simulated_lines) = (lines_of_thread(&loki_threads), lines_of_thread(&simulated_threads));
+            let (loki_lines, simulated_lines) =
+                (lines_of_thread(&loki_threads), lines_of_thread(&simulated_threads));
             let count_before = differences.len();
             differences.extend(
-                unmatched(&loki_lines, &simulated_lines).map(|line| format!("{process}: Loki has, we don't: {line}")),
+                unmatched(&loki_lines, &simulated_lines)
+                    .map(|line| format!("{process}: Loki has, we don't: {line}")),
             );
             differences.extend(
-                unmatched(&simulated_lines, &loki_lines).map(|line| format!("{process}: we have, Loki doesn't: {line}")),
+                unmatched(&simulated_lines, &loki_lines)
+                    .map(|line| format!("{process}: we have, Loki doesn't: {line}")),
             );
             if differences.len() == count_before && loki_lines != simulated_lines {
                 let index = loki_lines.iter().zip(&simulated_lines).position(|(a, b)| a != b).unwrap();

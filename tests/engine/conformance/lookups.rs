@@ -3,7 +3,7 @@
 use ringside::dskit::ring::{LookupBuffer, ReplicationSet, Ring, RingError};
 use serde::Deserialize;
 
-use super::support::{Cases, VectorConfig, VectorChecker, list, load_rings, parse_operation};
+use super::support::{Cases, VectorChecker, VectorConfig, list, load_rings, parse_operation};
 
 #[derive(Deserialize)]
 struct GetCase {
@@ -60,7 +60,8 @@ fn ring_get_matches_go() {
         let ring = Ring::new(desc, case.config.ring_config());
         for get in &case.gets {
             let actual = ring.get(get.key, parse_operation(&get.op), ring.health_at(*now), &mut buffer);
-            let actual = actual.map(|set| (instance_ids(&ring, &set), set.max_errors, set.max_unavailable_zones));
+            let actual =
+                actual.map(|set| (instance_ids(&ring, &set), set.max_errors, set.max_unavailable_zones));
             let expected = match &get.error {
                 Some(error) => Err(error.clone()),
                 None => Ok((get.ids.clone(), get.max_errors.unwrap_or(0), 0)),
@@ -87,7 +88,12 @@ fn replication_set_for_operation_matches_go() {
             let actual = ring
                 .replication_set_for_operation(parse_operation(&op.op), health, &mut buffer)
                 .map(|set| {
-                    (instance_ids(&ring, &set), set.max_errors, set.max_unavailable_zones, set.zone_awareness_enabled)
+                    (
+                        instance_ids(&ring, &set),
+                        set.max_errors,
+                        set.max_unavailable_zones,
+                        set.zone_awareness_enabled,
+                    )
                 })
                 .map_err(to_message);
             let expected = match &op.error {

@@ -86,8 +86,13 @@ fn merges_match_go() {
         let synced = sync_all(replicas);
         let are_all_equal = synced.windows(2).all(|pair| pair[0] == pair[1]);
         let actual = if are_all_equal { synced[..1].to_vec() } else { synced };
-        let expected: Vec<Desc> = sequence.after_full_sync.iter().map(|instances| to_desc(instances)).collect();
-        file.check(|| format!("{} synced", sequence.name), &(are_all_equal, actual), &(sequence.all_equal, expected));
+        let expected: Vec<Desc> =
+            sequence.after_full_sync.iter().map(|instances| to_desc(instances)).collect();
+        file.check(
+            || format!("{} synced", sequence.name),
+            &(are_all_equal, actual),
+            &(sequence.all_equal, expected),
+        );
     }
     file.finish();
 }

@@ -10,7 +10,7 @@ use ringside::dskit::ring::{
 use serde::Deserialize;
 use sha2::{Digest as _, Sha256};
 
-use super::support::{Cases, VectorConfig, VectorChecker, VectorInstance, list, load_rings, to_desc};
+use super::support::{Cases, VectorChecker, VectorConfig, VectorInstance, list, load_rings, to_desc};
 
 #[derive(Deserialize)]
 struct RingCase {
@@ -33,14 +33,19 @@ fn rings_have_the_right_topology_and_round_trip_through_the_codec() {
         expected.sort_unstable();
         let topology = ring.topology();
         let token_owners = topology.tokens().iter().zip(topology.owners());
-        let token_owners: Vec<(u32, &str)> = token_owners.map(|(&token, &owner)| (token, &**ring.id(owner))).collect();
+        let token_owners: Vec<(u32, &str)> =
+            token_owners.map(|(&token, &owner)| (token, &**ring.id(owner))).collect();
         let zones: BTreeSet<&str> = case.instances.iter().map(|instance| instance.zone.as_str()).collect();
         let actual = (
             token_owners,
             topology.zones().iter().map(|zone| &**zone).collect::<Vec<_>>(),
             wire::encode(&desc).and_then(|bytes| wire::decode(&bytes)),
         );
-        checker.check(|| case.ring.clone(), &actual, &(expected, zones.into_iter().collect(), Ok(desc.clone())));
+        checker.check(
+            || case.ring.clone(),
+            &actual,
+            &(expected, zones.into_iter().collect(), Ok(desc.clone())),
+        );
     }
     checker.finish();
 }
@@ -83,8 +88,10 @@ fn ownership_and_token_ranges_match_go() {
             let (ring, id) = match id.split_once(" with replication_factor ") {
                 None => (ring.clone(), id.as_str()),
                 Some((id, replication_factor)) => {
-                    let config =
-                        RingConfig { replication_factor: replication_factor.parse().unwrap(), ..ring.config().clone() };
+                    let config = RingConfig {
+                        replication_factor: replication_factor.parse().unwrap(),
+                        ..ring.config().clone()
+                    };
                     (Ring::new(desc, config), id)
                 }
             };

@@ -74,7 +74,12 @@ impl CheckCommand {
                 inputs.add_file(Path::new(input), true)?;
             }
         }
-        let CheckInputs { cluster_inputs, skipped_files, unusable_inputs: mut unusable, failed_endpoints: failed_pages } = inputs;
+        let CheckInputs {
+            cluster_inputs,
+            skipped_files,
+            unusable_inputs: mut unusable,
+            failed_endpoints: failed_pages,
+        } = inputs;
         if cluster_inputs.is_empty() && !unusable.is_empty() {
             return Err(unusable.swap_remove(0));
         }
@@ -195,7 +200,9 @@ impl CheckInputs {
                         );
                         gather::add_pages(processes, host, &saved_response);
                     }
-                    Err(reason) if is_reachable => self.failed_endpoints.push(format!("{host}{path} ({reason})")),
+                    Err(reason) if is_reachable => {
+                        self.failed_endpoints.push(format!("{host}{path} ({reason})"))
+                    }
                     // An unreachable process is recorded only once, with its first error.
                     Err(_) if processes.iter().any(|process| process.host.as_deref() == Some(host)) => {}
                     Err(reason) => processes.push(ProcessEvidence {

@@ -156,7 +156,9 @@ impl ConfigCommand {
             // A value that all rings get from the same setting is shown once.
             let last_key_segment = |key: &str| key.rsplit('.').next().map(str::to_owned);
             let is_duplicate = |(existing, _): &&mut ([String; 3], usize)| {
-                existing[1..] == cells[1..] && last_key_segment(&existing[0]) == last_key_segment(&cells[0]) && !value.is_explicit()
+                existing[1..] == cells[1..]
+                    && last_key_segment(&existing[0]) == last_key_segment(&cells[0])
+                    && !value.is_explicit()
             };
             match rows.iter_mut().find(is_duplicate).filter(|_| !self.all) {
                 Some((_, duplicate_count)) => *duplicate_count += 1,
@@ -234,17 +236,19 @@ fn format_json(files: &[(String, ConfigReport)], cross_file_findings: &[ConfigFi
         .iter()
         .flat_map(|(name, report)| report.findings.iter().map(|finding| (name.as_str(), finding)));
     let findings =
-        cross_file_findings.iter().map(|finding| ("", finding)).chain(per_file).map(|(name, finding)| FindingJson {
-            rule: finding.rule,
-            severity: finding.severity.name(),
-            file: name,
-            line: finding.line,
-            what: &finding.what,
-            why: &finding.why,
-            advice: &finding.advice,
-            source: finding.source,
-            fix: finding.fix.as_ref().map(|fix| fix.diff(name)),
-            scenario: finding.scenario(),
+        cross_file_findings.iter().map(|finding| ("", finding)).chain(per_file).map(|(name, finding)| {
+            FindingJson {
+                rule: finding.rule,
+                severity: finding.severity.name(),
+                file: name,
+                line: finding.line,
+                what: &finding.what,
+                why: &finding.why,
+                advice: &finding.advice,
+                source: finding.source,
+                fix: finding.fix.as_ref().map(|fix| fix.diff(name)),
+                scenario: finding.scenario(),
+            }
         });
     let effective = files.iter().flat_map(|(name, report)| {
         report.effective.iter().map(move |value| ValueJson {

@@ -311,7 +311,11 @@ fn format_report(log_report: &LogReport) -> String {
     if !routine_incidents.is_empty() {
         let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
         let ids = routine_incidents.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
-        let _ = writeln!(out, "\n[harmless] {}: {ids}", plural_without_separators(count as usize, "routine line"));
+        let _ = writeln!(
+            out,
+            "\n[harmless] {}: {ids}",
+            plural_without_separators(count as usize, "routine line")
+        );
     }
     if !log_report.unknown.is_empty() {
         let _ = writeln!(out, "\nNot in the catalogue:");

@@ -73,7 +73,8 @@ fn summarize(
     }
     // The number of replicas that still accept pushes, for the worst-affected stream. A PENDING instance has
     // no tokens, so it has no replicas.
-    let writable_replicas = replication_factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
+    let writable_replicas =
+        replication_factor.min(total - pending).saturating_sub(joining + leaving + unhealthy);
     let (push_subject, fail_verb, zone_caveat) = if active < quorum {
         ("every push", "fails", "")
     } else {

@@ -41,7 +41,8 @@ impl AsRef<[u8]> for BodyWithPermit {
 /// Builds a router that proxies requests to the Loki process at `base_url`. `timeout` limits both the wait in
 /// the queue and Loki's response time.
 pub(crate) fn router(base_url: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
-    let (upstream, permits) = (UpstreamClient::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
+    let (upstream, permits) =
+        (UpstreamClient::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
     Router::new().fallback(handle).with_state(Arc::new(RelayState {
         rules,
         upstream,

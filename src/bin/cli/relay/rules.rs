@@ -132,8 +132,9 @@ impl RelayRules {
             return Ok(Some(HeaderValue::from_static("*")));
         }
         let origin = single_header(headers, &header::ORIGIN);
-        let matched = origin
-            .filter(|origin| self.allowed_origins.iter().any(|allowed| allowed.as_bytes() == origin.as_bytes()));
+        let matched = origin.filter(|origin| {
+            self.allowed_origins.iter().any(|allowed| allowed.as_bytes() == origin.as_bytes())
+        });
         matched.cloned().map(Some).ok_or_else(|| {
             let origin = origin.and_then(|origin| origin.to_str().ok()).unwrap_or_default();
             let origin = origin.chars().take(80).collect::<String>();
@@ -318,11 +319,17 @@ mod tests {
     fn preflights_are_answered_locally_and_only_for_get() {
         let rules = rules("127.0.0.1", &[ALLOWED_ORIGIN]);
         let preflight_status = |method| {
-            let headers =
-                [("host", "localhost"), ("origin", ALLOWED_ORIGIN), ("access-control-request-method", method)];
+            let headers = [
+                ("host", "localhost"),
+                ("origin", ALLOWED_ORIGIN),
+                ("access-control-request-method", method),
+            ];
             status(&decide(&rules, Method::OPTIONS, "/ring", &headers))
         };
-        assert_eq!((preflight_status("GET"), preflight_status("POST"), preflight_status("DELETE")), (204, 405, 405));
+        assert_eq!(
+            (preflight_status("GET"), preflight_status("POST"), preflight_status("DELETE")),
+            (204, 405, 405)
+        );
         let no_origin = [("host", "localhost"), ("access-control-request-method", "GET")];
         assert_eq!(status(&decide(&rules, Method::OPTIONS, "/ring", &no_origin)), 405);
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use clap::Args;
 use ringside::dskit::memberlist::Config;
-use ringside::sim::experiment::convergence::{self, KsComparison, ConvergenceMetric, ReferenceData, Samples};
+use ringside::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData, Samples};
 
 use crate::CommandOutcome;
 use crate::input::InputError;
@@ -36,8 +36,8 @@ impl ConvergenceCommand {
         let path = || self.against.display().to_string();
         let text =
             std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
-        let reference =
-            ReferenceData::parse(&text).map_err(|error| InputError::InvalidSamples { path: path(), error })?;
+        let reference = ReferenceData::parse(&text)
+            .map_err(|error| InputError::InvalidSamples { path: path(), error })?;
 
         let mut text = format!(
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",

@@ -28,7 +28,10 @@ pub(crate) struct SwarmCommand {
 impl SwarmCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if self.print {
-            return Ok((format!("{}\n", swarm::generate_scenario(self.from).to_json()), CommandOutcome::Healthy));
+            return Ok((
+                format!("{}\n", swarm::generate_scenario(self.from).to_json()),
+                CommandOutcome::Healthy,
+            ));
         }
         let (failures, event_count, fingerprint) = self.run_all();
         let mut out = String::new();

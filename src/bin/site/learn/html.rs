@@ -103,8 +103,7 @@ mod tests {
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {
         let glossary = Glossary::from([("ring".to_owned(), render_plain("Who owns **what**."))]);
         let mut explained = ExplainedTerms::default();
-        let html =
-            render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
+        let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
         assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
         assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));

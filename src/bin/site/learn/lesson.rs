@@ -77,9 +77,9 @@ impl Lesson {
             is_urgent: source.front_matter.contains_key("urgent"),
             loki_versions: metadata("loki")?,
             takeaway: metadata("take home")?,
-            intro_html: intro_html,
+            intro_html,
             step_headings: source.steps.iter().map(|step| step.heading.clone()).collect(),
-            steps_html: steps_html,
+            steps_html,
             initial_state: renderer.initial_state.unwrap_or_default(),
             static_images: renderer.static_images,
             thumbnail: renderer.thumbnail.ok_or("the step that `picture` names has no figure of its own")?,
@@ -143,13 +143,13 @@ impl<'l> LessonRenderer<'l> {
     fn new(lesson_name: &'l str, glossary: &'l Glossary, thumbnail_step: Option<usize>) -> Self {
         Self {
             lesson_name,
-            glossary: glossary,
+            glossary,
             explained_terms: ExplainedTerms::default(),
             figure_lines: &[],
             prediction_count: 0,
             initial_state: None,
             static_images: Vec::new(),
-            thumbnail_step: thumbnail_step,
+            thumbnail_step,
             thumbnail: None,
         }
     }

@@ -46,7 +46,8 @@ impl LessonScene {
     pub(super) fn from_lines(lines: &[String]) -> Result<Self, String> {
         let pairs = lines.iter().map(|line| split_key_value(line)).collect::<Result<Vec<_>, _>>()?;
         let is_action = |(key, _): &&(&str, &str)| ["do", "wait"].contains(key);
-        let attributes = [DEFAULT_TOKENS_ATTRIBUTE].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
+        let attributes =
+            [DEFAULT_TOKENS_ATTRIBUTE].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
         let attributes: Vec<_> =
             attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
         let attribute =
@@ -190,8 +191,11 @@ impl Prediction {
             scene.evaluate_probe(&self.probe)
         };
         // Choices without a scene of their own share one run.
-        let shared_answer =
-            if self.choices.iter().all(|choice| choice.scene_lines.is_some()) { None } else { Some(run_and_probe(scene_lines)?) };
+        let shared_answer = if self.choices.iter().all(|choice| choice.scene_lines.is_some()) {
+            None
+        } else {
+            Some(run_and_probe(scene_lines)?)
+        };
         let answer_for = |choice: &Choice| match (&choice.scene_lines, &shared_answer) {
             (None, Some(answer)) => Ok(answer.clone()),
             (own_scene, _) => run_and_probe(own_scene.as_deref().unwrap_or(scene_lines)),
@@ -249,8 +253,10 @@ impl Prediction {
             let actions = self.actions.iter().filter(|(key, _)| key == kind);
             actions.map(|(_, value)| value.clone()).collect::<Vec<_>>()
         };
-        let total_wait =
-            action_values("wait").iter().filter_map(|wait| duration::parse(wait).ok()).sum::<std::time::Duration>();
+        let total_wait = action_values("wait")
+            .iter()
+            .filter_map(|wait| duration::parse(wait).ok())
+            .sum::<std::time::Duration>();
         let plan = json!({ "ask": self.probe, "do": action_values("do"), "wait": total_wait.as_secs_f64(), "claims": choices_json });
         Ok(plan.to_string())
     }

@@ -84,17 +84,14 @@ fn build_output_files(
     layout: &PageLayout,
     gallery: &Gallery,
 ) -> Result<Vec<OutputFile>, LearnError> {
-    let glossary =
-        parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
+    let glossary = parse_file(&content_dir.join("words.md"), |_, source| Ok(parse_glossary(&source)))?;
     let mut lesson_paths = pack::list_files(&content_dir.join("lessons"))?;
     lesson_paths.sort_by_key(|path| lesson_number(path));
     // Each lesson runs about a dozen simulations, so they are built in parallel.
     let lessons = thread::scope(|scope| {
         let glossary = &glossary;
         let handles = lesson_paths.iter().map(|path| {
-            scope.spawn(move || {
-                parse_file(path, |name, source| Lesson::build(name, &source, glossary))
-            })
+            scope.spawn(move || parse_file(path, |name, source| Lesson::build(name, &source, glossary)))
         });
         let handles: Vec<_> = handles.into_iter().collect();
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
@@ -131,9 +128,7 @@ fn lesson_number(path: &Path) -> Option<u32> {
 /// The terms of `content/words.md`, each with its definition.
 fn parse_glossary(source: &LessonSource) -> Glossary {
     let definition = |parts| {
-        let html: String = source::texts(parts)
-            .map(|text| html::render_plain(text).into_string())
-            .collect();
+        let html: String = source::texts(parts).map(|text| html::render_plain(text).into_string()).collect();
         PreEscaped(html.trim().to_owned())
     };
     source.steps.iter().map(|step| (step.heading.clone(), definition(&step.parts))).collect()
@@ -164,22 +159,26 @@ mod tests {
         let content_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("content");
         let gallery =
             parse_file(&content_dir.join("scenarios.md"), |_, source| Gallery::from_source(&source)).unwrap();
-        let pages = build_output_files(&content_dir, &PageLayout::from_index(INDEX_HTML, None, Section::Learn), &gallery)
-            .unwrap();
+        let pages = build_output_files(
+            &content_dir,
+            &PageLayout::from_index(INDEX_HTML, None, Section::Learn),
+            &gallery,
+        )
+        .unwrap();
         let mut targets = BTreeSet::new();
         for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
             targets.insert(page.name.clone());
             targets.extend(
-                substrings_between(&page.content, " id=\"", "\"").iter().map(|id| format!("{}#{id}", page.name)),
+                substrings_between(&page.content, " id=\"", "\"")
+                    .iter()
+                    .map(|id| format!("{}#{id}", page.name)),
             );
         }
         targets.extend(pages.iter().map(|page| page.name.clone()));
         for page in pages.iter().filter(|page| page.name.ends_with(".html")) {
-            let links = substrings_between(&page.content, " href=\"", "\"").into_iter().chain(substrings_between(
-                &page.content,
-                " src=\"",
-                "\"",
-            ));
+            let links = substrings_between(&page.content, " href=\"", "\"")
+                .into_iter()
+                .chain(substrings_between(&page.content, " src=\"", "\""));
             for link in links.filter(|link| !link.starts_with("https://") && !link.starts_with("../")) {
                 let link =
                     if link.starts_with('#') { format!("{}{link}", page.name) } else { link.to_owned() };

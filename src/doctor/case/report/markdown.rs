@@ -33,13 +33,16 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
         let _ = writeln!(out, "\n{}", escape(avoid));
     }
     let mut findings = findings.iter();
-    if let Some(reason) =
-        findings.next().map(|main_finding| diagnosis.explanation_for(main_finding)).filter(|reason| !reason.is_empty())
+    if let Some(reason) = findings
+        .next()
+        .map(|main_finding| diagnosis.explanation_for(main_finding))
+        .filter(|reason| !reason.is_empty())
     {
         let _ = writeln!(out, "\n**Why:** {}", escape(&reason));
     }
     for finding in findings {
-        let _ = write!(out, "\n- **{}** {}", escape(&finding.what), escape(&diagnosis.explanation_for(finding)));
+        let _ =
+            write!(out, "\n- **{}** {}", escape(&finding.what), escape(&diagnosis.explanation_for(finding)));
         for (label, text) in finding.steps() {
             let _ = write!(out, " **{label}:** {}", escape(text));
         }

@@ -48,12 +48,13 @@ fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<ConfigChange
         old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()).collect();
     let pairs = keys.into_iter().map(|key| (key, old.get(key), new.get(key)));
     let differing = pairs.filter(|(_, old, new)| value_text(*old) != value_text(*new));
-    let to_change = |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| ConfigChange {
-        key: key.to_owned(),
-        was: value_text(old),
-        is: value_text(new),
-        line: new.and_then(EffectiveValue::line),
-    };
+    let to_change =
+        |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| ConfigChange {
+            key: key.to_owned(),
+            was: value_text(old),
+            is: value_text(new),
+            line: new.and_then(EffectiveValue::line),
+        };
     differing.map(to_change).collect()
 }
 
@@ -98,7 +99,8 @@ impl<'a> YamlDiffer<'a> {
         let (old_entries, new_entries) = (merged_entries(self.old, old), merged_entries(self.new, new));
         for key in old_entries.keys().chain(new_entries.keys()).collect::<BTreeSet<_>>() {
             let redacted_key = redact(key);
-            let path = if path.is_empty() { redacted_key.into_owned() } else { format!("{path}.{redacted_key}") };
+            let path =
+                if path.is_empty() { redacted_key.into_owned() } else { format!("{path}.{redacted_key}") };
             let (old, new) = (old_entries.get(key).copied(), new_entries.get(key).copied());
             self.diff_entries(path, old, new, line, depth + 1);
         }
@@ -315,9 +317,15 @@ mod tests {
     fn only_different_values_count_as_changes() {
         let equivalent = "# why\ningester: {replicas: \"3\"}\nloki: &loki\n  storage: {s3: {region: eu, secretAccessKey: 'hunter2'}}\n  image:\n    tag: 3.7.2\ndeploymentMode: Distributed\n";
         assert_eq!(change_lines(OLD_CONFIG, equivalent), [""; 0]);
-        assert_eq!(change_lines(OLD_CONFIG, &OLD_CONFIG.replace("3.7.2", "3.7.6")), ["3:loki.image.tag 3.7.2 > 3.7.6"]);
         assert_eq!(
-            change_lines(OLD_CONFIG, &OLD_CONFIG.replace("replicas: 3", "persistence: {enabled: true, size: 10Gi}")),
+            change_lines(OLD_CONFIG, &OLD_CONFIG.replace("3.7.2", "3.7.6")),
+            ["3:loki.image.tag 3.7.2 > 3.7.6"]
+        );
+        assert_eq!(
+            change_lines(
+                OLD_CONFIG,
+                &OLD_CONFIG.replace("replicas: 3", "persistence: {enabled: true, size: 10Gi}")
+            ),
             [
                 "7:ingester.persistence.enabled - > true",
                 "7:ingester.persistence.size - > 10Gi",
@@ -335,7 +343,8 @@ mod tests {
 
     #[test]
     fn no_secret_is_shown() {
-        let new = OLD_CONFIG.replace("hunter2", "hunter3").replace("region: eu", "region: us, accessKeyId: 12345");
+        let new =
+            OLD_CONFIG.replace("hunter2", "hunter3").replace("region: eu", "region: us, accessKeyId: 12345");
         let output = change_lines(OLD_CONFIG, &new).join("\n");
         assert_eq!(output.lines().count(), 3, "{output}");
         assert!(!output.contains("hunter") && !output.contains("12345"), "{output}");

@@ -60,10 +60,18 @@ impl Fix {
                 return None;
             }
             // Each of two neighbouring changes may use half of the lines between them as context.
-            let max_context_before = index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
+            let max_context_before =
+                index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
             let max_context_after =
                 changes.get(index + 1).map_or(lines.len() - change.to, |next| (next.from - change.to) / 2);
-            write_hunk(&mut hunks, &lines, change, (max_context_before, max_context_after), &is_safe_key, &mut line_shift);
+            write_hunk(
+                &mut hunks,
+                &lines,
+                change,
+                (max_context_before, max_context_after),
+                &is_safe_key,
+                &mut line_shift,
+            );
         }
         (!hunks.is_empty()).then_some(Self { hunks, edits })
     }
@@ -155,7 +163,8 @@ fn write_hunk(
         .take(MAX_CONTEXT_LINES.min(max_context_before))
         .take_while(can_show)
         .count();
-    let context_after = lines[change.to..].iter().take(MAX_CONTEXT_LINES.min(max_context_after)).take_while(can_show).count();
+    let context_after =
+        lines[change.to..].iter().take(MAX_CONTEXT_LINES.min(max_context_after)).take_while(can_show).count();
     // Use the same amount of context on both sides. Otherwise `patch` would assume that the hunk is at the
     // start or end of the file.
     let context_len = context_before.min(context_after);

@@ -97,7 +97,10 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
         ingesters.count = ingesters.count.map(|count| count.div_ceil(3) * 3);
     }
     let ingester_components = pods.iter().filter(|pods| pods.target.has_ingester());
-    let ingester_count = ingester_components.map(|pods| pods.count).sum::<Option<usize>>().filter(|_| configured_mode.is_some());
+    let ingester_count = ingester_components
+        .map(|pods| pods.count)
+        .sum::<Option<usize>>()
+        .filter(|_| configured_mode.is_some());
     pods.retain(|pods| pods.count != Some(0));
     let has_zones = is_zoned && pods.iter().any(|pods| pods.target == Target::Ingester);
     let ingesters_key = match mode {

@@ -90,7 +90,10 @@ impl RolloutSettings {
             strategy: read_setting(&strategy_key, ConfigValue::Text(strategy_default.to_owned())),
             operator: read_setting("rollout_operator.enabled", ConfigValue::Bool(false)),
             zones: read_setting("ingester.zoneAwareReplication.enabled", ConfigValue::Bool(true)),
-            percent_at_once: read_setting("ingester.zoneAwareReplication.maxUnavailablePct", ConfigValue::Int(33)),
+            percent_at_once: read_setting(
+                "ingester.zoneAwareReplication.maxUnavailablePct",
+                ConfigValue::Int(33),
+            ),
             persistence: read_setting(&persistence_key, ConfigValue::Bool(component != "ingester")),
             migration,
             grace_seconds: read_setting(

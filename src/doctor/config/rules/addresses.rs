@@ -49,7 +49,10 @@ fn offending_keys(
 fn combined_finding(context: &RuleContext<'_>, rule: &str, keys: &[String]) -> Option<ConfigFinding> {
     let mut finding = context.finding_for(rule, keys.first()?, &[]);
     if let other_count @ 1.. = keys.len() - 1 {
-        finding.what.push_str(&format!(" The same applies to {}.", plural_without_separators(other_count, "more key")));
+        finding.what.push_str(&format!(
+            " The same applies to {}.",
+            plural_without_separators(other_count, "more key")
+        ));
     }
     Some(finding.with_fix(context.build_fix(keys.iter().map(|key| context.edit_to_delete(key)))))
 }
@@ -84,7 +87,8 @@ fn has_remote_store(context: &RuleContext<'_>) -> bool {
     let host_keys = kvstores
         .iter()
         .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
-    let mut nodes = host_keys.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
+    let mut nodes =
+        host_keys.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
     matches!(context.kv_store(&RINGS[0]), Some("consul" | "etcd"))
         && nodes.any(|node| {
             let mut items = node.items().iter().filter_map(|item| tree.node(item.node).text());
@@ -133,7 +137,8 @@ fn check_bracketed_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let keys = offending_keys(context, "instance_addr", |context, key| unbracketed(context, key).is_some());
     let first_key = keys.first()?;
     let edits = keys.iter().map(|key| context.edit_to_set(key, &format!("{:?}", unbracketed(context, key)?)));
-    let finding = context.finding_for("ADDRESS-BRACKETS", first_key, &[("bare", &unbracketed(context, first_key)?)]);
+    let finding =
+        context.finding_for("ADDRESS-BRACKETS", first_key, &[("bare", &unbracketed(context, first_key)?)]);
     Some(finding.with_fix(context.build_fix(edits)))
 }
 
@@ -163,7 +168,8 @@ fn check_grpc_on_loopback(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         "" => "the address of its network interface".to_owned(),
         address => display_value(address),
     };
-    (!advertises_loopback).then(|| context.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &advertised_description)]))
+    (!advertises_loopback)
+        .then(|| context.finding_for("GRPC-LOOPBACK", LISTEN_KEY, &[("other", &advertised_description)]))
 }
 
 fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -176,7 +182,8 @@ fn check_bind_addr(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         ));
     }
     let is_first_occurrence = |(index, address): &(usize, &String)| !addresses[..*index].contains(address);
-    let unique: Vec<_> = addresses.iter().enumerate().filter(is_first_occurrence).map(|(_, address)| address).collect();
+    let unique: Vec<_> =
+        addresses.iter().enumerate().filter(is_first_occurrence).map(|(_, address)| address).collect();
     if unique.len() < addresses.len() {
         let fix = context.fix_value(BIND_KEY, &format!("{unique:?}"));
         return Some(context.finding_for("BIND-TWICE", BIND_KEY, &[]).with_fix(fix));

@@ -58,7 +58,8 @@ fn check_pattern_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn explain_default_zones(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let topology =
         context.topology().filter(|topology| topology.has_zones && topology.ingesters != Some(0))?;
-    let per_zone = topology.ingesters.map(|count| format!(", {} in each", plural_without_separators(count / 3, "pod")));
+    let per_zone =
+        topology.ingesters.map(|count| format!(", {} in each", plural_without_separators(count / 3, "pod")));
     let key = context.key_with_line("ingester.replicas", "deploymentMode");
     Some(context.finding_for("CHART-ZONES", key, &[("each", &per_zone.unwrap_or_default())]))
 }
@@ -71,7 +72,8 @@ fn check_publish_not_ready(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const ABORT_JOIN_KEY: &str = "memberlist.abort_if_cluster_join_fails";
     const PUBLISH_KEY: &str = "memberlist.service.publishNotReadyAddresses";
 
-    let hides_unready_pods = context.topology()?.publish_not_ready == Some(false) && context.uses_memberlist();
+    let hides_unready_pods =
+        context.topology()?.publish_not_ready == Some(false) && context.uses_memberlist();
     if !hides_unready_pods || context.value(JOIN_MEMBERS_KEY).is_empty() {
         return None;
     }

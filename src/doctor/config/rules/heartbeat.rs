@@ -35,16 +35,25 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 /// Reports that the ingesters inherit the default heartbeat period of `common.ring` (15s), which is longer
 /// than their own default.
 fn check_inherited_period(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let ValueOrigin::Derived { from, .. } = &context.values.get(INGESTER_PERIOD_KEY)?.origin else { return None };
+    let ValueOrigin::Derived { from, .. } = &context.values.get(INGESTER_PERIOD_KEY)?.origin else {
+        return None;
+    };
     let explanation = if from.starts_with("common.ring") {
         String::new()
     } else {
         format!("{from} also sets a key of common.ring. ")
     };
-    let inherits_common_default = from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
-    (inherits_common_default && context.duration(INGESTER_PERIOD_KEY)? == Duration::from_secs(15)).then(|| {
-        context.finding_for("HEARTBEAT-COMMON", INGESTER_PERIOD_KEY, &[("from", from), ("link", &explanation)])
-    })
+    let inherits_common_default =
+        from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
+    (inherits_common_default && context.duration(INGESTER_PERIOD_KEY)? == Duration::from_secs(15)).then(
+        || {
+            context.finding_for(
+                "HEARTBEAT-COMMON",
+                INGESTER_PERIOD_KEY,
+                &[("from", from), ("link", &explanation)],
+            )
+        },
+    )
 }
 
 fn check_timeout_too_short(
@@ -123,7 +132,10 @@ fn key_to_edit(context: &RuleContext<'_>, key: &str) -> String {
 fn check_timeout_too_long(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_long =
         |key: &String| context.duration(key).is_some_and(|timeout| timeout >= Duration::from_secs(600));
-    let keys = context.enabled_rings().into_iter().map(|ring| (ring.kind.name(), ring.key_path("heartbeat_timeout")));
+    let keys = context
+        .enabled_rings()
+        .into_iter()
+        .map(|ring| (ring.kind.name(), ring.key_path("heartbeat_timeout")));
     let offenders: Vec<_> = keys.filter(|(_, key)| is_long(key)).collect();
     let (name, key) = offenders.first()?;
     let rings_text = match offenders.len() {
@@ -133,5 +145,9 @@ fn check_timeout_too_long(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let mut edit_keys: Vec<_> = offenders.iter().map(|(_, key)| key_to_edit(context, key)).collect();
     edit_keys.dedup();
     let edits = edit_keys.iter().map(|edit_key| context.edit_to_set(edit_key, "1m"));
-    Some(context.finding_for("HEARTBEAT-LONG", key, &[("rings", &rings_text)]).with_fix(context.build_fix(edits)))
+    Some(
+        context
+            .finding_for("HEARTBEAT-LONG", key, &[("rings", &rings_text)])
+            .with_fix(context.build_fix(edits)),
+    )
 }

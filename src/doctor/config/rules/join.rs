@@ -123,7 +123,10 @@ fn check_empty_join_list(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     // that out.
     let severity = if context.is_explicit(JOIN_MEMBERS_KEY) { Act } else { Look };
     let key = context.key_with_line(JOIN_MEMBERS_KEY, "ingester.lifecycler.ring.kvstore.store");
-    Some(ConfigFinding { severity, ..context.finding_for("JOIN-NONE", key, &[("factor", &replication_factor)]) })
+    Some(ConfigFinding {
+        severity,
+        ..context.finding_for("JOIN-NONE", key, &[("factor", &replication_factor)])
+    })
 }
 
 fn check_malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {

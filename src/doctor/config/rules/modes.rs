@@ -23,7 +23,8 @@ fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             Some(version) if version >= (3, 8) => Look,
             _ => Note,
         };
-        let is_explicitly_scalable = topology.mode == DeploymentMode::SimpleScalable && topology.mode_line.is_some();
+        let is_explicitly_scalable =
+            topology.mode == DeploymentMode::SimpleScalable && topology.mode_line.is_some();
         return is_explicitly_scalable.then(|| ConfigFinding {
             severity,
             ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])

@@ -20,7 +20,8 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 /// number of ingesters.
 fn key_to_report<'a>(context: &RuleContext<'a>) -> &'a str {
     let replicas_key = context.topology().map_or(INGESTER_RING_RF_KEY, |topology| topology.ingesters_key);
-    context.key_with_line("common.replication_factor", context.key_with_line(INGESTER_RING_RF_KEY, replicas_key))
+    context
+        .key_with_line("common.replication_factor", context.key_with_line(INGESTER_RING_RF_KEY, replicas_key))
 }
 
 fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -69,7 +70,8 @@ fn check_missing_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let replicas_key = format!("{}.replicas", component.name);
     let args: &TemplateArgs<'_> =
         &[("without", &component.without), ("replicas", &replicas_key), ("pods", &component.name)];
-    (topology.mode != DeploymentMode::Between).then(|| context.finding_for("PODS-NONE", "deploymentMode", args))
+    (topology.mode != DeploymentMode::Between)
+        .then(|| context.finding_for("PODS-NONE", "deploymentMode", args))
 }
 
 /// Finds a component that has replicas in the values but isn't part of the deployment mode. Returns its name
@@ -83,8 +85,8 @@ fn find_ignored_component(context: &RuleContext<'_>) -> Option<(&'static str, &'
         context.file.entry_at(&format!("{component}.replicas")).is_some()
             && helm::configured_replicas(values, component).is_some_and(|count| count > 0)
     };
-    let is_empty_single_binary =
-        topology.mode == DeploymentMode::SingleBinary && helm::configured_replicas(values, "singleBinary") == Some(0);
+    let is_empty_single_binary = topology.mode == DeploymentMode::SingleBinary
+        && helm::configured_replicas(values, "singleBinary") == Some(0);
     let (component, mode_index) = COMPONENT_MODES
         .into_iter()
         .find(|(component, _)| is_empty_single_binary && has_replicas(component))?;
@@ -105,7 +107,8 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if ingester_count == 0 || ingester_count >= replication_factor {
         return None;
     }
-    let (push_required, query_required) = (push_quorum(replication_factor), query_quorum(ingester_count, replication_factor));
+    let (push_required, query_required) =
+        (push_quorum(replication_factor), query_quorum(ingester_count, replication_factor));
     let (key, replicas_key) = (key_to_report(context), context.topology()?.ingesters_key);
     let count_text = plural_without_separators(ingester_count, "ingester");
     let add_replicas = || context.fix_value(replicas_key, &replication_factor.to_string());
@@ -124,7 +127,8 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         };
         // Only offer a lower replication factor if there are at least 3 ingesters. With fewer replicas, the
         // first loss breaks requests or loses logs.
-        let rule = if ingester_count >= 3 && replication_factor > 3 { "RF-SLACK/or-fewer" } else { "RF-SLACK" };
+        let rule =
+            if ingester_count >= 3 && replication_factor > 3 { "RF-SLACK/or-fewer" } else { "RF-SLACK" };
         let args: &TemplateArgs<'_> = &[
             ("count", &count_text),
             ("factor", &replication_factor),
@@ -197,8 +201,9 @@ fn check_even_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_common_ring_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let key = "common.ring.replication_factor";
     let (configured, replication_factor) = (context.int(key)?, context.replication_factor()?);
-    let intended =
-        usize::try_from(configured).ok().filter(|intended| *intended > 0 && *intended != replication_factor)?;
+    let intended = usize::try_from(configured)
+        .ok()
+        .filter(|intended| *intended > 0 && *intended != replication_factor)?;
     (context.is_explicit(key) && configured != 3).then(|| {
         context
             .finding_for("RF-PLACE", key, &[("factor", &replication_factor)])

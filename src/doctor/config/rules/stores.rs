@@ -67,7 +67,11 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
     let required = push_quorum(replication_factor);
-    Some(context.finding_for("INMEMORY", &key, &[("factor", &replication_factor), ("required", &required)]).with_fix(fix))
+    Some(
+        context
+            .finding_for("INMEMORY", &key, &[("factor", &replication_factor), ("required", &required)])
+            .with_fix(fix),
+    )
 }
 
 /// Reports `join_members` that is set although no ring is stored in memberlist.

@@ -80,7 +80,8 @@ pub(crate) fn chart_version_finding(
         &[("release", &assumed_version), ("when", &version_range), ("there", &outcome)],
     );
     // Use severity `Look` if the values work with the assumed version but an upgrade would break them.
-    let severity = if assumed_rules.is_empty() && assumed_version < other_version { Look } else { base.severity };
+    let severity =
+        if assumed_rules.is_empty() && assumed_version < other_version { Look } else { base.severity };
     ConfigFinding { severity, ..base }
 }
 

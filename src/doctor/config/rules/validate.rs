@@ -37,7 +37,11 @@ struct ModeInfo {
 
 /// The deployment modes, in the order of `versions::mode_names`.
 const DEPLOYMENT_MODES: [ModeInfo; 3] = [
-    ModeInfo { description: "a single binary", mode: DeploymentMode::SingleBinary, mode_name: "SingleBinary" },
+    ModeInfo {
+        description: "a single binary",
+        mode: DeploymentMode::SingleBinary,
+        mode_name: "SingleBinary",
+    },
     ModeInfo {
         description: "SimpleScalable (write, read and backend)",
         mode: DeploymentMode::SimpleScalable,
@@ -58,9 +62,14 @@ impl ModeInfo {
 }
 
 pub(super) fn check_all(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let is_validated_by_chart = |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
-    findings
-        .extend(CHECKS.iter().filter(|(reason, _)| is_validated_by_chart(reason)).filter_map(|(_, check)| check(context)));
+    let is_validated_by_chart =
+        |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
+    findings.extend(
+        CHECKS
+            .iter()
+            .filter(|(reason, _)| is_validated_by_chart(reason))
+            .filter_map(|(_, check)| check(context)),
+    );
 }
 
 /// The boolean at `path` in the Helm values, or `default` if it isn't set; `None` if its value is unknown.
@@ -121,7 +130,8 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
     let key = "loki.storage.type";
     Some(match deployed_component.filter(|_| single_binary_count == 0) {
         Some(component) => {
-            let pods = plural_without_separators(replica_count(context, component), &format!("{component} pod"));
+            let pods =
+                plural_without_separators(replica_count(context, component), &format!("{component} pod"));
             let mode =
                 versions::mode_names(context.file.chart_version).first().copied().unwrap_or("SingleBinary");
             context.finding_for("CHART-STORAGE", key, &[("pods", &pods), ("mode", &mode)])
@@ -138,8 +148,12 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let active_modes: Vec<_> = active_modes.into_iter().collect();
     let is_allowed = match active_modes[..] {
         [] | [_] => true,
-        [ModeInfo { mode: DeploymentMode::SimpleScalable, .. }, _] => configured_mode_name == "SimpleScalable<->Distributed",
-        [_, ModeInfo { mode: DeploymentMode::SimpleScalable, .. }] => configured_mode_name.ends_with("<->SimpleScalable"),
+        [ModeInfo { mode: DeploymentMode::SimpleScalable, .. }, _] => {
+            configured_mode_name == "SimpleScalable<->Distributed"
+        }
+        [_, ModeInfo { mode: DeploymentMode::SimpleScalable, .. }] => {
+            configured_mode_name.ends_with("<->SimpleScalable")
+        }
         _ => false,
     };
     if is_allowed {
@@ -147,7 +161,8 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let topology = context.topology()?;
     let replicas_key = |component: &str| format!("{component}.replicas");
-    let matches_mode = |mode_info: &&&ModeInfo| topology.mode_line.is_some() && topology.mode == mode_info.mode;
+    let matches_mode =
+        |mode_info: &&&ModeInfo| topology.mode_line.is_some() && topology.mode == mode_info.mode;
     // Only explicit replica counts show which mode was intended; defaults don't.
     let has_explicit_replicas = |mode_info: &&&ModeInfo| {
         mode_info.components().any(|component| {
@@ -160,8 +175,10 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         .or_else(|| active_modes.iter().find(has_explicit_replicas))?;
     let index = DEPLOYMENT_MODES.iter().position(|mode_info| mode_info.mode == intended.mode)?;
     let intended_mode_name = *versions::mode_names(context.file.chart_version).get(index)?;
-    let conflicting_components =
-        active_modes.iter().filter(|mode_info| mode_info.mode != intended.mode).flat_map(|mode_info| mode_info.components());
+    let conflicting_components = active_modes
+        .iter()
+        .filter(|mode_info| mode_info.mode != intended.mode)
+        .flat_map(|mode_info| mode_info.components());
     let conflicting_keys =
         conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
     let conflicting_keys: Vec<_> = conflicting_keys.into_iter().collect();
@@ -169,7 +186,8 @@ fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if topology.mode != intended.mode {
         edits.push(context.edit_to_set("deploymentMode", intended_mode_name));
     }
-    let descriptions = active_modes.iter().map(|mode_info| mode_info.description).collect::<Vec<_>>().join(" and for ");
+    let descriptions =
+        active_modes.iter().map(|mode_info| mode_info.description).collect::<Vec<_>>().join(" and for ");
     let explicit_key = intended.components().map(replicas_key).find(|key| context.is_explicit(key));
     let args: &TemplateArgs<'_> = &[
         ("names", &descriptions),
@@ -189,8 +207,9 @@ fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         chart_bool(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
     };
     let mut components = DEPLOYMENT_MODES.iter().flat_map(ModeInfo::components);
-    let component = components
-        .find(|component| is_scaler_enabled(component, "autoscaling") && is_scaler_enabled(component, "kedaAutoscaling"))?;
+    let component = components.find(|component| {
+        is_scaler_enabled(component, "autoscaling") && is_scaler_enabled(component, "kedaAutoscaling")
+    })?;
     Some(context.finding_for(
         "CHART-SCALERS",
         &format!("{component}.kedaAutoscaling"),
@@ -224,7 +243,8 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         || helm::overrides_config(file.values())
         || chart_bool(context, "minio.enabled", false)?
         || !helm::has_object_store(file.values())?;
-    let has_bucket_name = |name: &str| has_non_empty_value(context, &format!("loki.storage.bucketNames.{name}"));
+    let has_bucket_name =
+        |name: &str| has_non_empty_value(context, &format!("loki.storage.bucketNames.{name}"));
     let has_aws_bucket = ["s3", "bucketnames"]
         .iter()
         .any(|key| has_non_empty_value(context, &format!("loki.storage_config.aws.{key}")));

@@ -24,7 +24,9 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
         Some((format!("memberlist.{}", key.name), since))
     });
     let other_keys = changed_keys::all_added()
-        .filter_map(|change| Some((change, parse_loki_version(&change.release).filter(is_after_loki_version)?)))
+        .filter_map(|change| {
+            Some((change, parse_loki_version(&change.release).filter(is_after_loki_version)?))
+        })
         .flat_map(|(change, since)| change.paths().map(move |path| (path, since)));
     findings.extend(
         memberlist_keys

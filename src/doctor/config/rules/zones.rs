@@ -34,12 +34,20 @@ fn check_zone_name(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 fn check_zone_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let replication_factor = context.replication_factor()?;
-    if !context.is_true(ZONE_AWARENESS_KEY) || !context.topology()?.has_zones || replication_factor <= CHART_ZONE_COUNT {
+    if !context.is_true(ZONE_AWARENESS_KEY)
+        || !context.topology()?.has_zones
+        || replication_factor <= CHART_ZONE_COUNT
+    {
         return None;
     }
-    let (zone_count_text, required) = (plural_without_separators(CHART_ZONE_COUNT, "zone"), push_quorum(replication_factor));
-    let args: &TemplateArgs<'_> =
-        &[("count", &zone_count_text), ("zones", &CHART_ZONE_COUNT), ("factor", &replication_factor), ("required", &required)];
+    let (zone_count_text, required) =
+        (plural_without_separators(CHART_ZONE_COUNT, "zone"), push_quorum(replication_factor));
+    let args: &TemplateArgs<'_> = &[
+        ("count", &zone_count_text),
+        ("zones", &CHART_ZONE_COUNT),
+        ("factor", &replication_factor),
+        ("required", &required),
+    ];
     let finding = context.finding_for(
         "ZONES-FEW",
         context.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
@@ -86,13 +94,13 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_operator = has_operator == Some(true);
     let ingesters_per_zone =
         context.ingester_count().map(|count| count / CHART_ZONE_COUNT).filter(|count| *count > 0);
-    let push_failure_text = match ingesters_per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT))
-    {
-        None => "pushes to some streams fail".to_owned(),
-        Some(1) => "every push fails".to_owned(),
-        // A push fails if two of its three replicas are on restarting pods.
-        Some(count) => format!("pushes fail for {} of the streams", format_failing_share(count)),
-    };
+    let push_failure_text =
+        match ingesters_per_zone.filter(|_| context.replication_factor() == Some(CHART_ZONE_COUNT)) {
+            None => "pushes to some streams fail".to_owned(),
+            Some(1) => "every push fails".to_owned(),
+            // A push fails if two of its three replicas are on restarting pods.
+            Some(count) => format!("pushes fail for {} of the streams", format_failing_share(count)),
+        };
     let keeps_logs = context.is_true("ingester.wal.flush_on_shutdown")
         || helm::get_bool(values, "ingester.persistence.enabled", false) != Some(false);
     let data_loss_note = if keeps_logs {

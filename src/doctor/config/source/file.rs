@@ -99,7 +99,9 @@ impl<'a> ConfigFile<'a> {
             let is_non_null = |root: &NodeId| !tree.node(*root).is_null();
             tree.documents.iter().copied().filter(is_non_null).collect::<Vec<_>>()
         };
-        let Some(&first_document) = non_empty_documents(&tree).first() else { return Err(ConfigError::Empty) };
+        let Some(&first_document) = non_empty_documents(&tree).first() else {
+            return Err(ConfigError::Empty);
+        };
         let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
         let mut excerpt_section = None;
         let location = wrapper::find_config(&tree).or_else(|| {
@@ -116,10 +118,15 @@ impl<'a> ConfigFile<'a> {
             return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first_document)));
         };
         let chart_from_text = ChartRef::from_text(text);
-        chart =
-            ChartRef { name: chart.name.or(chart_from_text.name), version: chart.version.or(chart_from_text.version) };
+        chart = ChartRef {
+            name: chart.name.or(chart_from_text.name),
+            version: chart.version.or(chart_from_text.version),
+        };
         let is_chart_before_v3 = path == "config"
-            && tree.own_entry(first_document, "persistence").or(tree.own_entry(first_document, "image")).is_some();
+            && tree
+                .own_entry(first_document, "persistence")
+                .or(tree.own_entry(first_document, "image"))
+                .is_some();
         let mut legacy_chart =
             if is_chart_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
         if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
@@ -153,13 +160,13 @@ impl<'a> ConfigFile<'a> {
             flags: BTreeSet::new(),
             has_config_template: false,
             is_partial: excerpt_section.is_some(),
-            other_document_count: other_document_count,
+            other_document_count,
             root_path: path,
             chart,
             chart_version: versions::newest_chart_version(),
             loki_version: wrapper::find_loki_version(text),
             legacy_chart,
-            excerpt_section: excerpt_section,
+            excerpt_section,
         };
         if flavour == ConfigFlavour::Helm {
             file.set_chart_version(

@@ -33,7 +33,8 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
             continue;
         }
         let Some((key, kind)) = settings_by_flag.get(name) else { continue };
-        let entry = settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
+        let entry =
+            settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
         match kind {
             // Several pods may repeat the same value.
             ValueKind::List if entry.1.iter().any(|existing| existing == value) => {}

@@ -21,7 +21,8 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     }
     // A key can't have both a value and children, so the children win.
     let paths: Vec<_> = values_by_path.keys().cloned().collect();
-    values_by_path.retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
+    values_by_path
+        .retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
     (!values_by_path.is_empty()).then(|| CommandLine::from_settings(&values_by_path))
 }
 

@@ -11,7 +11,8 @@ use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 /// Classifies a mapping. Also returns a score: the number of keys that support the result.
 pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFlavour, usize)> {
     let entries = tree.node(root).entries();
-    let count_keys = |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
+    let count_keys =
+        |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
     let chart_paths = [
         ["memberlist", "service"],
         ["ingester", "replicas"],

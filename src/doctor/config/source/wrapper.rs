@@ -167,8 +167,11 @@ impl ChartRef {
         if let Some((name, version)) = chart_from_label(text) {
             return Self { name: Some(name.to_owned()), version: Some(version) };
         }
-        let legacy_chart = LEGACY_CHARTS.into_iter().find(|chart_name| text.contains(&format!("grafana/{chart_name}")));
-        let name = terraform_attribute("chart").or(legacy_chart).map(|name| name.chars().take(60).collect::<String>());
+        let legacy_chart =
+            LEGACY_CHARTS.into_iter().find(|chart_name| text.contains(&format!("grafana/{chart_name}")));
+        let name = terraform_attribute("chart")
+            .or(legacy_chart)
+            .map(|name| name.chars().take(60).collect::<String>());
         let is_loki = name.as_deref() == Some("loki");
         let version = terraform_attribute("version")
             .filter(|_| is_loki)

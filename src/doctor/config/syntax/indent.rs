@@ -33,7 +33,8 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
     let mut open_columns: Vec<usize> = Vec::new();
     let mut expects_value = true;
     let mut block_scalar_column = None;
-    for IndentedLine { number, spaces, text } in content_lines(text).take_while(|line| line.number <= error_line + 1)
+    for IndentedLine { number, spaces, text } in
+        content_lines(text).take_while(|line| line.number <= error_line + 1)
     {
         if block_scalar_column.is_some_and(|column| spaces > column) {
             continue;
@@ -52,7 +53,8 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
                 let next_deeper_column = open_columns.iter().copied().find(|column| *column > spaces);
                 open_columns.retain(|column| *column <= spaces);
                 if open_columns.last() != Some(&spaces) {
-                    let expected = open_columns.last().copied().into_iter().chain(next_deeper_column).collect();
+                    let expected =
+                        open_columns.last().copied().into_iter().chain(next_deeper_column).collect();
                     return Some(IndentError { line: number, spaces, expected });
                 }
             }

@@ -78,7 +78,8 @@ pub(crate) fn is_redaction_note(line: &str) -> bool {
 }
 
 fn is_redaction_word(word: &str) -> bool {
-    const REDACTION_WORDS: [&str; 7] = ["redacted", "removed", "omitted", "hidden", "masked", "censored", "stripped"];
+    const REDACTION_WORDS: [&str; 7] =
+        ["redacted", "removed", "omitted", "hidden", "masked", "censored", "stripped"];
     REDACTION_WORDS.iter().any(|candidate| word.eq_ignore_ascii_case(candidate))
 }
 

@@ -22,8 +22,12 @@ impl TemplateMask {
         let slice = text.get(byte_range).unwrap_or_default();
         let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
         let offset = start + slice.len() - body.len();
-        let mut mask =
-            Self { text: String::with_capacity(body.len()), offset, ranges: Vec::new(), has_template_branches: false };
+        let mut mask = Self {
+            text: String::with_capacity(body.len()),
+            offset,
+            ranges: Vec::new(),
+            has_template_branches: false,
+        };
         let mut is_in_http_header = body.starts_with("HTTP/");
         for line in body.split_inclusive('\n') {
             let content = line.trim_end_matches(['\n', '\r']);

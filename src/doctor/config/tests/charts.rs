@@ -85,7 +85,8 @@ impl ValuesCase {
 
     /// Returns the number of ingesters that run, or `None` if Helm rejects the values.
     fn deployed_ingesters(&self) -> Option<usize> {
-        let (single_count, scalable_count) = (self.single_replicas.unwrap_or(0), self.scalable_replicas.unwrap_or(3));
+        let (single_count, scalable_count) =
+            (self.single_replicas.unwrap_or(0), self.scalable_replicas.unwrap_or(3));
         let ingester_count = self.ingester_replicas.unwrap_or(0);
         let is_chart_6 = self.chart_version == "6.55.0";
         let mode = self.mode.unwrap_or(if is_chart_6 { "SimpleScalable" } else { "Monolithic" });

@@ -48,8 +48,13 @@ fn size_depth_and_node_count_are_bounded() {
     let oversized = "a".repeat(MAX_BYTES + 1);
     assert_eq!(examine(&oversized).unwrap_err(), ConfigError::TooLarge { bytes: MAX_BYTES + 1 });
     let deep_flow_yaml = format!("common: {}", "[".repeat(MAX_DEPTH + 1));
-    assert!(matches!(examine(&deep_flow_yaml).unwrap_err(), ConfigError::TooDeep { .. }), "{}", error_message(&deep_flow_yaml));
-    let deep_block_yaml = (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
+    assert!(
+        matches!(examine(&deep_flow_yaml).unwrap_err(), ConfigError::TooDeep { .. }),
+        "{}",
+        error_message(&deep_flow_yaml)
+    );
+    let deep_block_yaml =
+        (0..=MAX_DEPTH).map(|depth| format!("{}a:\n", " ".repeat(depth))).collect::<String>();
     assert!(
         matches!(examine(&deep_block_yaml).unwrap_err(), ConfigError::TooDeep { .. }),
         "{}",

@@ -7,7 +7,8 @@ use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine};
 
 /// Returns the name and the contents of each file in a fixture directory, sorted by name.
 fn read_fixtures(directory: &str) -> Vec<(String, String)> {
-    let folder = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(directory);
+    let folder =
+        PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(directory);
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .unwrap()
         .map(|file| {

@@ -13,7 +13,8 @@ fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
     let mut simulation = Simulation::from_scenario(&config_scenario.scenario).unwrap();
     simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
     let pod_count = config_scenario.scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
-    let ready_count = (0..pod_count).filter(|pod_index| simulation.peek_ready(*pod_index as u32).0 == 200).count();
+    let ready_count =
+        (0..pod_count).filter(|pod_index| simulation.peek_ready(*pod_index as u32).0 == 200).count();
     (ready_count, pod_count)
 }
 

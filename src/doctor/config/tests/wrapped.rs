@@ -205,7 +205,8 @@ fn sibling_products_are_detected_by_their_keys() {
         let rules: Vec<_> = report.findings.iter().map(|finding| finding.rule).collect();
         assert_eq!(rules, ["JOIN-PORT-MISSING", "OTHER-PRODUCT", "LABEL-NONE"]);
     }
-    let mimir_values = "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";
+    let mimir_values =
+        "mimir:\n  structuredConfig:\n    memberlist: {join_members: [a]}\ningester: {replicas: 3}\n";
     assert_eq!(examine_ok(mimir_values).flavour, ConfigFlavour::Sibling(Product::Mimir));
     let old_cortex_values = "config:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n  limits: {reject_old_samples: true}\n  schema: {configs: []}\n";
     assert_eq!(examine_ok(old_cortex_values).flavour, ConfigFlavour::Sibling(Product::Cortex));
@@ -225,7 +226,10 @@ fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
     let pre_v3_values =
         "image: {tag: 2.4.1}\nconfig:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n";
     assert!(
-        examine_ok(pre_v3_values).findings.iter().any(|finding| finding.what.contains("loki before release 3"))
+        examine_ok(pre_v3_values)
+            .findings
+            .iter()
+            .any(|finding| finding.what.contains("loki before release 3"))
     );
     let application = "kind: Application\nspec:\n  source:\n    chart: loki-distributed\n    helm:\n      valuesObject: {loki: {image: {tag: 2.9.2}}, ingester: {replicas: 2}}\n";
     assert!(examine(application).unwrap_err().to_string().contains("chart loki-distributed"));

@@ -80,7 +80,8 @@ mod tests {
         for n in 0..1_000_000 {
             assert_ne!(detector.check_and_insert(hash(n), 3), Occurrence::SeenIn(3));
             assert!(
-                detector.occupied_count <= MAX_REMEMBERED_LINES && detector.slots.len() <= 2 * MAX_REMEMBERED_LINES
+                detector.occupied_count <= MAX_REMEMBERED_LINES
+                    && detector.slots.len() <= 2 * MAX_REMEMBERED_LINES
             );
         }
         let remembered_count = (0..1_000_000)

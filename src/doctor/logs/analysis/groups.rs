@@ -234,7 +234,8 @@ impl LineGroups {
 
     /// Keeps only the names of the `used` peers. Returns a map from their old IDs to their new ones.
     fn retain_peers(&mut self, used_ids: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
-        self.peer_names = used_ids.iter().map(|id| std::mem::take(&mut self.peer_names[*id as usize])).collect();
+        self.peer_names =
+            used_ids.iter().map(|id| std::mem::take(&mut self.peer_names[*id as usize])).collect();
         self.peer_ids = self.peer_names.iter().cloned().zip(0..).skip(1).collect();
         used_ids.iter().copied().zip(0..).collect()
     }

@@ -62,14 +62,16 @@ impl LogAnalysis<'_> {
         let is_duplicate = self.check_duplicate(process, time, hash);
         let source_process = &mut self.processes[process as usize];
         let is_boot = classified.mark == Some(LifecycleMark::Boot) && fields.get("cluster_label").is_some();
-        let is_start = fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
+        let is_start =
+            fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
         let entry = classified.matches.first().map(|entry_match| entry_match.entry);
         if entry.is_some() {
             let version = record_identity(source_process, run, mark, fields);
             let versions = &mut self.totals.versions;
-            let new_version = version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
+            let new_version =
+                version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
             versions.extend(new_version);
         }
         self.record_exit((process, run), classified.may_explain_exit, fields);
@@ -108,9 +110,15 @@ impl LogAnalysis<'_> {
                     peer,
                     is_inner: *is_inner,
                 };
-                let inner_entries = classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
-                let group =
-                    self.groups.add_line(key, time, self.totals.lines + line_number, inner_entries, write_evidence);
+                let inner_entries =
+                    classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
+                let group = self.groups.add_line(
+                    key,
+                    time,
+                    self.totals.lines + line_number,
+                    inner_entries,
+                    write_evidence,
+                );
                 observed.group.get_or_insert(group);
             }
             if is_warn_or_above && entry.is_none() {
@@ -171,7 +179,12 @@ impl LogAnalysis<'_> {
     }
 
     /// Records what a line says about requests and members, whether or not its message is known.
-    fn record_members(&mut self, process_run: (u32, u32), time: Option<LogTime>, classified: &ClassifiedLine) {
+    fn record_members(
+        &mut self,
+        process_run: (u32, u32),
+        time: Option<LogTime>,
+        classified: &ClassifiedLine,
+    ) {
         self.observations.record(process_run, time, &classified.facts);
         if let Some(name) = &classified.declared_dead {
             self.observations.record_declared_dead(name);

@@ -133,8 +133,9 @@ impl LineFacts {
             effect: request_effect.or(effect),
             // A query may also fail because the query itself is bad, so a failed query only counts if the
             // line matches a ring error.
-            failed_request: request_effect
-                .filter(|request_effect| *request_effect == FailureEffect::PushesFail || Some(*request_effect) == effect),
+            failed_request: request_effect.filter(|request_effect| {
+                *request_effect == FailureEffect::PushesFail || Some(*request_effect) == effect
+            }),
             store_error: store.map(|store| (store.to_owned(), truncate(error, MAX_ERROR_CHARS))),
             unhealthy_hosts: address_list.map_or_else(Vec::new, parse_hosts),
             in_ingester_ring: is_push || effect == Some(FailureEffect::QueriesFail),

@@ -134,7 +134,9 @@ fn is_same_run(a: &ProcessRun, b: &ProcessRun) -> bool {
     let times_overlap = a.last_time.zip(b.first_time).is_none_or(|(end, begin)| begin <= end);
     match (a.started_at, b.started_at) {
         (Some(start), Some(other_start)) if a.has_start_line && b.has_start_line => start == other_start,
-        (Some(start), Some(other_start)) => times_overlap && other_start.seconds_since(start).abs() <= START_TOLERANCE_SECS,
+        (Some(start), Some(other_start)) => {
+            times_overlap && other_start.seconds_since(start).abs() <= START_TOLERANCE_SECS
+        }
         (None, Some(start)) => {
             times_overlap && a.first_time.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
         }

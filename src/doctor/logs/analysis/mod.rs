@@ -198,7 +198,11 @@ impl<'o> LogAnalysis<'o> {
         let host = host_of(peer);
         match self.process_by_host.get(host) {
             Some(process) => self.processes[*process as usize].display_name().to_owned(),
-            None => self.member_name_by_host.get(host).cloned().unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
+            None => self
+                .member_name_by_host
+                .get(host)
+                .cloned()
+                .unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
         }
     }
 
@@ -273,8 +277,8 @@ impl<'o> LogAnalysis<'o> {
         }
         let is_over_limit = self.processes.len() >= MAX_PROCESSES - 1;
         let existing_index = self.process_by_name.get(name).copied();
-        let existing_index =
-            existing_index.or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
+        let existing_index = existing_index
+            .or_else(|| (self.processes.len() == MAX_PROCESSES).then_some(MAX_PROCESSES as u32 - 1));
         let index = existing_index.unwrap_or_else(|| {
             let index = self.processes.len() as u32;
             let name = if is_over_limit { OVERFLOW_PROCESS_NAME } else { name };
@@ -294,7 +298,8 @@ impl<'o> LogAnalysis<'o> {
     fn try_append_piece(&mut self, text: &str) -> bool {
         let Some(pending) = &mut self.pending_line else { return false };
         let pending_bytes = pending.pieces.iter().map(String::len).sum::<usize>();
-        let has_room = pending.pieces.len() < MAX_WRAPPED_PIECES && pending_bytes + text.len() < MAX_JOINED_BYTES;
+        let has_room =
+            pending.pieces.len() < MAX_WRAPPED_PIECES && pending_bytes + text.len() < MAX_JOINED_BYTES;
         if !has_room || text.trim().is_empty() || envelope::is_line_start(text) {
             return false;
         }

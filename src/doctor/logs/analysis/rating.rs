@@ -100,7 +100,9 @@ fn any_related_group(
     entry_ids: &[String],
     predicate: &dyn Fn(&LineGroup) -> bool,
 ) -> bool {
-    entry_ids.iter().any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
+    entry_ids
+        .iter()
+        .any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
 }
 
 fn satisfies_followed_by(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
@@ -145,7 +147,12 @@ fn same_entry_groups<'a>(
 
 /// Whether the run continues for `seconds` after the group without another group of the same catalogue entry
 /// about the same peer.
-fn is_quiet_after(analysis: &LogAnalysis<'_>, group: &LineGroup, run: Option<&ProcessRun>, seconds: i64) -> bool {
+fn is_quiet_after(
+    analysis: &LogAnalysis<'_>,
+    group: &LineGroup,
+    run: Option<&ProcessRun>,
+    seconds: i64,
+) -> bool {
     let Some(last) = group.last_time else { return false };
     let keeps_running = run.and_then(|run| run.last_time).is_some_and(|end| end >= last.plus_secs(seconds));
     let is_repeat = |other: &LineGroup| {

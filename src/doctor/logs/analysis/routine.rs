@@ -68,7 +68,8 @@ impl RoutineLines {
         }
         // If the time goes backwards, the deferred line was the last of a section of the log, so it must be
         // parsed.
-        let deferred = (slot.is_deferred && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
+        let deferred =
+            (slot.is_deferred && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
         slot.line_count = if is_first { 0 } else { slot.line_count.wrapping_add(1) };
         let must_parse_now =
             slot.line_count.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;

@@ -36,7 +36,8 @@ impl UnknownLineCounter {
         let text =
             if has_distinct_error { format!("{}: {error}", fields.msg) } else { fields.msg.to_string() };
         let text = shorten(&text, MAX_TEXT_CHARS);
-        let line = UnknownLine { level: fields.level.name().to_owned(), text, count: 0, example: make_evidence() };
+        let line =
+            UnknownLine { level: fields.level.name().to_owned(), text, count: 0, example: make_evidence() };
         self.by_kind.insert(key, (1, line));
     }
 

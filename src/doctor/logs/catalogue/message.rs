@@ -82,7 +82,8 @@ impl ClassifiedLine {
             matches: Vec::new(),
             mark: hits().find_map(|hit| entry_of(hit).mark),
             may_explain_exit: hits().any(|hit| {
-                entry_of(hit).mark == Some(LifecycleMark::Crashed) || entry_of(hit).verdict == Rating::Secondary
+                entry_of(hit).mark == Some(LifecycleMark::Crashed)
+                    || entry_of(hit).verdict == Rating::Secondary
             }),
             facts: LineFacts::from_query_log(fields),
             declared_dead: None,
@@ -143,7 +144,8 @@ impl EntryMatch {
         };
         let has_inner = |id: &str| inner_hits.iter().any(|hit| catalogue.entries[hit.entry_index].id == id);
         let rules = catalogue.rules(hit.entry_index).enumerate();
-        let rule_bits = rules.map(|(index, rule)| u32::from(rule.matches_line(lookup_value, has_inner)) << index);
+        let rule_bits =
+            rules.map(|(index, rule)| u32::from(rule.matches_line(lookup_value, has_inner)) << index);
         let peer = catalogue.entries[hit.entry_index].peer.iter().find_map(|name| lookup_value(name));
         Self {
             entry: hit.entry_index as u32,

@@ -445,7 +445,8 @@ impl Catalogue {
         for (effect, id) in ids_by_effect.iter().flat_map(|(effect, ids)| ids.iter().map(|id| (*effect, id)))
         {
             let entry = index_by_id.get(id).copied();
-            let unknown_id_error = || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
+            let unknown_id_error =
+                || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
             effects.insert(entry.ok_or_else(unknown_id_error)?, effect);
         }
         if let Some(id) = ids_by_role.values().flatten().find(|id| !index_by_id.contains_key(*id)) {
@@ -515,7 +516,8 @@ impl Catalogue {
 
     /// Whether a finding of the configuration rule `rule_id` explains the incident `incident_id`.
     pub fn is_explained_by(&self, incident_id: &str, rule_id: &str) -> bool {
-        let mut rules = self.explained_by_config_rule.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
+        let mut rules =
+            self.explained_by_config_rule.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
         rules.any(|(_, ids)| ids.iter().any(|candidate| candidate == incident_id))
     }
 
@@ -529,8 +531,7 @@ impl Catalogue {
     /// Checks that all required texts are present and that all references exist.
     fn validate(&self) -> Result<(), CatalogueError> {
         for (index, entry) in self.entries.iter().enumerate() {
-            let reject =
-                |message: String| Err(CatalogueError::Entry { id: entry.id.clone(), what: message });
+            let reject = |message: String| Err(CatalogueError::Entry { id: entry.id.clone(), what: message });
             let texts = [
                 ("from", &entry.from),
                 ("level", &entry.level),

@@ -84,8 +84,9 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
         }
     }
     // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
-    candidates
-        .sort_by_key(|candidate| (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry_index));
+    candidates.sort_by_key(|candidate| {
+        (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry_index)
+    });
     // If another match ends with a colon before the best match, the best match is only its nested error, so
     // the outer match wins.
     let (best_field, best_start) =
@@ -98,14 +99,16 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
     }
     let mut hits = LineHits::default();
     for Candidate { hit, .. } in candidates {
-        let is_duplicate = hits.primary.iter().chain(&hits.inner).any(|other| other.entry_index == hit.entry_index);
+        let is_duplicate =
+            hits.primary.iter().chain(&hits.inner).any(|other| other.entry_index == hit.entry_index);
         match hits.primary {
             _ if is_duplicate => {}
             None => hits.primary = Some(hit),
             Some(_) => hits.inner.push(hit),
         }
     }
-    hits.primary =
-        hits.primary.or(fields.fragment_of.map(|entry| CatalogueHit { entry_index: entry, captures: Vec::new() }));
+    hits.primary = hits
+        .primary
+        .or(fields.fragment_of.map(|entry| CatalogueHit { entry_index: entry, captures: Vec::new() }));
     hits
 }

@@ -44,12 +44,13 @@ fn detect_clock_ahead(
     let is_at_startup =
         |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
     let is_own = |address: &str| process.addresses.iter().any(|own_address| own_address == address);
-    let unhealthy = analysis.observations.unhealthy_instances.iter().filter(|((reporter, address), instance)| {
-        *reporter == process_index
-            && instance.run as usize == run_index
-            && is_at_startup(instance.first_time)
-            && !is_own(address)
-    });
+    let unhealthy =
+        analysis.observations.unhealthy_instances.iter().filter(|((reporter, address), instance)| {
+            *reporter == process_index
+                && instance.run as usize == run_index
+                && is_at_startup(instance.first_time)
+                && !is_own(address)
+        });
     let mut stale_hosts: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);

@@ -54,8 +54,8 @@ fn exit_cause(
         panic_cause(&process_name, group, run)
     } else if first_group_with_role(EntryRole::ConfigRefused).is_some() {
         rejected_config_cause(&process_name, run)
-    } else if let Some(cause) =
-        first_group_with_role(EntryRole::PortTaken).and_then(|group| duplicate_bind_cause(&process_name, group))
+    } else if let Some(cause) = first_group_with_role(EntryRole::PortTaken)
+        .and_then(|group| duplicate_bind_cause(&process_name, group))
     {
         cause
     } else {
@@ -69,7 +69,8 @@ fn exit_cause(
                 first_group_with_role(EntryRole::PortTaken).is_some(),
             ),
             None if first_group_with_role(EntryRole::Sigterm).is_some() => {
-                let last_time = |role: EntryRole| groups_with_role(role).filter_map(|group| group.last_time).max();
+                let last_time =
+                    |role: EntryRole| groups_with_role(role).filter_map(|group| group.last_time).max();
                 sigterm_cause(
                     &process_name,
                     run,

@@ -36,7 +36,8 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
         analysis.groups.all.iter().any(|group| {
             analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
         });
-    let consequence = if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
+    let consequence =
+        if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
     let mut cause = Cause::new("other", &[("follows", &consequence)]);
     if has_unreachable_hosts {
         cause.incident.verdict = Urgency::Act;

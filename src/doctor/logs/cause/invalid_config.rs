@@ -56,7 +56,8 @@ pub(super) fn rejected_config_cause(process_name: &str, run: &ProcessRun) -> Cau
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
     let advice = match keys.first() {
         Some(first_key) if !is_promtail_config => {
-            let version_based_advice = version_advice(&keys).filter(|_| !SIBLING_PRODUCTS.contains(&process_name));
+            let version_based_advice =
+                version_advice(&keys).filter(|_| !SIBLING_PRODUCTS.contains(&process_name));
             Some(version_based_advice.unwrap_or_else(|| typo_advice(first_key, &keys)))
         }
         _ => advice_for_error(&message),
@@ -116,7 +117,10 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             format!("{}, or {downgrade_step}.{replacement_note}", capitalize(&delete_step))
         };
         return Some(ErrorAdvice {
-            explanation: Some(format!("{count_prefix}Loki {loki_version} removed {}", list_keys(&removed_keys))),
+            explanation: Some(format!(
+                "{count_prefix}Loki {loki_version} removed {}",
+                list_keys(&removed_keys)
+            )),
             check,
             fix: format!(
                 "Run `loki -verify-config` to see what else is wrong.{}",

@@ -87,8 +87,9 @@ fn still_gone_cause(
     };
     let consequence = impact.describe_for_cause(since);
     let mut explanations: Vec<_> = explain_losses(gone).collect();
-    let is_gone =
-        |loss: &&MemberLoss| gone.iter().any(|gone_loss| gone_loss.name == loss.name && gone_loss.lost_at == loss.lost_at);
+    let is_gone = |loss: &&MemberLoss| {
+        gone.iter().any(|gone_loss| gone_loss.name == loss.name && gone_loss.lost_at == loss.lost_at)
+    };
     let earlier_losses: Vec<_> =
         all_losses.iter().filter(|loss| loss.kind != MemberLossKind::Stopped && !is_gone(loss)).collect();
     if !earlier_losses.is_empty() {
@@ -97,7 +98,8 @@ fn still_gone_cause(
     let template_name = if consequence.is_empty() { "lost/unnoticed" } else { "lost" };
     let first_lost_at = all_losses.iter().filter_map(|loss| loss.lost_at).min();
     let is_outage = gone.len() > 1 && !consequence.is_empty();
-    let mut cause = new_cause(template_name, gone, &[("who", &subject), ("reasons", &explanations.join(" "))]);
+    let mut cause =
+        new_cause(template_name, gone, &[("who", &subject), ("reasons", &explanations.join(" "))]);
     if is_outage {
         cause.incident.scenario = scenarios::for_cause(SEVERAL_LOST);
     }
@@ -182,7 +184,9 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
             time_phrase("between", first_recovered.lost_at),
             time_phrase("and", last_back_at)
         ),
-        _ => format!("{} were lost and came back{}", list_losses(&recovered), time_phrase("by", last_back_at)),
+        _ => {
+            format!("{} were lost and came back{}", list_losses(&recovered), time_phrase("by", last_back_at))
+        }
     };
     let explanations = explain_losses(&recovered).collect::<Vec<_>>().join(" ");
     let template_name = if loss_count > 1 { "lost/often" } else { "lost/before" };

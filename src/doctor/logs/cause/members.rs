@@ -125,7 +125,8 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
     for name in reports.keys().filter(|name| !runs_by_name.contains_key(*name)) {
         let reported_loss = loss_from_reports(analysis, name, &reports[name]);
         losses.extend(
-            reported_loss.map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
+            reported_loss
+                .map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
         );
     }
     for (name, runs) in &mut runs_by_name {
@@ -193,8 +194,10 @@ fn losses_from_own_log(
     // A pod's log may end early only because it was saved before the others. If other pods keep logging to
     // the same file, its silence is stronger evidence of a loss.
     let last_logged_at = runs.iter().filter_map(|run| run.last_time).max();
-    let file_continues =
-        analysis.pod_log_end(name).zip(last_logged_at).is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
+    let file_continues = analysis
+        .pod_log_end(name)
+        .zip(last_logged_at)
+        .is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
     let refuting_groups = reports.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
     for (index, run) in runs.iter().enumerate() {
         let next = runs.get(index + 1);
@@ -239,9 +242,9 @@ fn losses_from_own_log(
             && let Some(noticed_at) =
                 noticed_at.filter(|time| file_continues || time.seconds_since(end) < DETECTION_SECS)
             && analysis.totals.last
-                > Some(
-                    end.plus_secs(reports.map_or(SILENCE_SECS, |reports| reports.required_silence_secs(run, end))),
-                )
+                > Some(end.plus_secs(
+                    reports.map_or(SILENCE_SECS, |reports| reports.required_silence_secs(run, end)),
+                ))
         {
             // It takes a while until a member is declared dead, so its last line is closer to the real time
             // of the loss.

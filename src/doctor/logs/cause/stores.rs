@@ -39,5 +39,9 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ("to", &time_phrase("to", outage.last_time)),
         ("error", &outage.error),
     ];
-    Some(Cause::new(template_name, args).with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
+    Some(
+        Cause::new(template_name, args)
+            .with_times(outage.first_time, outage.last_time)
+            .with_evidence(analysis, None),
+    )
 }

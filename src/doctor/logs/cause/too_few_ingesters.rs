@@ -22,8 +22,11 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
 }
 
 fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
-    let missed_quorums =
-        analysis.observations.missed_quorums.iter().filter(|(_, (quorum, _))| quorum.required_replicas > quorum.found_replicas);
+    let missed_quorums = analysis
+        .observations
+        .missed_quorums
+        .iter()
+        .filter(|(_, (quorum, _))| quorum.required_replicas > quorum.found_replicas);
     // An old quorum error doesn't explain requests that have since failed for another reason.
     let mut recent_quorums = missed_quorums.filter(|(_, (_, time))| {
         impact.last_failure_at().zip(*time).is_none_or(|(last, time)| time.plus_secs(JOIN_DELAY_SECS) >= last)
@@ -53,7 +56,8 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
         ("more", &(2 * required).saturating_sub(1)),
         ("others", &describe_missing(analysis, is_zone_aware)),
     ];
-    let mut cause = Cause::new(template_name, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
+    let mut cause =
+        Cause::new(template_name, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
     cause.incident.clue = (missing == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
     Some(cause.with_evidence(analysis, Some(*process)))
 }
@@ -63,7 +67,8 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
 fn describe_missing(analysis: &LogAnalysis<'_>, is_zone_aware: bool) -> String {
     let subject_phrase =
         if is_zone_aware { "in the other zones, the ingesters for this push are" } else { "the others are" };
-    let predates_unhealthy_list = |tag: &String| Version::from_image_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
+    let predates_unhealthy_list =
+        |tag: &String| Version::from_image_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
     let versions = &analysis.totals.versions;
     if versions.is_empty() || versions.iter().any(predates_unhealthy_list) {
         format!("{} UNHEALTHY or missing from the ring.", capitalize(subject_phrase))
@@ -109,11 +114,9 @@ fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Op
     let keys =
         keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
     let waiting_processes: BTreeSet<_> = keys.map(|key| key.process).collect();
-    let unhealthy = analysis
-        .observations
-        .unhealthy_instances
-        .iter()
-        .filter(|((reporter, _), instance)| !instance.in_ingester_ring && waiting_processes.contains(reporter));
+    let unhealthy = analysis.observations.unhealthy_instances.iter().filter(|((reporter, _), instance)| {
+        !instance.in_ingester_ring && waiting_processes.contains(reporter)
+    });
     let hosts: Vec<_> = unhealthy.map(|((_, host), _)| host.as_str()).collect();
     let first_host = hosts.first()?;
     let args: &TemplateArgs<'_> = &[

@@ -52,7 +52,8 @@ pub(super) fn final_shutdown_at(analysis: &LogAnalysis<'_>) -> Option<LogTime> {
     let last_stop = stops.max()?;
     let if_in_final_shutdown =
         |stop: Option<LogTime>| stop.filter(|stop| *stop >= last_stop.plus_secs(-SHUTDOWN_WINDOW_SECS));
-    let first_stop = last_runs().filter_map(|run| if_in_final_shutdown(run.stopping_at.or(run.stopped_at))).min()?;
+    let first_stop =
+        last_runs().filter_map(|run| if_in_final_shutdown(run.stopping_at.or(run.stopped_at))).min()?;
     let has_stopped = |run: &&ProcessRun| if_in_final_shutdown(run.stopping_at.or(run.stopped_at)).is_some();
     let others_keep_running =
         last_runs().any(|run| run.last_time > Some(last_stop.plus_secs(5)) && !has_stopped(&run));

@@ -52,7 +52,8 @@ impl LineBody {
 const MONTHS: &str = "JanFebMarAprMayJunJulAugSepOctNovDec";
 
 /// Prefixes that mark the start of a logfmt or JSON line.
-const LINE_START_MARKERS: [&str; 9] = ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
+const LINE_START_MARKERS: [&str; 9] =
+    ["level=", "ts=", "lvl=", "caller=", "time=", "t=", "msg=", "{\"", "logger="];
 
 /// The maximum number of nested wrappers that are stripped. Real lines have up to three (stern, Docker's
 /// JSON, a timestamp).
@@ -301,7 +302,8 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
             let field = after.strip_prefix(' ').map(|next| next.split([' ', '=']).next().unwrap_or_default());
             after.trim().is_empty() || field.is_some_and(|field| after[1 + field.len()..].starts_with('='))
         };
-        let closing_quote = value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
+        let closing_quote =
+            value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
         let inside = value[..closing_quote.0].replace("\\“", "“").replace("\\”", "”");
         out.push_str(&inside.replace(CURLY_QUOTES, "\\\""));
         out.push('"');
@@ -454,7 +456,10 @@ mod tests {
     #[test]
     fn unstructured_text_loses_only_unambiguous_prefixes() {
         let message_of = |line: &str| unwrap_line(line).body.fields().msg.into_owned();
-        assert_eq!(message_of("[pod/loki-0/loki] 2024-08-19T12:56:16Z [ERR] memberlist: x"), "[ERR] memberlist: x");
+        assert_eq!(
+            message_of("[pod/loki-0/loki] 2024-08-19T12:56:16Z [ERR] memberlist: x"),
+            "[ERR] memberlist: x"
+        );
         assert_eq!(message_of("at least 2 live replicas required"), "at least 2 live replicas required");
         for prefix in [
             "2024-08-19T12:56:16Z stderr F ",

@@ -73,7 +73,8 @@ impl<'l> LogFields<'l> {
             Value::Bool(flag) => Some(Cow::Owned(flag.to_string())),
             _ => None,
         };
-        let pairs = object.iter().filter_map(|(key, value)| Some((Cow::Owned(key.clone()), value_to_text(value)?)));
+        let pairs =
+            object.iter().filter_map(|(key, value)| Some((Cow::Owned(key.clone()), value_to_text(value)?)));
         Self::from_pairs(pairs.take(MAX_FIELDS).collect())
     }
 

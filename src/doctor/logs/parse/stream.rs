@@ -51,7 +51,8 @@ impl FileStream {
         if matches!(self.compression, Compression::Undetected | Compression::PartialMagic) {
             let has_first_magic_byte = matches!(self.compression, Compression::PartialMagic);
             let magic_offset = if has_first_magic_byte { 1 } else { 0 };
-            let matching_len = bytes.iter().zip(&gunzip::MAGIC[magic_offset..]).take_while(|(a, b)| a == b).count();
+            let matching_len =
+                bytes.iter().zip(&gunzip::MAGIC[magic_offset..]).take_while(|(a, b)| a == b).count();
             let magic_len = magic_offset + matching_len;
             if magic_len == 1 && matching_len == bytes.len() {
                 self.compression = Compression::PartialMagic;
@@ -126,7 +127,9 @@ impl TextDecoder {
             Some(TextFormat::Utf16(decoder)) => {
                 decoder.feed(bytes, &mut |text| line_splitter.feed(matcher, text, sink))
             }
-            Some(TextFormat::JsonArray(array_splitter)) => array_splitter.feed(matcher, bytes, line_splitter, sink),
+            Some(TextFormat::JsonArray(array_splitter)) => {
+                array_splitter.feed(matcher, bytes, line_splitter, sink)
+            }
             Some(TextFormat::Lines) | None => line_splitter.feed(matcher, bytes, sink),
         }
     }
@@ -194,7 +197,11 @@ impl JsonArraySplitter {
                         line_splitter.line_count += 1;
                         match matcher.find_from(&self.current_object, 0) {
                             Some(_) => {
-                                _ = sink.line(&self.current_object, line_splitter.line_count, ParseReason::Candidate)
+                                _ = sink.line(
+                                    &self.current_object,
+                                    line_splitter.line_count,
+                                    ParseReason::Candidate,
+                                )
                             }
                             None => sink.routine(&self.current_object, line_splitter.line_count),
                         }

@@ -112,9 +112,11 @@ mod tests {
 
     fn failures_in(lines: &[&str]) -> Vec<(LoggedFailure, i64)> {
         let mut analyzer = LogAnalyzer::new();
-        let timestamped_line = |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
+        let timestamped_line =
+            |(second, line): (usize, &&str)| format!("ts=2026-11-22T10:00:{second:02}Z {line}\n");
         lines.iter().enumerate().for_each(|numbered| analyzer.feed(timestamped_line(numbered).as_bytes()));
-        let duration_secs = |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
+        let duration_secs =
+            |failure: &RecentFailure| failure.last.unwrap().seconds_since(failure.first.unwrap());
         analyzer
             .finish()
             .failing

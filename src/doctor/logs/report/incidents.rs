@@ -68,13 +68,16 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     link_causes(&analysis, &mut drafts);
     let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft_index)| {
         // A consequence is as urgent as its cause.
-        let cause_index =
-            draft_index.and_then(|draft_index| drafts[draft_index].cause_index).filter(|_| group_rating.rating == Rating::Secondary);
+        let cause_index = draft_index
+            .and_then(|draft_index| drafts[draft_index].cause_index)
+            .filter(|_| group_rating.rating == Rating::Secondary);
         cause_index.map_or(group_rating.urgency(), |cause_index| drafts[cause_index].incident.verdict)
     });
     let verdicts: Vec<_> = verdicts.into_iter().collect();
-    let consequences: Vec<_> =
-        drafts.iter().filter_map(|draft| Some((draft.cause_index?, draft.entry, draft.incident.count))).collect();
+    let consequences: Vec<_> = drafts
+        .iter()
+        .filter_map(|draft| Some((draft.cause_index?, draft.entry, draft.incident.count)))
+        .collect();
     for (cause_index, entry, count) in consequences {
         *drafts[cause_index].symptoms.entry(entry).or_default() += count;
     }
@@ -93,7 +96,8 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     incidents.iter_mut().for_each(|incident| commands::adapt_commands(&analysis, incident));
     let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Urgency, _)| {
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
-        let verdict = symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.min(*cause_verdict));
+        let verdict =
+            symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.min(*cause_verdict));
         (group.id, group.key.entry, verdict)
     });
     let verdicts = verdicts.collect();
@@ -233,7 +237,10 @@ impl IncidentDraft {
             .nested_errors
             .into_iter()
             .for_each(|(entry, n)| add_count((self.nested_errors.entry(entry).or_default(), n)));
-        other.symptoms.into_iter().for_each(|(entry, n)| add_count((self.symptoms.entry(entry).or_default(), n)));
+        other
+            .symptoms
+            .into_iter()
+            .for_each(|(entry, n)| add_count((self.symptoms.entry(entry).or_default(), n)));
         other
             .lines_by_rule
             .into_iter()
@@ -274,7 +281,8 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
             let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
             let any_pod = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
             let candidates = same_pod.chain(any_pod.filter(|_| !draft.peers.is_empty())).copied();
-            let causes = candidates.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
+            let causes =
+                candidates.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
             // If there are several possible causes, the most urgent one wins.
             causes.max_by_key(|other| drafts[*other].incident.verdict)
         })

@@ -34,7 +34,9 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
                     }
                     lane.enter_phase(instant, Phase::Down);
                 }
-                LogEventKind::Stopping if lane.phases().is_empty() => lane.enter_phase(Instant::START, Phase::Up),
+                LogEventKind::Stopping if lane.phases().is_empty() => {
+                    lane.enter_phase(Instant::START, Phase::Up)
+                }
                 _ => lane.enter_phase(instant, Phase::Up),
             }
         }
@@ -107,7 +109,8 @@ mod tests {
     #[test]
     fn no_timeline_for_too_few_events_or_too_many_pods() {
         assert!(build_lanes(&[event(1, LogEventKind::Up, "a")]).is_none());
-        let many_pod_events: Vec<_> = (0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))).collect();
+        let many_pod_events: Vec<_> =
+            (0..100).map(|n| event(n, LogEventKind::Up, &format!("loki-{n}"))).collect();
         assert!(build_lanes(&many_pod_events).is_none());
     }
 }

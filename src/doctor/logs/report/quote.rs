@@ -54,7 +54,8 @@ pub(crate) fn truncate(text: &str, max_chars: usize) -> String {
 /// Returns the first `max_chars` characters of a text, followed by an ellipsis and the key parts of the rest.
 pub(crate) fn shorten(text: &str, max_chars: usize) -> String {
     let text = text.trim();
-    let grpc_error = text.strip_prefix(GRPC_ERROR_PREFIX).and_then(|rest| rest.split_once(GRPC_DESC_SEPARATOR));
+    let grpc_error =
+        text.strip_prefix(GRPC_ERROR_PREFIX).and_then(|rest| rest.split_once(GRPC_DESC_SEPARATOR));
     let text = grpc_error.filter(|_| text.len() > max_chars).map_or(text, |(_, description)| description);
     // This fast path matters: every line of a group is shortened, because the last one is kept as evidence.
     if text.len() <= max_chars {

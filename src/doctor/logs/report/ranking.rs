@@ -120,7 +120,8 @@ pub(crate) fn rank(
             matches!(effect, Some(FailureEffect::PushesFail | FailureEffect::QueriesFail))
         };
         if !is_request_failure(&top_incident.id) {
-            let explains_requests = top_incident.symptoms.iter().any(|symptom| is_request_failure(&symptom.id));
+            let explains_requests =
+                top_incident.symptoms.iter().any(|symptom| is_request_failure(&symptom.id));
             let since =
                 top_incident.first.filter(|_| !explains_requests).map(|time| time.plus_secs(-CAUSE_LAG_SECS));
             top_incident.consequence = UserImpact::from_analysis(analysis).describe(since);
@@ -242,7 +243,8 @@ fn insert_pod_name(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
         [pod] => pod.clone(),
         _ => SEVERAL_PROCESSES.to_owned(),
     };
-    let (generic_title, capitalized_placeholder) = (incident.title.clone(), capitalize(program::UNKNOWN_PROGRAM));
+    let (generic_title, capitalized_placeholder) =
+        (incident.title.clone(), capitalize(program::UNKNOWN_PROGRAM));
     let title = match generic_title.strip_prefix(&capitalized_placeholder) {
         Some(rest) if name == SEVERAL_PROCESSES => format!("{}{rest}", capitalize(&name)),
         Some(rest) => format!("{name}{rest}"),
@@ -275,7 +277,8 @@ fn pluralize_title(incident: &mut Incident, entry: &CatalogueEntry) {
 fn insert_address(incident: &mut Incident) {
     let Some(line) = incident.evidence.first().map(|line| line.text.as_str()) else { return };
     for field_prefix in ["from=", "addr=", "remote=", "ingester="] {
-        let value = line.split_once(field_prefix).and_then(|(_, rest)| rest.split([' ', '"', '\\', ',']).next());
+        let value =
+            line.split_once(field_prefix).and_then(|(_, rest)| rest.split([' ', '"', '\\', ',']).next());
         if let Some(value) = value.filter(|value| !value.is_empty()) {
             incident.check = incident.check.replace(&format!("in {field_prefix}"), value);
         }
@@ -288,7 +291,8 @@ fn reason_phrase<'a>(analysis: &LogAnalysis<'a>, incident: &Incident) -> Option<
     let related = incident.reasons.iter().chain(&incident.symptoms);
     let entries = related.filter_map(|related| analysis.catalogue.index_of(&related.id));
     let related_entries = entries.map(|entry| &analysis.catalogue.entries[entry]);
-    let entries_with_phrase = related_entries.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
+    let entries_with_phrase =
+        related_entries.filter(|entry| !entry.as_reason.is_empty() && incident.verdict == Urgency::Act);
     entries_with_phrase.max_by_key(|entry| entry.weight).map(|entry| entry.as_reason.as_str())
 }
 

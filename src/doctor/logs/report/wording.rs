@@ -94,7 +94,11 @@ pub(crate) fn headline_and_explanation(
         _ => Headline::new(format!("{}{origin}{consequence}.", top_incident.title), &also_note),
     };
     let report_headline = if top_incident.told || verdict > Urgency::NothingFound {
-        with_short_summary(report_headline, &format!("{}{consequence}.", top_incident.title), &top_incident.quote)
+        with_short_summary(
+            report_headline,
+            &format!("{}{consequence}.", top_incident.title),
+            &top_incident.quote,
+        )
     } else {
         report_headline
     };

@@ -103,18 +103,22 @@ fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
     let result = match (pasted::parse(text), saved_response.status) {
         (Ok(pages), _) => Ok(pages),
         // The error message is missing if stderr wasn't captured.
-        (Err(_), None) if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.is_empty() => {
+        (Err(_), None)
+            if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.is_empty() =>
+        {
             Err(String::new())
         }
         (Err(_), None)
-            if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
+            if saved_response.name.is_some_and(role::runs_loki)
+                && saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
         {
             Err("timed out".to_owned())
         }
         (Err(_), None) if ready::names_blocking_instance(saved_response.body) => return None,
         (Err(_), _) if readiness.is_some() => Ok(ProcessPages::default()),
         (Err(_), Some(error)) if error.starts_with(KUBECTL_ERROR_PREFIX) => {
-            match parse_kubectl_error(name, error).filter(|_| saved_response.name.is_none_or(role::runs_loki)) {
+            match parse_kubectl_error(name, error).filter(|_| saved_response.name.is_none_or(role::runs_loki))
+            {
                 Some(result) => result,
                 None => return Some(None),
             }
@@ -379,7 +383,8 @@ impl RingAssumptions {
             _ => factor_from_metrics,
         };
         if let Some(replication_factor) = replication_factor.filter(|factor| (1..=1_000).contains(factor)) {
-            (assumptions.ring.replication_factor, assumptions.is_factor_known) = (replication_factor as usize, true);
+            (assumptions.ring.replication_factor, assumptions.is_factor_known) =
+                (replication_factor as usize, true);
         }
         if let Some(ConfigValue::Bool(is_zone_aware)) =
             setting_value("ingester.lifecycler.ring.zone_awareness_enabled")

@@ -238,7 +238,8 @@ pub(crate) fn collect_instance_evidence(
             .extend(is_missing_from_memberlist(processes, instance).then_some(DownEvidence::NotInMemberlist));
         let is_unhealthy = instance.is_marked_unhealthy();
         instance.down_evidence.extend(
-            stale_heartbeat_evidence(views, skews, instance, &false_alarm_cutoff_by_view, assumptions).filter(|_| !is_unhealthy),
+            stale_heartbeat_evidence(views, skews, instance, &false_alarm_cutoff_by_view, assumptions)
+                .filter(|_| !is_unhealthy),
         );
     }
     by_id.into_values().collect()
@@ -264,7 +265,7 @@ fn apply_log_evidence(
     let heartbeat_at = instance.heartbeat_at - skew_secs(&instance.id);
     let last_alive_at = heartbeat_at.max(responded_at.unwrap_or(heartbeat_at));
     let responded_without_time = instance.is_responding && responded_at.is_none();
-    if let Some((is_refused, AddressSighting { first_seen: first_seen, last_seen: last_seen, .. })) =
+    if let Some((is_refused, AddressSighting { first_seen, last_seen, .. })) =
         log_failures.connection_failure(&instance.addrs)
     {
         // Refused connections are expected until an ingester has restarted, so they count as over at its
@@ -340,7 +341,8 @@ fn false_alarm_cutoffs(
             let age = view.heartbeat_age(&instance.id).unwrap_or_default();
             let is_below_timeout = age < timeout.as_secs() as i64;
             is_unhealthy(instance)
-                && (instance.is_responding && (is_below_timeout || are_all_unhealthy) || is_below_timeout && age < period_secs)
+                && (instance.is_responding && (is_below_timeout || are_all_unhealthy)
+                    || is_below_timeout && age < period_secs)
         };
         let heartbeat = |instance: &InstanceEvidence| {
             view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
@@ -373,7 +375,8 @@ fn stale_heartbeat_evidence(
         Some(own_id) => has_skew(own_id) || *own_id == instance.id,
         None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
     };
-    let reliable_views = views.iter().zip(false_alarm_cutoff_by_view).filter(|(view, _)| !is_unreliable(view));
+    let reliable_views =
+        views.iter().zip(false_alarm_cutoff_by_view).filter(|(view, _)| !is_unreliable(view));
     let ages: Vec<_> = reliable_views
         .filter_map(|(view, cutoff)| Some((view.heartbeat_age(&instance.id)?, view, cutoff)))
         .collect();

@@ -14,7 +14,8 @@ impl PodNames {
     pub(crate) fn new(evidence: &ClusterEvidence<'_>) -> Self {
         let mut names = BTreeMap::<String, Option<String>>::new();
         let mut add = |addr: &str, name: &str| {
-            let Some(host) = machine_ip(addr).filter(|_| !name.is_empty() && !is_machine_address(name)) else {
+            let Some(host) = machine_ip(addr).filter(|_| !name.is_empty() && !is_machine_address(name))
+            else {
                 return;
             };
             let existing = names.entry(host.to_owned()).or_insert_with(|| Some(name.to_owned()));

@@ -37,7 +37,8 @@ impl<'w> ClusterEvidence<'w> {
     ) -> Self {
         let views = view::collect_views(processes);
         let skews = clock::find_skews(processes, &views);
-        let mut log_failures = RecentLogFailures::from_log(log_report, newest_ring_response_time(processes, &views, &skews));
+        let mut log_failures =
+            RecentLogFailures::from_log(log_report, newest_ring_response_time(processes, &views, &skews));
         // With a skewed clock, log timestamps don't show the order of events, so the addresses in the log
         // can't be used.
         if skews
@@ -46,7 +47,8 @@ impl<'w> ClusterEvidence<'w> {
         {
             log_failures.clear_addresses();
         }
-        let instances = instances::collect_instance_evidence(processes, &views, &skews, &log_failures, assumptions);
+        let instances =
+            instances::collect_instance_evidence(processes, &views, &skews, &log_failures, assumptions);
         Self { processes, views, skews, log_failures, instances, assumptions }
     }
 
@@ -203,9 +205,9 @@ fn reachable_queriers<'a, 'v, 'w>(
         !matches!(querier.process.readiness, Some(Readiness::Starting | Readiness::Stopping))
             && (!has_querier || querier.takes_queries)
     };
-    outcomes
-        .iter()
-        .filter(move |(querier, _)| is_available(querier) && has_in_ring(view, querier) && has_in_ring(querier, view))
+    outcomes.iter().filter(move |(querier, _)| {
+        is_available(querier) && has_in_ring(view, querier) && has_in_ring(querier, view)
+    })
 }
 
 /// Combines a process's own outcome with those of its queriers. A query goes to any querier, and the query
@@ -398,8 +400,11 @@ mod tests {
             let mut table = String::new();
             for query in availabilities {
                 let outcome = RequestOutcome { push: availabilities[push_index], failing_share, query };
-                let _ =
-                    writeln!(table, "pushes {:?} ({failing_share}), queries {query:?}", availabilities[push_index]);
+                let _ = writeln!(
+                    table,
+                    "pushes {:?} ({failing_share}), queries {query:?}",
+                    availabilities[push_index]
+                );
                 for [push_processes, query_processes, failing_queriers] in process_sets {
                     let failing_queriers: BTreeSet<_> = failing_queriers.iter().copied().collect();
                     let worst = WorstOutcome {

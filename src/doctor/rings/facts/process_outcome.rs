@@ -61,7 +61,10 @@ pub(crate) fn outcome_after_forgetting(
         }
         let responds = |index: u32| !down_mask[index as usize] || flushing_mask[index as usize];
         let while_flushing = service::predict_query(&ring, view.now, responds).service;
-        RequestOutcome { query: current_outcome.query.max(while_flushing.min(Availability::NoSpare)), ..current_outcome }
+        RequestOutcome {
+            query: current_outcome.query.max(while_flushing.min(Availability::NoSpare)),
+            ..current_outcome
+        }
     };
     let mut desc = view.page.desc.clone();
     desc.ingesters

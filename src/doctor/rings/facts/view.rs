@@ -75,8 +75,11 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
     };
     let views = ring_responses.iter().map(|(process, page, now)| {
         let own_id = find_own_id(process);
-        let name =
-            own_id.as_deref().filter(|_| is_machine_address(&process.name)).unwrap_or(&process.name).to_owned();
+        let name = own_id
+            .as_deref()
+            .filter(|_| is_machine_address(&process.name))
+            .unwrap_or(&process.name)
+            .to_owned();
         ProcessView {
             process,
             page,

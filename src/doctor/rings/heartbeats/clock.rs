@@ -48,7 +48,8 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
         let now = view.now.unix_secs();
         let others = view.page.desc.ingesters.iter().filter(|(id, _)| Some(*id) != view.own_id.as_ref());
         let heartbeat_offsets: Vec<_> = others.map(|(id, desc)| (id, desc.timestamp - now)).collect();
-        let future_heartbeats = heartbeat_offsets.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
+        let future_heartbeats =
+            heartbeat_offsets.iter().filter(|(_, seconds)| *seconds > MAX_NORMAL_SKEW_SECS);
         // An instance that died long ago has an old heartbeat, which doesn't agree with any clock.
         let agreeing = heartbeat_offsets
             .iter()
@@ -64,10 +65,12 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
         match reader_id {
             // All others are ahead of the reading process, so its clock is behind.
             Some(own_id) if future_heartbeats.clone().count() > 1 => {
-                let max_ahead = heartbeat_offsets.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
+                let max_ahead =
+                    heartbeat_offsets.iter().map(|(_, seconds)| *seconds).max().unwrap_or_default();
                 offsets_by_id.entry(Arc::clone(own_id)).or_default().push(-max_ahead);
             }
-            _ => future_heartbeats.for_each(|(id, seconds)| offsets_by_id.entry(Arc::clone(id)).or_default().push(*seconds)),
+            _ => future_heartbeats
+                .for_each(|(id, seconds)| offsets_by_id.entry(Arc::clone(id)).or_default().push(*seconds)),
         }
     }
     for view in views {
@@ -107,7 +110,9 @@ fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Opti
     let others = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
     let ages: Vec<_> = others.filter_map(|id| view.heartbeat_age(id)).collect();
     let do_ages_match = ages.len() > 1
-        && ages.iter().all(|age| (ahead_secs - MAX_NORMAL_SKEW_SECS..ahead_secs + HEARTBEAT_SPREAD_SECS).contains(age));
+        && ages
+            .iter()
+            .all(|age| (ahead_secs - MAX_NORMAL_SKEW_SECS..ahead_secs + HEARTBEAT_SPREAD_SECS).contains(age));
     do_ages_match.then(|| (Arc::clone(own_id), ahead_secs))
 }
 

@@ -116,8 +116,10 @@ fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Opti
 fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let server_time = frame.server_now?;
     let earlier_frames = history.frames().rev().skip_while(|other| other.at > frame.at);
-    let fetch_times: Vec<_> =
-        earlier_frames.take_while(|other| other.server_now == Some(server_time)).map(|other| other.at).collect();
+    let fetch_times: Vec<_> = earlier_frames
+        .take_while(|other| other.server_now == Some(server_time))
+        .map(|other| other.at)
+        .collect();
     let elapsed = frame.at.since(*fetch_times.last()?)?;
     (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10)).then(|| {
         Finding::new(
@@ -222,7 +224,8 @@ fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding>
     }
     // If the reading process's timeout is too short, that is reported instead.
     let premature = premature_timeouts(history, frame);
-    let is_flapping = |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
+    let is_flapping =
+        |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
     let ids: Vec<_> = counts.into_iter().filter(is_flapping).map(|(id, _)| id).collect();
     let id = *ids.first()?;
     let keeps_or_keep = if ids.len() == 1 { "keeps" } else { "keep" };

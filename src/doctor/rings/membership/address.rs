@@ -30,7 +30,8 @@ impl ClusterEvidence<'_> {
                 .iter()
                 .any(|instance| Some(&instance.id) == view.own_id.as_ref() && !self.is_rejoining(instance))
         };
-        let mismatches: Vec<_> = self.views.iter().filter(has_finished_joining).filter_map(find_mismatch).collect();
+        let mismatches: Vec<_> =
+            self.views.iter().filter(has_finished_joining).filter_map(find_mismatch).collect();
         let (id, advertised, actual) = mismatches.first()?;
         let has_wrong_address =
             |instance: &InstanceEvidence| mismatches.iter().any(|(id, ..)| *id == instance.id);

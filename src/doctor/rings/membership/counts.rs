@@ -25,7 +25,9 @@ pub(crate) fn diagnose_without_rings(
     let not_responding_sentence =
         || format!("{} {}.", format_names(unresponsive_ids()), not_responding_text(unresponsive.len()));
     let memberlists = processes.iter().filter_map(|process| Some((process, process.memberlist()?)));
-    let Some((process, largest_memberlist)) = memberlists.max_by_key(|(_, memberlist)| memberlist.members.len()) else {
+    let Some((process, largest_memberlist)) =
+        memberlists.max_by_key(|(_, memberlist)| memberlist.members.len())
+    else {
         if let Some(finding) = pods::check_not_running(processes) {
             return Some(finding);
         }
@@ -66,7 +68,10 @@ pub(crate) fn diagnose_without_rings(
             "{} If {}, {}.",
             not_responding_sentence(),
             if unresponsive.len() == 1 { "it is an ingester" } else { "they are ingesters" },
-            describe_failures(true, member_count < query_quorum(member_count + unresponsive.len(), replication_factor))
+            describe_failures(
+                true,
+                member_count < query_quorum(member_count + unresponsive.len(), replication_factor)
+            )
         )
     } else {
         "No ring page yet.".to_owned()

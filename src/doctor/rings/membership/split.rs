@@ -69,8 +69,8 @@ impl ClusterEvidence<'_> {
         };
         // An instance that isn't ACTIVE in its own ring is joining or leaving.
         let Some(own_entry) = other.page.desc.ingesters.get(id) else { return true };
-        let is_established =
-            other.page.shown_state(id) == DisplayedState::ACTIVE && (are_ready || !registered_recently(other));
+        let is_established = other.page.shown_state(id) == DisplayedState::ACTIVE
+            && (are_ready || !registered_recently(other));
         match view.page.desc.ingesters.get(id) {
             _ if !is_established => true,
             None => false,
@@ -112,15 +112,22 @@ impl ClusterEvidence<'_> {
                 format_side(other)
             ),
             _ => {
-                let (multi_process_sides, single_process_sides) = sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
-                let mut clauses: Vec<_> =
-                    multi_process_sides.iter().take(MAX_NAMES).map(|side| format!("{} share one", format_side(side))).collect();
+                let (multi_process_sides, single_process_sides) =
+                    sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
+                let mut clauses: Vec<_> = multi_process_sides
+                    .iter()
+                    .take(MAX_NAMES)
+                    .map(|side| format!("{} share one", format_side(side)))
+                    .collect();
                 if multi_process_sides.len() > MAX_NAMES {
                     clauses.push(format!("{} more are shared", multi_process_sides.len() - MAX_NAMES));
                 }
                 let verb_phrase = if single_process_sides.len() == 1 { "is" } else { "are each" };
-                let ids = format_names(single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)));
-                clauses.extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
+                let ids = format_names(
+                    single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)),
+                );
+                clauses
+                    .extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
                 format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
             }
         };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::read_only;
-use crate::base::text::{capitalize, format_short_percent, is_or_are, plural_without_separators, plural};
+use crate::base::text::{capitalize, format_short_percent, is_or_are, plural, plural_without_separators};
 use crate::base::time::{WallTime, format_age};
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::pods::next_step::progress_step;
@@ -98,7 +98,8 @@ pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptio
 /// Reports instances that are named after a different product than the majority.
 fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let ids = || view.page.desc.ingesters.keys();
-    let product_of = |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
+    let product_of =
+        |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
     let instance_count = |wanted: &str| ids().filter(|id| product_of(id) == Some(wanted)).count();
     let main_product = PRODUCTS
         .into_iter()
@@ -215,7 +216,8 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
         ring.topology().tokens().binary_search(&token).map(|index| ring.topology().owners()[index])
     };
     let conflict = entries().find_map(|(id, desc)| {
-        let owner_ids = desc.tokens.iter().filter_map(|token| owner_of(*token).ok()).map(|owner| ring.id(owner));
+        let owner_ids =
+            desc.tokens.iter().filter_map(|token| owner_of(*token).ok()).map(|owner| ring.id(owner));
         owner_ids.into_iter().find(|owner_id| *owner_id != id).map(|owner_id| (id, desc, owner_id))
     });
     let (id, desc, owner_id) = conflict?;
@@ -224,7 +226,10 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
     let finding = Finding::new(
         "contested-tokens",
         if is_settling { Verdict::Wait } else { Verdict::Harmless },
-        format!("{id} and {owner_id} claim the same {}.", if contested_count == 1 { "token" } else { "tokens" }),
+        format!(
+            "{id} and {owner_id} claim the same {}.",
+            if contested_count == 1 { "token" } else { "tokens" }
+        ),
         format!(
             "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s normal for seconds \
              after 2 ingesters start at once. If it stays, they started with copies of one token file.",
@@ -264,11 +269,12 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
         return Some(finding.with_instances(zoneless));
     }
     if ids_by_zone.len() < replication_factor {
-        let (verdict, push_outcome_text) = match ids_by_zone.len().checked_sub(push_quorum(replication_factor)) {
-            None => (Verdict::Act, "fail"),
-            Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
-            Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
-        };
+        let (verdict, push_outcome_text) =
+            match ids_by_zone.len().checked_sub(push_quorum(replication_factor)) {
+                None => (Verdict::Act, "fail"),
+                Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
+                Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
+            };
         return Some(Finding::new(
             "zones",
             verdict,
@@ -414,9 +420,14 @@ mod tests {
     fn missing_and_contested_tokens_are_reported() {
         let tokenless = faults_in(&with_last_row(("loki-2", "c:1", "", 1, &[])), &RingAssumptions::default());
         assert_eq!(tokenless[0], expected_fault(Verdict::NoSpare, "without-tokens", &["loki-2"]));
-        let contested =
-            faults_in(&with_last_row(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])), &RingAssumptions::default());
-        assert_eq!(contested[0], expected_fault(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"]));
+        let contested = faults_in(
+            &with_last_row(("loki-2", "c:1", "", 1, &[1_500_000_000, 7])),
+            &RingAssumptions::default(),
+        );
+        assert_eq!(
+            contested[0],
+            expected_fault(Verdict::Harmless, "contested-tokens", &["loki-2", "loki-1"])
+        );
     }
 
     #[test]

@@ -77,8 +77,10 @@ impl ClusterEvidence<'_> {
                 .or_else(|| self.check_unknown_zone_awareness())
                 .filter(|_| !self.log_failures.do_requests_fail())
         };
-        let special_case =
-            self.check_none_ready().or_else(|| self.check_partition_availability()).or_else(check_unknown_settings);
+        let special_case = self
+            .check_none_ready()
+            .or_else(|| self.check_partition_availability())
+            .or_else(check_unknown_settings);
         if special_case.is_some() {
             return special_case;
         }
@@ -136,9 +138,7 @@ impl ClusterEvidence<'_> {
             (starting_count, down_count) if starting_count == down_count => {
                 format_until("they are ready", request_text)
             }
-            (1.., _)
-                if let Some(lasting_text) = lasting_outcome().filter(|text| text != request_text) =>
-            {
+            (1.., _) if let Some(lasting_text) = lasting_outcome().filter(|text| text != request_text) => {
                 format!(
                     "{}. Until {ids} {} ready, {request_text}",
                     capitalize(&lasting_text),
@@ -397,7 +397,9 @@ impl ClusterEvidence<'_> {
     /// Whether a process sees all others as UNHEALTHY because its clock is ahead.
     fn is_any_clock_far_ahead(&self) -> bool {
         let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        self.skews.iter().any(|skew| skew.isolation == Isolation::Connected && skew.offset_secs > timeout_secs)
+        self.skews
+            .iter()
+            .any(|skew| skew.isolation == Isolation::Connected && skew.offset_secs > timeout_secs)
     }
 
     /// Describes anything other than the lost ingesters that makes requests fail, such as
@@ -427,7 +429,9 @@ impl ClusterEvidence<'_> {
             (true, false) => String::new(),
             (true, true) => format!("There {shortage}."),
             (false, false) => format!("{}.", describe_states(&transient)),
-            (false, true) => format!("{}.", describe_states_with_clause(&transient, format!("there {shortage}"))),
+            (false, true) => {
+                format!("{}.", describe_states_with_clause(&transient, format!("there {shortage}")))
+            }
         };
         join_sentences([&*unhealthy_text, &state_and_shortage_text])
     }
@@ -501,15 +505,19 @@ impl ClusterEvidence<'_> {
         if !transient.is_empty() {
             return Headline::new(states_text(), &format!("{}.", capitalize(request_text)));
         }
-        if replication_factor < 3 && worst.is_same_everywhere() && worst.outcome.worst() == Availability::NoSpare {
+        if replication_factor < 3
+            && worst.is_same_everywhere()
+            && worst.outcome.worst() == Availability::NoSpare
+        {
             let object_phrase = match total {
                 1 => "it",
                 2 => "either of them",
                 _ => "any of them",
             };
             let affected = requests_at_risk(&worst.outcome, "pushes and queries");
-            let consequence =
-                format!("With replication factor {replication_factor}, losing {object_phrase} breaks {affected}.");
+            let consequence = format!(
+                "With replication factor {replication_factor}, losing {object_phrase} breaks {affected}."
+            );
             return Headline::new(all_active_sentence(), &consequence);
         }
         format!("{}.", capitalize(request_text)).into()
@@ -538,7 +546,11 @@ impl ClusterEvidence<'_> {
             } else {
                 ""
             };
-            format!("{}{}.{entry_note}", describe_down_evidence(instance), time_to_unhealthy_note.unwrap_or_default())
+            format!(
+                "{}{}.{entry_note}",
+                describe_down_evidence(instance),
+                time_to_unhealthy_note.unwrap_or_default()
+            )
         });
         let evidence_text = evidence_texts.into_iter().collect::<Vec<_>>().join(" ");
         let is_shown_active = |instance: &&&InstanceEvidence| {

@@ -31,7 +31,14 @@ impl IngesterCondition {
         state: &'static str,
         heartbeat_age_secs: i64,
     ) -> Self {
-        Self { name, error, state: Some(state), heartbeat_age_secs, skew_secs: 0, is_in_memberlist: error.is_none() }
+        Self {
+            name,
+            error,
+            state: Some(state),
+            heartbeat_age_secs,
+            skew_secs: 0,
+            is_in_memberlist: error.is_none(),
+        }
     }
 }
 
@@ -40,10 +47,16 @@ const TIMED_OUT: Option<&str> = Some("timed out");
 
 const CONDITIONS: [IngesterCondition; 12] = [
     IngesterCondition::new("well", None, "ACTIVE", 4),
-    IngesterCondition { is_in_memberlist: true, ..IngesterCondition::new("just killed", REFUSED, "ACTIVE", 9) },
+    IngesterCondition {
+        is_in_memberlist: true,
+        ..IngesterCondition::new("just killed", REFUSED, "ACTIVE", 9)
+    },
     IngesterCondition::new("dead for 40 s", REFUSED, "ACTIVE", 40),
     IngesterCondition::new("dead for 5 min", REFUSED, "ACTIVE", 300),
-    IngesterCondition { is_in_memberlist: true, ..IngesterCondition::new("hanging", TIMED_OUT, "ACTIVE", 25) },
+    IngesterCondition {
+        is_in_memberlist: true,
+        ..IngesterCondition::new("hanging", TIMED_OUT, "ACTIVE", 25)
+    },
     IngesterCondition::new("unheard", None, "ACTIVE", 70),
     IngesterCondition::new("leaving", None, "LEAVING", 4),
     IngesterCondition::new("gone while leaving", REFUSED, "LEAVING", 50),
@@ -66,8 +79,11 @@ fn query_ingesters(conditions: [&IngesterCondition; 3], queried_count: usize) ->
                 (other.state?, other.heartbeat_age_secs + own_condition.skew_secs - other.skew_secs);
             Some((id, if age > 60 { "UNHEALTHY" } else { state }, age))
         });
-        let members =
-            NAMES.into_iter().zip(conditions).filter(|(_, other)| other.is_in_memberlist).map(|(name, _)| name);
+        let members = NAMES
+            .into_iter()
+            .zip(conditions)
+            .filter(|(_, other)| other.is_in_memberlist)
+            .map(|(name, _)| name);
         with_members(
             process_with_skew(name, own_condition.skew_secs, &rows.into_iter().collect::<Vec<RingRow>>()),
             &members.into_iter().collect::<Vec<_>>(),
@@ -98,8 +114,10 @@ impl SnapshotTables {
         let has_warning =
             |explanation: &str| ["Don’t ", "Forgetting "].iter().any(|prefix| explanation.contains(prefix));
         assert!(!diagnosis.findings.iter().any(|finding| has_warning(&finding.why)), "{diagnosis:?}");
-        let explanations = diagnosis.findings.iter().map(|finding| (finding.key, format_finding_details(finding)));
-        self.explanations.extend(explanations.map(|(key, explanation)| without_digits(&format!("[{key}] {explanation}"))));
+        let explanations =
+            diagnosis.findings.iter().map(|finding| (finding.key, format_finding_details(finding)));
+        self.explanations
+            .extend(explanations.map(|(key, explanation)| without_digits(&format!("[{key}] {explanation}"))));
     }
 
     #[track_caller]

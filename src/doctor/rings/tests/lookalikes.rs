@@ -2,12 +2,13 @@
 //! and temporary conflicts over addresses and tokens.
 
 use super::situations::{
-    FORGET_KEY, HEALTHY_RING, NOW, assert_diagnosis, finding_keys, process_with_ring, ring_entries_mut, with_members,
+    FORGET_KEY, HEALTHY_RING, NOW, assert_diagnosis, finding_keys, process_with_ring, ring_entries_mut,
+    with_members,
 };
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::dskit::ring::InstanceMap;
 
-fn finding_keys(processes: &[ProcessEvidence]) -> Vec<&'static str> {
+fn diagnosed_keys(processes: &[ProcessEvidence]) -> Vec<&'static str> {
     finding_keys(&diagnose(processes, &RingAssumptions::default()))
 }
 
@@ -47,11 +48,11 @@ fn memberlist_name_is_a_duplicate_if_both_addresses_respond() {
         process
     };
     assert!(
-        finding_keys(&[with_shared_name("loki-1", "loki-2"), with_shared_name("loki-2", "loki-1")])
+        diagnosed_keys(&[with_shared_name("loki-1", "loki-2"), with_shared_name("loki-2", "loki-1")])
             .contains(&"duplicate-name")
     );
     // No process responds at 10.0.0.9.
-    assert!(!finding_keys(&[with_shared_name("loki-1", "loki-9")]).contains(&"duplicate-name"));
+    assert!(!diagnosed_keys(&[with_shared_name("loki-1", "loki-9")]).contains(&"duplicate-name"));
 }
 
 #[test]
@@ -64,9 +65,9 @@ fn an_entry_that_is_fresh_under_two_addresses_has_two_writers() {
         })
     };
     let period_secs = RingAssumptions::default().heartbeat_period.as_secs() as i64;
-    assert!(finding_keys(&with_two_addresses(2 * period_secs - 1)).contains(&"duplicate-id"));
+    assert!(diagnosed_keys(&with_two_addresses(2 * period_secs - 1)).contains(&"duplicate-id"));
     assert!(
-        !finding_keys(&with_two_addresses(2 * period_secs)).contains(&"duplicate-id"),
+        !diagnosed_keys(&with_two_addresses(2 * period_secs)).contains(&"duplicate-id"),
         "after a restart the old address is old news"
     );
 }
@@ -78,14 +79,16 @@ fn shared_address_is_urgent_only_if_both_entries_get_heartbeats() {
             ingesters.get_mut("loki-3").unwrap().timestamp = NOW - 5 - heartbeat_age;
             let addr = ingesters["loki-3"].addr.clone();
             let other = ingesters.get_mut("loki-2").unwrap();
-            (other.addr, other.timestamp, other.registered_timestamp) = (addr, NOW - 5, NOW - registration_age);
+            (other.addr, other.timestamp, other.registered_timestamp) =
+                (addr, NOW - 5, NOW - registration_age);
         });
         let diagnosis = diagnose(&processes, &RingAssumptions::default());
         let finding = diagnosis.findings.iter().find(|finding| finding.key == "shared-address").unwrap();
         finding.verdict
     };
     let period_secs = RingAssumptions::default().heartbeat_period.as_secs() as i64;
-    let verdicts = [verdict_for(2 * period_secs, 900), verdict_for(2 * period_secs + 1, 900), verdict_for(20, 15)];
+    let verdicts =
+        [verdict_for(2 * period_secs, 900), verdict_for(2 * period_secs + 1, 900), verdict_for(20, 15)];
     assert_eq!(verdicts, [Verdict::Act, Verdict::Wait, Verdict::Wait]);
 }
 

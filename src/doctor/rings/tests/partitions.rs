@@ -3,8 +3,8 @@
 use serde_json::json;
 
 use super::situations::{
-    FORGET_KEY, NOW, RingRow, assert_diagnosis, diagnose_with_log, finding_keys, process_with_response, process_with_ring,
-    unresponsive_process,
+    FORGET_KEY, NOW, RingRow, assert_diagnosis, diagnose_with_log, finding_keys, process_with_response,
+    process_with_ring, unresponsive_process,
 };
 use crate::base::time::WallTime;
 use crate::doctor::rings::facts::gather;
@@ -55,8 +55,10 @@ fn with_ingesters(partition_process: ProcessEvidence, ingesters: &[ProcessEviden
 
 #[test]
 fn a_partition_without_a_healthy_owner_stops_queries_and_not_pushes() {
-    let both_owners_down =
-        with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-2", "loki-5"]));
+    let both_owners_down = with_ingesters(
+        process_with_partitions(TWO_OWNERS_EACH),
+        &responding_ingesters(&["loki-2", "loki-5"]),
+    );
     let diagnosis =
         assert_diagnosis(&both_owners_down, Verdict::Act, ("service", &["loki-2", "loki-5"]), &[FORGET_KEY]);
     assert!(diagnosis.headline.contains("partition 1"), "{diagnosis:#?}");
@@ -66,24 +68,32 @@ fn a_partition_without_a_healthy_owner_stops_queries_and_not_pushes() {
 
 #[test]
 fn losing_one_owner_or_a_whole_zone_leaves_no_spare() {
-    let one_down = with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-5"]));
+    let one_down =
+        with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-5"]));
     let diagnosis = assert_diagnosis(&one_down, Verdict::NoSpare, ("service", &["loki-5"]), &[FORGET_KEY]);
     assert!(diagnosis.headline.contains("partition 1"), "{diagnosis:#?}");
     let zone_down = with_ingesters(
         process_with_partitions(TWO_OWNERS_EACH),
         &responding_ingesters(&["loki-4", "loki-5", "loki-6"]),
     );
-    assert_diagnosis(&zone_down, Verdict::NoSpare, ("service", &["loki-4", "loki-5", "loki-6"]), &[FORGET_KEY]);
+    assert_diagnosis(
+        &zone_down,
+        Verdict::NoSpare,
+        ("service", &["loki-4", "loki-5", "loki-6"]),
+        &[FORGET_KEY],
+    );
 }
 
 #[test]
 fn unresponsive_ingester_may_be_the_last_owner() {
-    let mut processes = with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-5"]));
+    let mut processes =
+        with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&["loki-5"]));
     processes.retain(|process| process.name != "loki-2");
     processes.push(unresponsive_process("loki-2", "connection refused"));
     let diagnosis = assert_diagnosis(&processes, Verdict::Act, ("service", &["loki-2"]), &[FORGET_KEY]);
     assert!(diagnosis.headline.contains("partition 1"), "{diagnosis:#?}");
-    let one_ingester = with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&[])[..1]);
+    let one_ingester =
+        with_ingesters(process_with_partitions(TWO_OWNERS_EACH), &responding_ingesters(&[])[..1]);
     assert_diagnosis(&one_ingester, Verdict::CantTell, ("unasked", &[]), &["service"]);
 }
 
@@ -91,7 +101,10 @@ fn unresponsive_ingester_may_be_the_last_owner() {
 fn inactive_partition_is_queried_while_it_has_recent_logs() {
     let diagnose_with_age = |age| {
         let rows = [TWO_OWNERS_EACH[0], TWO_OWNERS_EACH[1], TWO_OWNERS_EACH[2], (INACTIVE, age, &[][..])];
-        diagnose(&with_ingesters(process_with_partitions(&rows), &responding_ingesters(&[])), &Default::default())
+        diagnose(
+            &with_ingesters(process_with_partitions(&rows), &responding_ingesters(&[])),
+            &Default::default(),
+        )
     };
     let recent = diagnose_with_age(3_600);
     assert!(recent.verdict == Verdict::Act && recent.headline.contains("partition 3"), "{recent:#?}");
@@ -126,8 +139,10 @@ fn unusual_partitions_are_reported_and_those_of_other_components_ignored() {
         (PENDING, 7_500, &["loki-7"][..]),
         (UNKNOWN, 0, &["loki-8"][..]),
     ];
-    let diagnosis =
-        diagnose(&with_ingesters(process_with_partitions(&rows), &responding_ingesters(&[])), &Default::default());
+    let diagnosis = diagnose(
+        &with_ingesters(process_with_partitions(&rows), &responding_ingesters(&[])),
+        &Default::default(),
+    );
     let instances_of_finding = |key: &str| {
         let finding = diagnosis.findings.iter().find(|finding| finding.key == key).unwrap();
         finding.about.join(" ")

@@ -52,7 +52,12 @@ pub(super) fn process_with_skew(name: &str, skew_secs: i64, rows: &[RingRow]) ->
 }
 
 /// A process that serves a ring with these rows at `path`, and whose clock is `skew_secs` ahead.
-pub(super) fn process_with_ring_at(name: &str, path: &str, skew_secs: i64, rows: &[RingRow]) -> ProcessEvidence {
+pub(super) fn process_with_ring_at(
+    name: &str,
+    path: &str,
+    skew_secs: i64,
+    rows: &[RingRow],
+) -> ProcessEvidence {
     let format_time = |seconds: i64| WallTime::from_unix_secs(seconds).to_rfc3339();
     let now = NOW + skew_secs;
     let to_shard_json = |(index, (id, state, age_secs)): (u32, &RingRow)| {
@@ -63,7 +68,12 @@ pub(super) fn process_with_ring_at(name: &str, path: &str, skew_secs: i64, rows:
         })
     };
     let shards: Vec<_> = (0..).zip(rows).map(to_shard_json).collect();
-    process_with_response(name, path, "200 OK", &json!({ "shards": shards, "now": format_time(now) }).to_string())
+    process_with_response(
+        name,
+        path,
+        "200 OK",
+        &json!({ "shards": shards, "now": format_time(now) }).to_string(),
+    )
 }
 
 pub(super) fn process_with_ring(name: &str, rows: &[RingRow]) -> ProcessEvidence {
@@ -169,7 +179,11 @@ fn unresponsive_ingesters_count_as_down_only_with_more_evidence() {
         (process_with_ring("loki-1", &late_heartbeat_rows), Down),
         (process_with_ring("loki-1", &unhealthy_rows), Down),
     ] {
-        let processes = [first_process, unresponsive_process("loki-2", CONNECTION_REFUSED), unresponsive_process("loki-3", CONNECTION_REFUSED)];
+        let processes = [
+            first_process,
+            unresponsive_process("loki-2", CONNECTION_REFUSED),
+            unresponsive_process("loki-3", CONNECTION_REFUSED),
+        ];
         assert_diagnosis(&processes, Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET_KEY]);
         assert_eq!(ingester_states(&processes), [Up, expected_state, expected_state]);
     }
@@ -179,7 +193,8 @@ fn unresponsive_ingesters_count_as_down_only_with_more_evidence() {
 fn one_lost_ingester_leaves_no_spare_and_a_hung_one_stops_queries() {
     let without_third = |name| with_members(process_with_ring(name, &HEALTHY_RING), &["loki-1", "loki-2"]);
     let survivors = [without_third("loki-1"), without_third("loki-2")];
-    let with_dead_pod = [survivors.as_slice(), &[unresponsive_process("loki-3", CONNECTION_REFUSED)]].concat();
+    let with_dead_pod =
+        [survivors.as_slice(), &[unresponsive_process("loki-3", CONNECTION_REFUSED)]].concat();
     assert_diagnosis(&with_dead_pod, Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET_KEY]);
     let with_hung_pod = [survivors.as_slice(), &[unresponsive_process("loki-3", TIMED_OUT)]].concat();
     assert_diagnosis(&with_hung_pod, Verdict::Act, ("hanging", &["loki-3"]), &[FORGET_KEY]);
@@ -194,7 +209,8 @@ fn a_single_response_never_gives_a_healthy_verdict() {
         &["service"],
     );
     assert!(diagnosis.first.command.as_ref().unwrap().contains("get pods"), "{:?}", diagnosis.first);
-    let processes = Vec::from(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
+    let processes =
+        Vec::from(["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING)));
     assert_diagnosis(&processes, Verdict::Healthy, ("service", &[]), &[]);
 }
 
@@ -244,7 +260,8 @@ fn memberlists_distinguish_a_paused_process_from_one_that_is_cut_off() {
         processes.iter_mut().for_each(|process| process.readiness = Some(Readiness::Ready));
         finding_keys(&diagnose_processes(&processes))
     };
-    let (keys_if_paused, keys_if_cut_off) = (keys_with_members(&["loki-1", "loki-2", "loki-3"]), keys_with_members(&["loki-3"]));
+    let (keys_if_paused, keys_if_cut_off) =
+        (keys_with_members(&["loki-1", "loki-2", "loki-3"]), keys_with_members(&["loki-3"]));
     assert!(!keys_if_paused.contains(&"split") && keys_if_paused.contains(&"unheard"), "{keys_if_paused:?}");
     assert!(keys_if_cut_off.contains(&"split"), "{keys_if_cut_off:?}");
 }
@@ -299,7 +316,11 @@ fn clock_skew_is_the_top_finding_and_forget_is_not_advised() {
         // The skewed process's response alone doesn't show whose clock is wrong. Heartbeats only reveal skew
         // if they are in the future.
         let partial_diagnosis = diagnose_processes(&[skewed_process]);
-        assert!(partial_diagnosis.verdict != Verdict::Healthy && !finding_keys(&partial_diagnosis).contains(&FORGET_KEY), "{partial_diagnosis:#?}");
+        assert!(
+            partial_diagnosis.verdict != Verdict::Healthy
+                && !finding_keys(&partial_diagnosis).contains(&FORGET_KEY),
+            "{partial_diagnosis:#?}"
+        );
     }
 }
 
@@ -319,8 +340,12 @@ fn forget_is_only_advised_for_dead_processes_and_if_it_helps() {
             unresponsive_process("loki-4", error),
         ]
     };
-    let diagnosis =
-        assert_diagnosis(&with_error(CONNECTION_REFUSED), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[]);
+    let diagnosis = assert_diagnosis(
+        &with_error(CONNECTION_REFUSED),
+        Verdict::Act,
+        ("service", &["loki-3", "loki-4"]),
+        &[],
+    );
     assert_eq!(finding_by_key(&diagnosis, FORGET_KEY).about, ["loki-3", "loki-4"]);
     // A hung process may come back.
     assert_diagnosis(&with_error(TIMED_OUT), Verdict::Act, ("service", &["loki-3", "loki-4"]), &[FORGET_KEY]);
@@ -389,14 +414,26 @@ fn an_entry_that_stays_leaving_counts_as_lost() {
     let processes_with_leaving = |leaving_count: usize| {
         let rows = [("loki-1", "ACTIVE", 3), ("loki-2", "LEAVING", 20), ("loki-3", "LEAVING", 25)];
         let rows = [&rows[..1], &HEALTHY_RING[1..3 - leaving_count], &rows[3 - leaving_count..]].concat();
-        let stopped =
-            rows.iter().filter(|row| row.1 == "LEAVING").map(|row| unresponsive_process(row.0, CONNECTION_REFUSED));
+        let stopped = rows
+            .iter()
+            .filter(|row| row.1 == "LEAVING")
+            .map(|row| unresponsive_process(row.0, CONNECTION_REFUSED));
         let running = rows.iter().filter(|row| row.1 == "ACTIVE").map(|row| process_with_ring(row.0, &rows));
         running.chain(stopped).collect::<Vec<_>>()
     };
-    let diagnosis = assert_diagnosis(&processes_with_leaving(1), Verdict::NoSpare, ("service", &["loki-3"]), &[FORGET_KEY]);
+    let diagnosis = assert_diagnosis(
+        &processes_with_leaving(1),
+        Verdict::NoSpare,
+        ("service", &["loki-3"]),
+        &[FORGET_KEY],
+    );
     assert!(diagnosis.findings[0].why.contains("unregister_on_shutdown"), "{diagnosis:#?}");
-    assert_diagnosis(&processes_with_leaving(2), Verdict::Act, ("service", &["loki-2", "loki-3"]), &[FORGET_KEY]);
+    assert_diagnosis(
+        &processes_with_leaving(2),
+        Verdict::Act,
+        ("service", &["loki-2", "loki-3"]),
+        &[FORGET_KEY],
+    );
 }
 
 #[test]
@@ -414,10 +451,18 @@ fn memberlist_or_metrics_alone_give_a_partial_diagnosis() {
         process.answer.as_mut().unwrap().ring = None;
         process
     };
-    let unresponsive = [unresponsive_process("loki-2", CONNECTION_REFUSED), unresponsive_process("loki-3", CONNECTION_REFUSED)];
+    let unresponsive = [
+        unresponsive_process("loki-2", CONNECTION_REFUSED),
+        unresponsive_process("loki-3", CONNECTION_REFUSED),
+    ];
     let processes = [&[memberlist_only_process(&["loki-1"])], unresponsive.as_slice()].concat();
     assert_diagnosis(&processes, Verdict::Act, ("no-ring", &[]), &[]);
-    assert_diagnosis(&[memberlist_only_process(&["loki-1", "loki-2", "loki-3"])], Verdict::CantTell, ("no-ring", &[]), &[]);
+    assert_diagnosis(
+        &[memberlist_only_process(&["loki-1", "loki-2", "loki-3"])],
+        Verdict::CantTell,
+        ("no-ring", &[]),
+        &[],
+    );
     let metrics_text = "loki_ring_members{name=\"ingester\",state=\"ACTIVE\"} 1\nloki_ring_members{name=\"ingester\",state=\"Unhealthy\"} 2\n";
     let with_metrics = process_with_response("loki-1", "/metrics", "200 OK", metrics_text);
     assert_diagnosis(&[with_metrics], Verdict::Act, ("counted", &[]), &[]);
@@ -448,7 +493,10 @@ fn log_reveals_a_blocked_grpc_port_despite_healthy_pages() {
             &line,
         )
     };
-    assert!(!finding_keys(&diagnose_with_age(900)).contains(&"unreached"), "that was a quarter of an hour ago");
+    assert!(
+        !finding_keys(&diagnose_with_age(900)).contains(&"unreached"),
+        "that was a quarter of an hour ago"
+    );
     assert_top_finding(
         &diagnose_with_age(20),
         Verdict::Act,
@@ -497,7 +545,12 @@ fn view_of_a_querier_does_not_affect_pushes() {
 fn view_that_lags_behind_a_join_is_tolerated() {
     let view_with = |name: &'static str, state: &'static str| {
         let age = if state == "ACTIVE" { 1 } else { 3 };
-        process_with_registration(name, &[HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", state, age)], "loki-3", 5)
+        process_with_registration(
+            name,
+            &[HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", state, age)],
+            "loki-3",
+            5,
+        )
     };
     let processes =
         [view_with("loki-1", "JOINING"), view_with("loki-2", "ACTIVE"), view_with("loki-3", "ACTIVE")];
@@ -545,8 +598,11 @@ fn restart_at_a_new_address_is_not_a_wrong_address() {
     let mut restarted = process_with_ring("loki-3", &rows);
     restarted.host = Some("10.0.0.33:3100".to_owned());
     restarted.readiness = Some(Readiness::NotYet);
-    let diagnosis =
-        diagnose_processes(&[process_with_ring("loki-1", &rows), process_with_ring("loki-2", &rows), restarted]);
+    let diagnosis = diagnose_processes(&[
+        process_with_ring("loki-1", &rows),
+        process_with_ring("loki-2", &rows),
+        restarted,
+    ]);
     assert!(!finding_keys(&diagnosis).contains(&"address"), "{diagnosis:#?}");
 }
 
@@ -562,7 +618,10 @@ fn joining_ingester_only_needs_action_if_it_is_stuck() {
     let single_row = [("loki-1", "JOINING", 2)];
     let mut assumptions = RingAssumptions { is_factor_known: true, ..RingAssumptions::default() };
     assumptions.ring.replication_factor = 1;
-    let verdict_at_age = |secs_ago| diagnose(&[process_with_registration("loki-1", &single_row, "loki-1", secs_ago)], &assumptions).verdict;
+    let verdict_at_age = |secs_ago| {
+        diagnose(&[process_with_registration("loki-1", &single_row, "loki-1", secs_ago)], &assumptions)
+            .verdict
+    };
     assert_eq!([verdict_at_age(5), verdict_at_age(900)], [Verdict::Wait, Verdict::Act]);
 }
 
@@ -590,15 +649,18 @@ fn member_count_confirms_that_an_unresponsive_process_is_down() {
             unresponsive_process("loki-3", "no answer"),
         ])[2]
     };
-    assert_eq!([third_ingester_state(2), third_ingester_state(3)], [ProcessState::Down, ProcessState::Unknown]);
+    assert_eq!(
+        [third_ingester_state(2), third_ingester_state(3)],
+        [ProcessState::Down, ProcessState::Unknown]
+    );
 }
 
 #[test]
 fn missing_and_stopped_heartbeats_get_different_explanations() {
     let rows = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
     let explanation_at_age = |secs_ago| {
-        let processes =
-            ["loki-1", "loki-2", "loki-3"].map(|name| process_with_registration(name, &rows, "loki-3", secs_ago));
+        let processes = ["loki-1", "loki-2", "loki-3"]
+            .map(|name| process_with_registration(name, &rows, "loki-3", secs_ago));
         finding_by_key(&diagnose_processes(&processes), "unheard").why.clone()
     };
     assert_ne!(explanation_at_age(300), explanation_at_age(900));
@@ -624,7 +686,10 @@ fn an_entry_is_only_forgotten_if_nothing_listens_at_its_address() {
 #[test]
 fn first_step_investigates_a_certain_loss_and_confirms_a_suspected_one() {
     let first_command = |rows: &[RingRow]| {
-        diagnose_processes(&["loki-1", "loki-2"].map(|name| process_with_ring(name, rows))).first.command.unwrap()
+        diagnose_processes(&["loki-1", "loki-2"].map(|name| process_with_ring(name, rows)))
+            .first
+            .command
+            .unwrap()
     };
     let rows_with_unhealthy = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
     assert_eq!(first_command(&rows_with_unhealthy), "kubectl -n loki describe pod loki-3");
@@ -639,7 +704,11 @@ fn zone_awareness_is_only_mentioned_if_it_changes_the_outcome() {
     let top_finding_key = |zones: [&str; 5], lost_indexes: &[usize]| {
         let ids = ["loki-1", "loki-2", "loki-3", "loki-4", "loki-5"];
         let row = |index: usize| {
-            if lost_indexes.contains(&index) { (ids[index], "UNHEALTHY", 300) } else { (ids[index], "ACTIVE", 3) }
+            if lost_indexes.contains(&index) {
+                (ids[index], "UNHEALTHY", 300)
+            } else {
+                (ids[index], "ACTIVE", 3)
+            }
         };
         let rows = [0, 1, 2, 3, 4].map(row);
         let running = (0..5).filter(|index| !lost_indexes.contains(index)).map(|index| {

@@ -112,8 +112,9 @@ fn diagnose_random_cluster(seed: u64) -> String {
     for second in (10..scenario.until.0.as_secs()).step_by(13) {
         simulation.run_until(Instant::START + Duration::from_secs(second));
         for (snapshot, queries_all_pods) in snapshots.iter_mut().zip([true, false]) {
-            let is_queried =
-                |pod: u32| queries_all_pods || is_queried.get(pod as usize).is_some_and(|is_selected| *is_selected);
+            let is_queried = |pod: u32| {
+                queries_all_pods || is_queried.get(pod as usize).is_some_and(|is_selected| *is_selected)
+            };
             let processes = query_pods(&mut simulation, is_queried);
             snapshot.add(second, &diagnose(&processes, &assumptions_for(&scenario)));
         }
@@ -146,7 +147,11 @@ fn diagnoses_of_saved_pages_match_their_snapshots() {
         let mut snapshot = DiagnosisSnapshot::default();
         for path in sorted_entries(&folder) {
             let mut file_processes = Vec::new();
-            gather::add_pages(&mut file_processes, file_name(&path), &std::fs::read_to_string(&path).unwrap());
+            gather::add_pages(
+                &mut file_processes,
+                file_name(&path),
+                &std::fs::read_to_string(&path).unwrap(),
+            );
             if !file_processes.is_empty() {
                 snapshot.add(
                     file_name(&path),

@@ -48,7 +48,8 @@ fn saved_pages_are_kept_but_readiness_is_dropped_when_polling() {
     let summarize = |source: &Source| {
         let process = ProcessEvidence::from_source(source, time_at(0)).unwrap();
         let pages = process.answer.unwrap();
-        let has_all_pages = pages.partitions.is_some() && pages.memberlist.is_some() && pages.metrics.is_some();
+        let has_all_pages =
+            pages.partitions.is_some() && pages.memberlist.is_some() && pages.metrics.is_some();
         (has_all_pages, process.readiness)
     };
     assert_eq!(summarize(&source), (true, Some(Readiness::NotYet)));

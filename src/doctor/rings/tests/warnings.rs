@@ -46,5 +46,8 @@ fn warning_from_a_log_appears_once() {
 fn healthy_cluster_has_no_warning() {
     let diagnosis = diagnose_with_third_row(HEALTHY_RING[2]);
     assert_eq!(diagnosis.avoid, None, "{diagnosis:?}");
-    assert_eq!(diagnosis.explanation_for(&diagnosis.findings[0]), diagnosis.findings[0].explanation_and_advice());
+    assert_eq!(
+        diagnosis.explanation_for(&diagnosis.findings[0]),
+        diagnosis.findings[0].explanation_and_advice()
+    );
 }

@@ -4,7 +4,8 @@
 use std::fmt::Write as _;
 
 use super::situations::{
-    HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring, unresponsive_process,
+    HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring,
+    unresponsive_process,
 };
 use crate::base::time::WallTime;
 use crate::doctor::config;
@@ -85,7 +86,10 @@ fn assumptions_come_from_the_config() {
     let (ring, defaults) = (&assumptions.ring, RingAssumptions::from_evidence([].iter(), &[]));
     assert_eq!((ring.replication_factor, assumptions.is_factor_known), (5, true));
     assert_eq!((ring.zone_awareness_enabled, assumptions.is_awareness_known), (true, true));
-    assert_eq!([ring.heartbeat_timeout, assumptions.heartbeat_period].map(|duration| duration.as_secs()), [120, 20]);
+    assert_eq!(
+        [ring.heartbeat_timeout, assumptions.heartbeat_period].map(|duration| duration.as_secs()),
+        [120, 20]
+    );
     assert_eq!((defaults.is_factor_known, defaults.is_awareness_known), (false, false));
 }
 
@@ -149,8 +153,10 @@ fn third_clock_decides_which_of_two_is_wrong() {
     let rows: [RingRow; 2] = [("loki-1", "ACTIVE", 5), ("loki-2", "ACTIVE", 97)];
     // The ring of a process whose clock is 90 seconds behind.
     let skewed_rows: [RingRow; 2] = [("loki-1", "ACTIVE", -85), ("loki-2", "ACTIVE", 7)];
-    let ingesters =
-        [process_with_ring("loki-1", &rows), super::situations::process_with_skew("loki-2", -90, &skewed_rows)];
+    let ingesters = [
+        process_with_ring("loki-1", &rows),
+        super::situations::process_with_skew("loki-2", -90, &skewed_rows),
+    ];
     let blamed_ids = |processes: &[ProcessEvidence]| {
         diagnose(processes, &RingAssumptions::default()).findings[0].about.join(" ")
     };
@@ -159,7 +165,8 @@ fn third_clock_decides_which_of_two_is_wrong() {
     assert_eq!(blamed_ids(&with_distributor), "loki-2");
     // Responses that were fetched live also record the local machine's time, which serves as a third clock.
     let mut fetched_live = ingesters.clone();
-    fetched_live.iter_mut()
+    fetched_live
+        .iter_mut()
         .for_each(|process| process.answer.as_mut().unwrap().at = Some(WallTime::from_unix_secs(NOW)));
     assert_eq!(blamed_ids(&fetched_live), "loki-2");
 }

@@ -253,7 +253,8 @@ impl BasicLifecycler {
             (CasKind::Register, Err(error)) => self.on_register_failed(&error, effects),
             (CasKind::Heartbeat, Ok(())) => self.heartbeat_count += 1,
             (CasKind::Heartbeat, Err(error)) => {
-                let line = self.warn_line("basic_lifecycler.go:527", "failed to heartbeat instance in the ring");
+                let line =
+                    self.warn_line("basic_lifecycler.go:527", "failed to heartbeat instance in the ring");
                 effects.push(line.with_field("ring", self.ring_name()).with_field("err", error).into());
             }
             (CHANGE_TO_LEAVING, result) => {
@@ -303,7 +304,9 @@ impl BasicLifecycler {
 
     /// Runs the loop until there is something to wait for.
     fn run_until_blocked(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        while self.pending_cas.is_none() && matches!(self.phase, BasicLifecyclerPhase::Looping | BasicLifecyclerPhase::Leaving) {
+        while self.pending_cas.is_none()
+            && matches!(self.phase, BasicLifecyclerPhase::Looping | BasicLifecyclerPhase::Leaving)
+        {
             let is_looping = self.phase == BasicLifecyclerPhase::Looping;
             let is_activating = matches!(self.start_up, StartUpState::Activating);
             let cases = [

@@ -22,11 +22,14 @@ impl BasicLifecycler {
         let text =
             if existing.is_some() { "instance found in the ring" } else { "instance not found in the ring" };
         let caller = if existing.is_some() { "basic_lifecycler.go:322" } else { "basic_lifecycler.go:324" };
-        let mut line =
-            self.info_line(caller, text).with_field("instance", id.to_string()).with_field("ring", self.ring_name());
+        let mut line = self
+            .info_line(caller, text)
+            .with_field("instance", id.to_string())
+            .with_field("ring", self.ring_name());
         if let Some(existing) = existing {
-            line =
-                line.with_field("state", existing.state.name()).with_field("tokens", existing.tokens.len().to_string());
+            line = line
+                .with_field("state", existing.state.name())
+                .with_field("tokens", existing.tokens.len().to_string());
             line = line.with_field("registered_at", format_optional_time(existing.registered_timestamp));
             line = line.with_field("last_heartbeat_at", format_optional_time(existing.timestamp));
         }
@@ -79,19 +82,24 @@ impl BasicLifecycler {
         let forget_threshold = HeartbeatHealth::at(ctx.wall, self.config.forget_period());
         let health = HeartbeatHealth::at(ctx.wall, self.config.heartbeat_timeout);
         let should_count_instances = self.config.kind == RingKind::Distributor;
-        let counts_as_healthy = |instance: &InstanceDesc, heartbeat| is_active_and_healthy(instance, heartbeat, health);
+        let counts_as_healthy =
+            |instance: &InstanceDesc, heartbeat| is_active_and_healthy(instance, heartbeat, health);
         let mut edit = RingEdit::default();
         let mut healthy_count =
             usize::from(should_count_instances && !existed && counts_as_healthy(&entry, entry.timestamp));
         for (id, instance, heartbeat) in view.into_iter().flat_map(DescView::iter_with_heartbeats) {
             if forget_threshold.is_recent(heartbeat) {
-                healthy_count += usize::from(should_count_instances && counts_as_healthy(instance, heartbeat));
+                healthy_count +=
+                    usize::from(should_count_instances && counts_as_healthy(instance, heartbeat));
                 continue;
             }
             let text = "auto-forgetting instance from the ring because it is unhealthy for a long time";
-            let line = self.warn_line("basic_lifecycler_delegates.go:147", text).with_field("instance", id.to_string());
+            let line = self
+                .warn_line("basic_lifecycler_delegates.go:147", text)
+                .with_field("instance", id.to_string());
             let line = line.with_field("last_heartbeat", format_unix_time(heartbeat));
-            effects.push(line.with_field("forget_period", duration::format(self.config.forget_period())).into());
+            effects
+                .push(line.with_field("forget_period", duration::format(self.config.forget_period())).into());
             // The instance's own entry is not removed, because this same write refreshes its heartbeat.
             if *id != self.identity.id {
                 edit.remove.push(id.clone());
@@ -109,7 +117,9 @@ impl BasicLifecycler {
         match self.config.kind {
             RingKind::Distributor => {
                 let entries = view.iter_with_heartbeats();
-                entries.filter(|(_, instance, heartbeat)| is_active_and_healthy(instance, *heartbeat, health)).count()
+                entries
+                    .filter(|(_, instance, heartbeat)| is_active_and_healthy(instance, *heartbeat, health))
+                    .count()
             }
             _ => 0,
         }
@@ -153,7 +163,9 @@ impl BasicLifecycler {
         }
         let text = "instance is missing in the ring (e.g. the ring backend storage has been reset), \
                     registering the instance with an updated registration timestamp";
-        effects.push(self.warn_line("basic_lifecycler.go:480", text).with_field("ring", self.ring_name()).into());
+        effects.push(
+            self.warn_line("basic_lifecycler.go:480", text).with_field("ring", self.ring_name()).into(),
+        );
         let read_only_entry = self.own_instance.as_ref().filter(|entry| entry.read_only);
         let entry = InstanceDesc {
             addr: self.identity.addr.clone(),

@@ -108,7 +108,8 @@ impl BasicLifecycler {
             return self.fail_start_up("context canceled".to_owned());
         }
         let backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(1));
-        self.start_up = StartUpState::Waiting { state, poll_timer: Alarm::disabled(LifecyclerTimer::Poll), backoff };
+        self.start_up =
+            StartUpState::Waiting { state, poll_timer: Alarm::disabled(LifecyclerTimer::Poll), backoff };
         // The ring client sees a state change a moment after it is written, usually too late for the first
         // check. The registration (JOINING) is the exception: the client has always seen it by the time both
         // the lifecycler and the client are running.

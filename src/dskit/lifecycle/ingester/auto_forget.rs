@@ -71,7 +71,8 @@ impl AutoForget {
         self.ids_to_forget.clear();
         let Some(view) = view else { return CasDecision::Unchanged };
         let health = HeartbeatHealth::at(ctx.wall, config.heartbeat_timeout);
-        let unhealthy_instances = || view.iter_with_heartbeats().filter(|(.., heartbeat)| !health.is_recent(*heartbeat));
+        let unhealthy_instances =
+            || view.iter_with_heartbeats().filter(|(.., heartbeat)| !health.is_recent(*heartbeat));
         let mut warn =
             |caller, text: String| effects.push(config.kind.log_line(Level::Warn, caller, text).into());
         if unhealthy_instances().any(|(id, ..)| *id == identity.id) {

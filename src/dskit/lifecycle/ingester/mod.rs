@@ -256,7 +256,9 @@ impl IngesterLifecycler {
             CasKind::VerifyTokens => self.verify_tokens(view, ctx, effects),
             CasKind::Unregister => self.unregister(view),
             CasKind::AutoForget => match &mut self.auto_forget {
-                Some(auto_forget) => auto_forget.attempt_cas(&self.config, &self.identity, view, ctx, effects),
+                Some(auto_forget) => {
+                    auto_forget.attempt_cas(&self.config, &self.identity, view, ctx, effects)
+                }
                 None => CasDecision::Unchanged,
             },
         }
@@ -312,9 +314,13 @@ impl IngesterLifecycler {
                 );
             }
             (CasKind::Heartbeat, Err(error)) => {
-                let caller =
-                    if self.phase == IngesterLifecyclerPhase::Looping { "lifecycler.go:605" } else { "lifecycler.go:653" };
-                effects.push(self.error_line(caller, "failed to write to the KV store, sleeping", error).into());
+                let caller = if self.phase == IngesterLifecyclerPhase::Looping {
+                    "lifecycler.go:605"
+                } else {
+                    "lifecycler.go:653"
+                };
+                effects
+                    .push(self.error_line(caller, "failed to write to the KV store, sleeping", error).into());
             }
             (CasKind::VerifyTokens, result) => self.on_verification_done(result, ctx, effects),
             (CasKind::ChangeState(InstanceState::Leaving), result) => {
@@ -326,7 +332,9 @@ impl IngesterLifecycler {
                 self.process_shutdown(ctx, effects);
             }
             (CasKind::ChangeState(_), Err(error)) => {
-                effects.push(self.error_line("lifecycler.go:594", "failed to set state to ACTIVE", error).into());
+                effects.push(
+                    self.error_line("lifecycler.go:594", "failed to set state to ACTIVE", error).into(),
+                );
             }
             (CasKind::Unregister, Ok(())) => {
                 let line = self.info_line("lifecycler.go:665", "instance removed from the KV store");
@@ -377,6 +385,8 @@ impl IngesterLifecycler {
     }
 
     fn error_line(&self, caller: &'static str, message: &'static str, error: String) -> LogLine {
-        self.log_line(Level::Error, caller, message).with_field("ring", self.ring_name()).with_field("err", error)
+        self.log_line(Level::Error, caller, message)
+            .with_field("ring", self.ring_name())
+            .with_field("err", error)
     }
 }

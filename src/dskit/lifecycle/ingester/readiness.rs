@@ -62,8 +62,9 @@ impl IngesterLifecycler {
                 let text = "found an existing instance(s) with a problem in the ring, this instance cannot \
                             become ready until this problem is resolved. The /ring http endpoint on the \
                             distributor (or single binary) provides visibility into the ring.";
-                let line =
-                    self.log_line(Level::Warn, "lifecycler.go:304", text).with_field("ring", self.ring_name());
+                let line = self
+                    .log_line(Level::Warn, "lifecycler.go:304", text)
+                    .with_field("ring", self.ring_name());
                 effects.push(line.with_field("err", error.to_string()).into());
                 error.to_string()
             });

@@ -25,15 +25,19 @@ impl IngesterLifecycler {
         if existing.state == InstanceState::Joining {
             let text = "instance found in ring as JOINING, setting to PENDING";
             effects.push(
-                self.log_line(Level::Warn, "lifecycler.go:739", text).with_field("ring", self.ring_name()).into(),
+                self.log_line(Level::Warn, "lifecycler.go:739", text)
+                    .with_field("ring", self.ring_name())
+                    .into(),
             );
             // dskit changes the state of a copy and returns the ring unchanged.
             return CasDecision::Edit(RingEdit::default());
         }
         let line = self.info_line("lifecycler.go:747", "existing instance found in ring");
+        let line = line
+            .with_field("state", existing.state.name())
+            .with_field("tokens", existing.tokens.len().to_string());
         let line =
-            line.with_field("state", existing.state.name()).with_field("tokens", existing.tokens.len().to_string());
-        let line = line.with_field("ring", self.ring_name()).with_field("readOnly", existing.read_only.to_string());
+            line.with_field("ring", self.ring_name()).with_field("readOnly", existing.read_only.to_string());
         effects.push(line.with_field("readOnlyStateUpdate", format_read_only_update_time(existing)).into());
 
         let mut entry = existing.clone();
@@ -65,7 +69,8 @@ impl IngesterLifecycler {
         let from_file = self.tokens_from_file.clone().filter(|tokens| !tokens.is_empty());
         let Some(tokens) = from_file.filter(|_| self.config.tokens_file_path.is_some()) else {
             let text = "instance not found in ring, adding with no tokens";
-            effects.push(self.info_line("lifecycler.go:721", text).with_field("ring", self.ring_name()).into());
+            effects
+                .push(self.info_line("lifecycler.go:721", text).with_field("ring", self.ring_name()).into());
             return self.put_entry(self.build_entry(Tokens::EMPTY, ctx.wall), view, ctx);
         };
         let line = self.info_line("lifecycler.go:710", "adding tokens from file");
@@ -117,7 +122,9 @@ impl IngesterLifecycler {
             let text = "tokens already exist for this instance - wasn't expecting any!";
             let line = self.log_line(Level::Error, "lifecycler.go:925", text);
             effects.push(
-                line.with_field("num_tokens", ring_tokens.len().to_string()).with_field("ring", self.ring_name()).into(),
+                line.with_field("num_tokens", ring_tokens.len().to_string())
+                    .with_field("ring", self.ring_name())
+                    .into(),
             );
         }
         let tokens = top_up_tokens(
@@ -145,7 +152,9 @@ impl IngesterLifecycler {
             None => {
                 let text = "instance is missing in the ring (e.g. the ring backend storage has been reset), \
                             registering the instance with an updated registration timestamp";
-                effects.push(self.info_line("lifecycler.go:963", text).with_field("ring", self.ring_name()).into());
+                effects.push(
+                    self.info_line("lifecycler.go:963", text).with_field("ring", self.ring_name()).into(),
+                );
                 self.registered_at = ctx.wall.unix_secs();
                 self.tokens.clone()
             }
@@ -168,7 +177,9 @@ impl IngesterLifecycler {
         }
         let missing_count = self.config.num_tokens as i64 - ring_tokens.len() as i64;
         let line = self.info_line("lifecycler.go:820", "generating new tokens");
-        effects.push(line.with_field("count", missing_count.to_string()).with_field("ring", self.ring_name()).into());
+        effects.push(
+            line.with_field("count", missing_count.to_string()).with_field("ring", self.ring_name()).into(),
+        );
         let tokens = top_up_tokens(&ring_tokens, usize::try_from(missing_count).unwrap_or(0), view, ctx.prng);
         self.set_tokens(tokens.clone(), effects);
         CasDecision::Edit(RingEdit::put(&self.identity.id, self.build_entry(tokens, ctx.wall)))

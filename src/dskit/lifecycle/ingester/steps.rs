@@ -21,7 +21,9 @@ enum SelectCase {
 impl IngesterLifecycler {
     /// Handles ready `select` cases until none is left or a compare-and-swap is pending.
     pub(super) fn run_until_blocked(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
-        while self.pending_cas.is_none() && matches!(self.phase, IngesterLifecyclerPhase::Looping | IngesterLifecyclerPhase::ShuttingDown) {
+        while self.pending_cas.is_none()
+            && matches!(self.phase, IngesterLifecyclerPhase::Looping | IngesterLifecyclerPhase::ShuttingDown)
+        {
             let is_looping = self.phase == IngesterLifecyclerPhase::Looping;
             let cases = [
                 (is_looping && self.join_timer.has_fired(), SelectCase::JoinAfter),
@@ -61,7 +63,9 @@ impl IngesterLifecycler {
         if self.state != InstanceState::Joining {
             let line =
                 self.log_line(Level::Error, "lifecycler.go:586", "unexpected state while observing tokens");
-            effects.push(line.with_field("state", self.state.name()).with_field("ring", self.ring_name()).into());
+            effects.push(
+                line.with_field("state", self.state.name()).with_field("ring", self.ring_name()).into(),
+            );
         }
         self.tokens_verified = false;
         self.start_cas(CasKind::VerifyTokens, effects);
@@ -98,7 +102,8 @@ impl IngesterLifecycler {
         self.heartbeat_ticker =
             Alarm::every(LifecyclerTimer::Heartbeat, self.config.heartbeat_period, ctx.now, effects);
         if let Err(error) = self.change_state(InstanceState::Leaving, effects) {
-            effects.push(self.error_line("lifecycler.go:636", "failed to set state to LEAVING", error).into());
+            effects
+                .push(self.error_line("lifecycler.go:636", "failed to set state to LEAVING", error).into());
             self.process_shutdown(ctx, effects);
         }
     }

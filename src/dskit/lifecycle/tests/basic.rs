@@ -88,19 +88,24 @@ fn tokens_are_loaded_from_the_file_unless_the_ring_has_some() {
     let file_tokens = || Some((10..=10).collect());
     let path = || Some("/data/scheduler.tokens".into());
     let mut world = TestWorld::new();
-    let a = world
-        .start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| config.tokens_file_path = path());
+    let a = world.start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| {
+        config.tokens_file_path = path()
+    });
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [10]);
     assert_eq!(world.entry("a").unwrap().registered_timestamp, START_SECS);
     assert_eq!(world.nodes[a].log_messages()[0], "instance not found in the ring");
 
     let mut world = TestWorld::with_entry("a", entry("a", Active, 64, 7..=7));
-    let a = world
-        .start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| config.tokens_file_path = path());
+    let a = world.start_basic_with_file(RingKind::Scheduler, "a", file_tokens(), |config| {
+        config.tokens_file_path = path()
+    });
     world.run_to(0);
     assert_eq!(*world.entry("a").unwrap().tokens, [7]);
-    assert_eq!(world.nodes[a].log_messages()[1], "not loading tokens from file, instance already in the ring");
+    assert_eq!(
+        world.nodes[a].log_messages()[1],
+        "not loading tokens from file, instance already in the ring"
+    );
     assert_eq!(world.nodes[a].tokens_file.as_deref(), Some([7].as_slice()), "the file follows the ring");
 }
 

@@ -192,9 +192,9 @@ impl TestWorld {
             self.now = event.key().0;
             let (node, event) = event.remove();
             match event {
-                TestEvent::Timer(timer) => {
-                    self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_timer(timer, ctx, effects))
-                }
+                TestEvent::Timer(timer) => self.with_lifecycler(node, |lifecycler, ctx, effects| {
+                    lifecycler.on_timer(timer, ctx, effects)
+                }),
                 TestEvent::Flushed => {
                     self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_flushed(ctx, effects))
                 }
@@ -236,48 +236,55 @@ impl TestWorld {
     fn attempt_cas(&mut self, node: usize, cas: CasKind, attempts_made: u32) {
         if let Some(error) = self.store_error {
             let result = Err(error.to_owned());
-            return self
-                .with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_cas_done(cas, result, ctx, effects));
+            return self.with_lifecycler(node, |lifecycler, ctx, effects| {
+                lifecycler.on_cas_done(cas, result, ctx, effects)
+            });
         }
         let desc = self.desc.clone();
         let view = self.key_exists.then(|| DescView::new(&desc));
         let mut decision = CasDecision::Unchanged;
-        self.with_lifecycler(node, |lifecycler, ctx, effects| decision = lifecycler.attempt_cas(cas, view, ctx, effects));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| {
+            decision = lifecycler.attempt_cas(cas, view, ctx, effects)
+        });
         let cas_error = |reason: &str| Err(format!("failed to CAS-update key collectors/ring: {reason}"));
-        let result =
-            match decision {
-                CasDecision::Unchanged => Ok(()),
-                CasDecision::Fail(error) => cas_error(&format!("fn returned error: {error}")),
-                CasDecision::Edit(edit) => {
-                    let mut edited_ring = DescView::new(&desc).to_desc();
-                    if let Some((id, entry)) = edit.put {
-                        edited_ring.ingesters.insert(id, entry);
+        let result = match decision {
+            CasDecision::Unchanged => Ok(()),
+            CasDecision::Fail(error) => cas_error(&format!("fn returned error: {error}")),
+            CasDecision::Edit(edit) => {
+                let mut edited_ring = DescView::new(&desc).to_desc();
+                if let Some((id, entry)) = edit.put {
+                    edited_ring.ingesters.insert(id, entry);
+                }
+                edit.remove.iter().for_each(|id| drop(edited_ring.ingesters.remove(id)));
+                let now = self.wall_time();
+                match self.desc.merge(edited_ring, self.key_exists, now) {
+                    Some(change) => {
+                        self.key_exists = true;
+                        let millis = self.elapsed_millis();
+                        self.writes.extend(
+                            change
+                                .ingesters
+                                .iter()
+                                .map(|(id, entry)| (millis, id.to_string(), entry.state, entry.tokens.len())),
+                        );
+                        Ok(())
                     }
-                    edit.remove.iter().for_each(|id| drop(edited_ring.ingesters.remove(id)));
-                    let now = self.wall_time();
-                    match self.desc.merge(edited_ring, self.key_exists, now) {
-                        Some(change) => {
-                            self.key_exists = true;
-                            let millis = self.elapsed_millis();
-                            self.writes.extend(change.ingesters.iter().map(|(id, entry)| {
-                                (millis, id.to_string(), entry.state, entry.tokens.len())
-                            }));
-                            Ok(())
-                        }
-                        None if attempts_made + 1 == MAX_CAS_ATTEMPTS => cas_error("no change detected"),
-                        None if self.nodes[node].cancelled_cas.contains(&cas) => cas_error("context canceled"),
-                        None => {
-                            return self.schedule(
-                                self.now + CAS_RETRY_DELAY,
-                                node,
-                                TestEvent::Attempt(cas, attempts_made + 1),
-                            );
-                        }
+                    None if attempts_made + 1 == MAX_CAS_ATTEMPTS => cas_error("no change detected"),
+                    None if self.nodes[node].cancelled_cas.contains(&cas) => cas_error("context canceled"),
+                    None => {
+                        return self.schedule(
+                            self.now + CAS_RETRY_DELAY,
+                            node,
+                            TestEvent::Attempt(cas, attempts_made + 1),
+                        );
                     }
                 }
-            };
+            }
+        };
         self.nodes[node].cancelled_cas.remove(&cas);
-        self.with_lifecycler(node, |lifecycler, ctx, effects| lifecycler.on_cas_done(cas, result, ctx, effects));
+        self.with_lifecycler(node, |lifecycler, ctx, effects| {
+            lifecycler.on_cas_done(cas, result, ctx, effects)
+        });
     }
 
     /// Calls `action` on a node's lifecycler and applies the resulting effects.
@@ -288,8 +295,13 @@ impl TestWorld {
     ) {
         let wall_time = self.wall_time();
         let client_view = DescView::new(self.stale_view.as_ref().unwrap_or(&self.desc));
-        let mut ctx =
-            LifecyclerContext { now: self.now, wall: wall_time, prng: &mut self.prng, watched: client_view, known: self.key_exists };
+        let mut ctx = LifecyclerContext {
+            now: self.now,
+            wall: wall_time,
+            prng: &mut self.prng,
+            watched: client_view,
+            known: self.key_exists,
+        };
         let mut effects = Vec::new();
         action(&mut self.nodes[node].lifecycler, &mut ctx, &mut effects);
         let millis = self.elapsed_millis();

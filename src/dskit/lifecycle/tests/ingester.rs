@@ -73,7 +73,8 @@ fn every_write_counts_instances_by_health_and_zone() {
     }
     let a = world.start_ingester("a", |_| {});
     world.run_to(0);
-    let initial_counts = RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
+    let initial_counts =
+        RingCounts { instances: 5, healthy_instances: 3, healthy_instances_in_zone: 1, zones: 3 };
     assert_eq!(world.nodes[a].ingester().ring_counts(), initial_counts);
     world.run_to(5000);
     // By now ingester `a` is ACTIVE, and the heartbeat of `d` has timed out.

@@ -109,7 +109,8 @@ fn a_failed_probe_without_helpers_raises_the_health_score_and_slows_probes() {
     let mut cluster = TestCluster::with_default_config(1, 2);
     cluster.cut(0, 1);
     cluster.run_to(29);
-    let (ping_times, failure_times) = (cluster.event_times(0, is_ping), cluster.event_times(0, is_probe_failure(1)));
+    let (ping_times, failure_times) =
+        (cluster.event_times(0, is_ping), cluster.event_times(0, is_probe_failure(1)));
     assert_eq!([failure_times[0] - ping_times[0], failure_times[1] - ping_times[1]], [5_000, 10_000]);
     assert_eq!(cluster.nodes[0].health_score(), 2);
 }

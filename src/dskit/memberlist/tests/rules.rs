@@ -169,7 +169,10 @@ fn suspicion_of_unknown_or_dead_members_or_old_incarnations_is_ignored() {
     test_node.receive_updates(&[alive(ANN, 2)]).receive_updates(&[suspect(ANN, 1, BOB)]);
     assert_eq!(test_node.state_and_incarnation(ANN), Some((MemberState::Alive, 2)));
     test_node.receive_updates(&[dead(ANN, 2, BOB)]).receive_updates(&[suspect(ANN, 9, BOB)]);
-    assert_eq!((test_node.state_and_incarnation(ANN), test_node.queued_updates()), (Some((MemberState::Dead, 2)), vec![]));
+    assert_eq!(
+        (test_node.state_and_incarnation(ANN), test_node.queued_updates()),
+        (Some((MemberState::Dead, 2)), vec![])
+    );
 }
 
 #[test]

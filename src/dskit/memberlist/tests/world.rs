@@ -83,7 +83,9 @@ impl TestCluster {
 
     /// Handles all events up to `seconds` after the start.
     pub(super) fn run_to(&mut self, seconds: u64) -> &mut Self {
-        while let Some(next) = self.pending_events.first_entry().filter(|next| next.key().0 <= at_secs(seconds)) {
+        while let Some(next) =
+            self.pending_events.first_entry().filter(|next| next.key().0 <= at_secs(seconds))
+        {
             self.now = next.key().0;
             let (node, event) = next.remove();
             let now = self.now;
@@ -164,7 +166,7 @@ impl TestCluster {
                 NodeOutput::PushPull { name, .. } => {
                     let peer = name.0 as usize;
                     self.push_pull(node, peer);
-                    ObservedEvent::PushPull { peer: peer }
+                    ObservedEvent::PushPull { peer }
                 }
                 NodeOutput::LeaveDone => ObservedEvent::LeaveDone,
                 NodeOutput::Note(node_event) => ObservedEvent::NodeEvent(node_event),

@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use cluster::GossipCluster;
 pub use compare::{KsComparison, Percentiles, ks_distance};
-pub use reference::{ReferenceData, ReferenceCase, ReferenceError};
+pub use reference::{ReferenceCase, ReferenceData, ReferenceError};
 
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -133,7 +133,9 @@ fn measure_message_spread(cluster: &mut GossipCluster, prng: &mut Prng, samples:
     cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
     let queued_at = cluster.now();
     cluster.queue_message(prng.index(cluster.node_count()));
-    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| cluster.message_arrivals().len() == cluster.node_count());
+    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| {
+        cluster.message_arrivals().len() == cluster.node_count()
+    });
     let time_to_reach = |index: usize| {
         cluster.message_arrivals().get(index).map_or(MESSAGE_TIMEOUT, |arrival| arrival.since(queued_at))
     };
@@ -146,8 +148,9 @@ fn measure_failure_detection(cluster: &mut GossipCluster, prng: &mut Prng, sampl
     let killed_at = cluster.now();
     cluster.kill(prng.index(cluster.node_count()));
     cluster.run_until(killed_at + KILL_TIMEOUT, GossipCluster::is_dead_everywhere);
-    let since_kill =
-        |event_time: Option<Instant>| event_time.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT);
+    let since_kill = |event_time: Option<Instant>| {
+        event_time.unwrap_or(killed_at + KILL_TIMEOUT).since(killed_at).min(KILL_TIMEOUT)
+    };
     let dead_everywhere_at = cluster.is_dead_everywhere().then_some(cluster.now());
     samples.push(ConvergenceMetric::KillToFirstSuspect, since_kill(cluster.first_suspected_at()));
     samples.push(ConvergenceMetric::KillToFirstDead, since_kill(cluster.first_declared_dead_at()));

@@ -105,7 +105,8 @@ impl RawCase {
         for (((raw_samples, units_per_second), samples), metric) in
             samples_with_units.into_iter().zip(&mut samples).zip(ConvergenceMetric::ALL)
         {
-            let times = raw_samples.samples.iter().map(|time| Duration::try_from_secs_f64(time / units_per_second));
+            let times =
+                raw_samples.samples.iter().map(|time| Duration::try_from_secs_f64(time / units_per_second));
             *samples = times.collect::<Result<_, _>>().unwrap_or_default();
             if samples.is_empty() {
                 return Err(ReferenceError::Samples { index, metric: metric.name() });
@@ -132,7 +133,10 @@ mod tests {
         let reference = parse(&format!("{{\"nodes\":3,{METRICS}}}")).unwrap();
         let case = &reference.cases[0];
         assert_eq!(case.nodes, 3);
-        assert_eq!(case.samples(ConvergenceMetric::MessageToAll), [103_057, 20_000].map(Duration::from_micros));
+        assert_eq!(
+            case.samples(ConvergenceMetric::MessageToAll),
+            [103_057, 20_000].map(Duration::from_micros)
+        );
         assert_eq!(case.samples(ConvergenceMetric::KillToFirstSuspect), [Duration::from_millis(8340)]);
     }
 

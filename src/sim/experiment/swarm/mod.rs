@@ -10,8 +10,8 @@ use std::time::Duration;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::sim::{
-    InvariantChecker, Command, GoDuration, Options, PodGroup, SETTLE_TIME, Scenario, Simulation, SimulationError,
-    StoreKind, TimedCommand,
+    Command, GoDuration, InvariantChecker, Options, PodGroup, SETTLE_TIME, Scenario, Simulation,
+    SimulationError, StoreKind, TimedCommand,
 };
 
 /// The result of one seed.

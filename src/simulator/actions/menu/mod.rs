@@ -90,9 +90,14 @@ fn message_items(message_id: u64, simulation: &Simulation) -> Vec<MenuItem> {
         MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action)
             .disabled_if(disabled_reason)
     };
-    let delay_by = |seconds| MenuAction::Do(vec![Command::Delay { message: message_id, by: GoDuration::secs(seconds) }]);
+    let delay_by =
+        |seconds| MenuAction::Do(vec![Command::Delay { message: message_id, by: GoDuration::secs(seconds) }]);
     vec![
-        item(('x', "Drop it"), "It never arrives.", MenuAction::Do(vec![Command::Drop { message: message_id }])),
+        item(
+            ('x', "Drop it"),
+            "It never arrives.",
+            MenuAction::Do(vec![Command::Drop { message: message_id }]),
+        ),
         item(('1', "1s later"), "It arrives a second later.", delay_by(1)),
         item(('5', "5s later"), "It arrives 5 seconds later.", delay_by(5)),
         item(

@@ -19,7 +19,9 @@ fn network_item(
 }
 
 pub(super) fn link_items(from: u32, to: u32, simulation: &Simulation) -> Vec<MenuItem> {
-    let (Some(from_pod), Some(to_pod)) = (simulation.pods.get(from as usize), simulation.pods.get(to as usize)) else {
+    let (Some(from_pod), Some(to_pod)) =
+        (simulation.pods.get(from as usize), simulation.pods.get(to as usize))
+    else {
         return Vec::new();
     };
     let (from_name, to_name) = (from_pod.name.to_string(), to_pod.name.to_string());

@@ -60,7 +60,12 @@ impl PodMenu<'_> {
         };
         let pause_item = if pod.paused {
             let description = "SIGCONT: it continues where it stopped.";
-            item(('p', "Resume"), description.into(), Harmless, vec![Command::Resume { pod: self.pod_name() }])
+            item(
+                ('p', "Resume"),
+                description.into(),
+                Harmless,
+                vec![Command::Resume { pod: self.pod_name() }],
+            )
         } else {
             let description = "SIGSTOP: like a long garbage collection, or no CPU time.";
             item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.pod_name() }])
@@ -254,7 +259,8 @@ impl PodMenu<'_> {
                 .disabled_if(Some(reason.into()));
         };
         let process: Option<&Process> = serving_pod.process.as_deref();
-        let entry = process.and_then(|process| process.ring_desc(ring)).and_then(|desc| desc.ingesters.get(id));
+        let entry =
+            process.and_then(|process| process.ring_desc(ring)).and_then(|desc| desc.ingesters.get(id));
         let disabled_reason = match (serving_pod.is_up(), serving_pod.paused) {
             (false, _) => Some(format!("{} is down", serving_pod.name)),
             (_, true) => Some(format!("{} is paused", serving_pod.name)),
@@ -269,8 +275,11 @@ impl PodMenu<'_> {
         } else {
             String::new()
         };
-        let command =
-            Command::Forget { via: serving_pod.name.to_string(), ring: ring.name().into(), id: id.to_string() };
+        let command = Command::Forget {
+            via: serving_pod.name.to_string(),
+            ring: ring.name().into(),
+            id: id.to_string(),
+        };
         let description =
             format!("Presses Forget for {id} on the ring page of {}.{reregister_note}", serving_pod.name);
         item(description, vec![command]).disabled_if(disabled_reason)

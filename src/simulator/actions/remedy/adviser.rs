@@ -103,7 +103,8 @@ impl Adviser {
             *self = Self { cluster_state: Some(cluster_state), candidates, best_index, ..Self::default() };
         }
         self.advance_trial(simulation, steps);
-        let remedy_for_selected = self.candidates.iter().find(|remedy| selected_pod.is_some() && remedy.pod == selected_pod);
+        let remedy_for_selected =
+            self.candidates.iter().find(|remedy| selected_pod.is_some() && remedy.pod == selected_pod);
         let best = self.best_index.map(|index| &self.candidates[index]);
         remedy_for_selected.or(best).filter(|remedy| !remedy.commands.is_empty())
     }
@@ -165,7 +166,8 @@ impl Adviser {
         };
         // Stop before the next scheduled command, so that its effect isn't attributed to the remedy.
         let next_command_at = main_events(steps).map(|(at, _)| at).filter(|at| *at > now).min();
-        let deadline = next_command_at.map_or(now + timeout, |next_command_at| next_command_at.min(now + timeout));
+        let deadline =
+            next_command_at.map_or(now + timeout, |next_command_at| next_command_at.min(now + timeout));
         Some(RemedyTrial {
             simulation: trial_simulation,
             probe: HealthProbe::default(),

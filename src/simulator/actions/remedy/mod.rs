@@ -10,7 +10,7 @@ use crate::dskit::ring::InstanceState;
 use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use crate::simulator::run::health_history::is_missing;
 use crate::simulator::story::phrases::store_name;
-use crate::simulator::story::{main_events, ingester_names};
+use crate::simulator::story::{ingester_names, main_events};
 use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::snapshot::observe_ring;
 

@@ -35,8 +35,9 @@ fn offered_label(simulator: &Simulator, selected_pod: Option<u32>) -> String {
     diagram.update(simulator.simulation(), None, Duration::ZERO);
     let mut adviser = Adviser::default();
     loop {
-        let remedy =
-            adviser.advise(&diagram, simulator.simulation(), simulator.current().steps(), selected_pod).cloned();
+        let remedy = adviser
+            .advise(&diagram, simulator.simulation(), simulator.current().steps(), selected_pod)
+            .cloned();
         if !adviser.is_searching() {
             return label_or_empty(remedy);
         }
@@ -114,6 +115,7 @@ fn a_remedy_is_needed_only_if_the_failure_cannot_recover_by_itself() {
         "its first heartbeat is on the way"
     );
     // In this scenario, Kubernetes restarts killed pods.
-    let auto_restarting = run_commands("all-at-once-late-dns", vec![kill_at_60s("loki-1"), kill_at_60s("loki-2")]);
+    let auto_restarting =
+        run_commands("all-at-once-late-dns", vec![kill_at_60s("loki-1"), kill_at_60s("loki-2")]);
     assert_eq!(required_remedy_label(&auto_restarting, auto_restarting.current().steps()), "");
 }

@@ -230,7 +230,8 @@ impl ConditionSearch {
                 }
                 (None, Some(_)) => branch.step(),
             }
-            remaining_budget = remaining_budget.saturating_sub(branch.simulation().total_work() - work_before + 1);
+            remaining_budget =
+                remaining_budget.saturating_sub(branch.simulation().total_work() - work_before + 1);
         }
         SearchProgress::Going
     }
@@ -242,7 +243,8 @@ impl ConditionSearch {
             }
             // Don't simulate an hour of an outage that only the user can end.
             if self.condition == StopCondition::Served
-                && let Some(remedy) = Remedy::for_permanent_failure(timeline.simulation(), timeline.commands())
+                && let Some(remedy) =
+                    Remedy::for_permanent_failure(timeline.simulation(), timeline.commands())
             {
                 return SearchProgress::Nothing(remedy.words);
             }
@@ -274,7 +276,8 @@ impl ConditionSearch {
             // to the budget.
             let check_cost =
                 if self.entries_checked == checked_before { 1 } else { 1 + pod_count * pod_count / 100 };
-            remaining_budget = remaining_budget.saturating_sub(timeline.simulation().total_work() - work_before + check_cost);
+            remaining_budget = remaining_budget
+                .saturating_sub(timeline.simulation().total_work() - work_before + check_cost);
         }
         SearchProgress::Going
     }

@@ -94,7 +94,11 @@ fn watching_process(pod: &Pod) -> Option<&Process> {
 /// The first nanosecond at which a pod's process sees the instance as UNHEALTHY.
 fn expires_at(pod: &Pod, id: &str, simulation: &Simulation) -> Option<Instant> {
     let process = watching_process(pod)?;
-    let entry = process.ring_desc(INGESTER_RING)?.ingesters.get(id).filter(|entry| entry.state != InstanceState::Left)?;
+    let entry = process
+        .ring_desc(INGESTER_RING)?
+        .ingesters
+        .get(id)
+        .filter(|entry| entry.state != InstanceState::Left)?;
     let timeout = process.heartbeat_timeout;
     let last_healthy_nanos =
         WallTime::from_unix_secs(entry.timestamp).unix_nanos() + timeout.as_nanos() as i128;

@@ -7,7 +7,8 @@ use crate::sim::experiment::swarm;
 use crate::sim::{Command, Pod, Scenario, StoreKind, TimedCommand};
 
 fn new_timeline(extra_fields: &str) -> Timeline {
-    Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{extra_fields}}}"#)).unwrap()).unwrap()
+    Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{extra_fields}}}"#)).unwrap())
+        .unwrap()
 }
 
 fn at_secs(secs: u64) -> Instant {
@@ -174,7 +175,8 @@ fn naive_is_stale(simulation: &Simulation, id: &str, at: Instant) -> bool {
     observers(simulation).any(|pod| {
         let process = pod.process.as_ref().unwrap();
         let wall_time: WallTime = simulation.world.clock(process.clock_offset).wall_time_at(at);
-        let entry: Option<&InstanceDesc> = process.ring_desc(INGESTER_RING).and_then(|desc| desc.ingesters.get(id));
+        let entry: Option<&InstanceDesc> =
+            process.ring_desc(INGESTER_RING).and_then(|desc| desc.ingesters.get(id));
         entry.is_some_and(|entry| {
             entry.state != InstanceState::Left
                 && !HeartbeatHealth::at(wall_time, timeout).is_recent(entry.timestamp)
@@ -208,7 +210,9 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
                 agreement_search = ConditionSearch::new(StopCondition::ViewsAgree, &simulation);
             }
             stale_count += u64::from(is_stale);
-            let Some(next_event_at) = simulation.next_event_at().filter(|next| *next < at_secs(400)) else { break };
+            let Some(next_event_at) = simulation.next_event_at().filter(|next| *next < at_secs(400)) else {
+                break;
+            };
             let mut is_stale = is_stale;
             while let Some(deadline) = staleness_search.deadline(&simulation)
                 && simulation.now() < deadline
@@ -218,7 +222,8 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
                 is_stale = staleness_search.check(&simulation).is_some();
                 assert_eq!(is_stale, naive_is_stale(&simulation, &id, deadline), "{}", context(&simulation));
             }
-            let just_before_next = Instant::from_nanos(next_event_at.nanos().max(1) - 1).max(simulation.now());
+            let just_before_next =
+                Instant::from_nanos(next_event_at.nanos().max(1) - 1).max(simulation.now());
             assert_eq!(
                 is_stale,
                 naive_is_stale(&simulation, &id, just_before_next),

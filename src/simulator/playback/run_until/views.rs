@@ -52,7 +52,10 @@ impl AgreementCheck {
         let others = observers[start..].iter().chain(&observers[..start]);
         self.difference =
             others.filter(|(pod, _)| pod.index != reference_pod.index).find_map(|(pod, process)| {
-                let id = first_difference(reference_process.ring_view(INGESTER_RING), process.ring_view(INGESTER_RING))?;
+                let id = first_difference(
+                    reference_process.ring_view(INGESTER_RING),
+                    process.ring_view(INGESTER_RING),
+                )?;
                 let with_version =
                     |pod: &Pod| view_version(simulation, pod.index).map(|version| (pod.index, version));
                 Some(ViewDifference { pods: [with_version(reference_pod)?, with_version(pod)?], id })
@@ -85,7 +88,8 @@ impl ViewDifference {
     fn still_differs(&mut self, simulation: &Simulation) -> bool {
         let [a, b] = self.pods.map(|(pod, _)| simulation.pods.get(pod as usize).and_then(as_observer));
         let (Some((pod_a, process_a)), Some((pod_b, process_b))) = (a, b) else { return false };
-        let differs = match (&self.id, process_a.ring_view(INGESTER_RING), process_b.ring_view(INGESTER_RING)) {
+        let differs = match (&self.id, process_a.ring_view(INGESTER_RING), process_b.ring_view(INGESTER_RING))
+        {
             (None, view_a, view_b) => view_a.is_some() != view_b.is_some(),
             (Some(id), Some(view_a), Some(view_b)) => !view_a.agrees_on(view_b, id),
             (Some(_), ..) => false,

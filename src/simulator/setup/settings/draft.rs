@@ -76,7 +76,8 @@ impl SettingsDraft {
         let after = edit.apply(&before)?;
         if let SettingEdit::Set { path, text } = &edit {
             // Group indices match those of the running cluster only until a group is removed.
-            let with_only_this_edit = if self.removes_groups() { None } else { set(running, path, text).ok() };
+            let with_only_this_edit =
+                if self.removes_groups() { None } else { set(running, path, text).ok() };
             let command = with_only_this_edit
                 .as_ref()
                 .filter(|scenario| *scenario != running)

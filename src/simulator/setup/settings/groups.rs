@@ -32,7 +32,11 @@ pub fn ingester_layout(scenario: &Scenario) -> Option<IngesterLayout> {
         scenario.options.groups.iter().enumerate().filter(|(_, group)| has_ingesters(group));
     let (index, group) = ingester_groups.next()?;
     let zone_count = group.zones.iter().collect::<std::collections::BTreeSet<_>>().len().max(1);
-    ingester_groups.next().is_none().then_some(IngesterLayout { group: index, ingesters: group.count, zones: zone_count })
+    ingester_groups.next().is_none().then_some(IngesterLayout {
+        group: index,
+        ingesters: group.count,
+        zones: zone_count,
+    })
 }
 
 /// The scenario with `ingester_count` ingesters. Nothing changes unless there is a single ingester group.
@@ -49,7 +53,9 @@ pub fn with_zones(scenario: &Scenario, zone_count: usize) -> Result<Scenario, Sc
         return Err(invalid_option("zones", zone_count.to_string(), format!("1 to {MAX_ZONES}")));
     }
     let names = ('a'..='z').take(zone_count).map(|letter| format!("zone-{letter}"));
-    with_ingester_group(scenario, |group| group.zones = if zone_count == 1 { Vec::new() } else { names.collect() })
+    with_ingester_group(scenario, |group| {
+        group.zones = if zone_count == 1 { Vec::new() } else { names.collect() }
+    })
 }
 
 /// The scenario with one more group: three pods of this target, named after the target.

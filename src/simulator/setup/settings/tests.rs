@@ -107,7 +107,8 @@ fn setting_bounds_match_the_simulations_validation() {
             _ => continue,
         };
         let paths_with_dependent_min = ["groups.0.count", "central.latency_max", "network.latency_max"];
-        let paths_with_dependent_max = ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
+        let paths_with_dependent_max =
+            ["central.latency_min", "network.latency_min", "memberlist.min_join_backoff"];
         if !paths_with_dependent_min.contains(&&*path) && path != "memberlist.max_join_backoff" {
             set(&scenario, &path, &min_text).unwrap_or_else(|error| panic!("{path}: {error}"));
         }

@@ -22,7 +22,8 @@ pub fn peek_endpoint(simulation: &mut Simulation, pod: u32, path: &str) -> Respo
 /// serves.
 pub fn endpoint_paths(simulation: &Simulation, pod: u32) -> Vec<String> {
     let process = simulation.pods.get(pod as usize).and_then(|pod| pod.process.as_ref());
-    let mut ring_kinds: Vec<_> = process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
+    let mut ring_kinds: Vec<_> =
+        process.iter().flat_map(|process| &process.rings).map(|slot| slot.kind).collect();
     ring_kinds.sort_by_key(|kind| *kind != RingKind::Ingester);
     let mut paths: Vec<_> = ring_kinds.iter().map(|kind| kind.preset(false).page.to_owned()).collect();
     if paths.is_empty() {

@@ -27,7 +27,8 @@ pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> 
     let now = simulation.now();
     if let Some((target, deadline)) = swim.current_probe() {
         let remaining = format_age(deadline.since(now));
-        section.add_row("Probing", format!("{}, suspect in {remaining} unless it answers", name_text(target)));
+        section
+            .add_row("Probing", format!("{}, suspect in {remaining} unless it answers", name_text(target)));
     }
     let suspects = swim.members().iter().filter(|member| member.state == MemberState::Suspect);
     let suspect_row = |member: &crate::dskit::memberlist::NodeState| {
@@ -91,7 +92,9 @@ fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberli
         "Each update is sent a limited number of times: retransmit_factor times the number of digits in the \
                cluster's size.",
     );
-    let transmits_left = |transmit_count: u32| plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit");
+    let transmits_left = |transmit_count: u32| {
+        plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit")
+    };
     let texts = swim.queued_updates().map(|(update, transmit_count)| {
         format!("{}; {} left", describe_update(update, simulation), transmits_left(transmit_count))
     });
@@ -105,7 +108,9 @@ fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberli
     );
     section.add_row("Ring updates to send", queue_summary);
     let max_transmits = retransmit_limit(retransmit_mult, swim.num_members());
-    let transmits_left = |transmit_count: u32| plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit");
+    let transmits_left = |transmit_count: u32| {
+        plural_without_separators(max_transmits.saturating_sub(transmit_count) as usize, "transmit")
+    };
     let texts = kv.queued_messages().map(|(message, transmit_count)| {
         let ring = simulation.world.rings.get(usize::from(message.key.0)).map_or("?", |kind| kind.name());
         let text = match message.change.ingesters.as_slice() {

@@ -84,7 +84,8 @@ pub(super) fn add_ownership_row(section: &mut InspectorSection, ring: &Ring, ind
     let owned = topology.owned_key_counts().get(index as usize).copied().unwrap_or(0);
     let is_in_same_zone = |other: &usize| topology.zone_of(*other as u32) == topology.zone_of(index);
     let token_count_of = |other: usize| ring.instances()[other].1.tokens.len();
-    let zone_token_count: usize = (0..ring.instances().len()).filter(is_in_same_zone).map(token_count_of).sum();
+    let zone_token_count: usize =
+        (0..ring.instances().len()).filter(is_in_same_zone).map(token_count_of).sum();
     let fair_share_percent = if zone_token_count == 0 {
         0.0
     } else {

@@ -45,13 +45,18 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
         state_phrases.push(format!("{} slower", GoDuration(delay)));
     }
     if let Some((_, _, loss)) = loss {
-        state_phrases.push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
+        state_phrases
+            .push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
     }
     section.add_row("State", state_phrases.join("; ")).set_tone(tone);
     let in_flight = messages_between(simulation, from, to);
     section.add_row(
         "In flight",
-        if in_flight.is_empty() { "nothing".into() } else { plural_without_separators(in_flight.len(), "message") },
+        if in_flight.is_empty() {
+            "nothing".into()
+        } else {
+            plural_without_separators(in_flight.len(), "message")
+        },
     );
     let describe_message = |message: &super::InFlightMessage| {
         let remaining = format_age(message.arrives.since(simulation.now()));

@@ -35,9 +35,11 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
                 (arrival.id, Some(arrival.sender), MessageKind::from_probe(arrival.packet.head).name())
             }
             EventKind::StreamIn(request) => (request.id, Some(request.sender), MessageKind::PushPull.name()),
-            EventKind::StreamBack(response) => {
-                (response.id, find_sent_message(simulation, response.id).map(|sent| sent.from), "push/pull, response")
-            }
+            EventKind::StreamBack(response) => (
+                response.id,
+                find_sent_message(simulation, response.id).map(|sent| sent.from),
+                "push/pull, response",
+            ),
             _ => return None,
         };
         (sender == Some(from)).then_some(InFlightMessage { arrives, id, kind })
@@ -53,9 +55,10 @@ pub fn inspect_message(simulation: &Simulation, id: u64) -> Vec<InspectorSection
     let mut scheduled = simulation.world.scheduler.iter();
     match scheduled.find(|(_, event)| event.what.message_id() == Some(id)) {
         Some((arrives, event)) => in_flight_sections(simulation, id, arrives, event),
-        None => {
-            find_sent_message(simulation, id).map(|sent| past_message_section(simulation, &sent)).into_iter().collect()
-        }
+        None => find_sent_message(simulation, id)
+            .map(|sent| past_message_section(simulation, &sent))
+            .into_iter()
+            .collect(),
     }
 }
 

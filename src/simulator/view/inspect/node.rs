@@ -50,17 +50,14 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     };
     section.add_row("Process", state).set_tone(tone);
     let start_count = pod.epoch;
-    section.add_row("Started", plural_without_separators(start_count as usize, "time")).set_tone(if start_count > 1 {
-        RowTone::Warn
-    } else {
-        RowTone::Plain
-    });
+    section
+        .add_row("Started", plural_without_separators(start_count as usize, "time"))
+        .set_tone(if start_count > 1 { RowTone::Warn } else { RowTone::Plain });
     let readiness = if pod.ready { "ready" } else { "not ready" };
     let tone = if pod.ready { RowTone::Good } else { RowTone::Warn };
-    section
-        .add_row("Readiness", readiness)
-        .set_tone(tone)
-        .set_help("What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that.");
+    section.add_row("Readiness", readiness).set_tone(tone).set_help(
+        "What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that.",
+    );
     if let Some(process) = pod.process.as_deref() {
         let (tone, response) = if pod.paused {
             (RowTone::Bad, "no answer: the process is paused".to_owned())
@@ -184,7 +181,10 @@ fn storage_section(pod: &Pod) -> InspectorSection {
         format!("{} to be replayed", plural_without_separators(pod.wal_record_count(), "record")),
     );
     for (kind, tokens) in &pod.tokens {
-        section.add_row(format!("{} tokens file", kind.name()), plural_without_separators(tokens.len(), "token"));
+        section.add_row(
+            format!("{} tokens file", kind.name()),
+            plural_without_separators(tokens.len(), "token"),
+        );
     }
     if pod.disk_full {
         section.add_row("Disk", "full: it cannot write its WAL or tokens").set_tone(RowTone::Bad);

@@ -45,7 +45,8 @@ pub fn summary_section(
     }
     if let Some((ring, now, index)) = entry {
         let owned_key_count = ring.topology().owned_key_counts().get(index as usize).copied().unwrap_or(0);
-        section.add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned_key_count))));
+        section
+            .add_row("owns", format!("{} of the ring", format_percent(ownership_percent(owned_key_count))));
         section.add_row("last heartbeat", format_relative_time(ring.instance(index).timestamp, now));
     }
     section

@@ -222,7 +222,10 @@ fn a_link_shows_both_directions() {
     let slow_down = Command::Clog { from: "loki-1".into(), to: "loki-0".into(), delay: GoDuration::secs(2) };
     timeline.apply(slow_down).unwrap();
     timeline.seek(at_secs(61));
-    assert_eq!(titles.map(|title| link_state(&timeline, title)), ["cut: nothing gets through", "open; 2s slower"]);
+    assert_eq!(
+        titles.map(|title| link_state(&timeline, title)),
+        ["cut: nothing gets through", "open; 2s slower"]
+    );
 }
 
 #[test]

@@ -99,7 +99,8 @@ fn member_differences(pod: &Pod, process: &Process, simulation: &Simulation) -> 
     let node_name_of = |other: &Pod| {
         other.process.as_ref().and_then(|process| process.swim.as_ref()).map(|swim| swim.name())
     };
-    let mut running_nodes: Vec<_> = others.filter_map(|other| Some((node_name_of(other)?, &other.name))).collect();
+    let mut running_nodes: Vec<_> =
+        others.filter_map(|other| Some((node_name_of(other)?, &other.name))).collect();
     running_nodes.sort();
     for (node, name) in &running_nodes {
         match swim.member(*node).map(|member| member.state) {

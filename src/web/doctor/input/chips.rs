@@ -38,7 +38,9 @@ pub(crate) fn auto_close_cards() {
             let _ = card.remove_attribute("open");
         }
     };
-    listen_on_window(ev::click, move |event| close_other_cards(event.target().and_then(|target| target.dyn_into().ok())));
+    listen_on_window(ev::click, move |event| {
+        close_other_cards(event.target().and_then(|target| target.dyn_into().ok()))
+    });
     listen_on_window(ev::keydown, move |event| {
         if event.key() == "Escape" {
             close_other_cards(None);
@@ -72,7 +74,8 @@ pub(crate) fn InputList() -> impl IntoView {
     // A single extra chip takes no more space than the "Show all" button, so it doesn't collapse the list.
     let secondary_count =
         move || processes.with(|entries| entries.iter().filter(|(_, is_secondary)| *is_secondary).count());
-    let is_collapsible = Memo::new(move |_| chip_count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
+    let is_collapsible =
+        Memo::new(move |_| chip_count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
     view! {
         <ul class="chips" class:folded=move || is_collapsed.get() && is_collapsible.get() id="sources" aria-label="Inputs">
             <For each=move || processes.get() key=|entry| *entry

@@ -222,7 +222,10 @@ impl ClusterSession {
         self.tracked_sources.maybe_update(|sources| {
             let removed: Vec<_> =
                 sources.extract_if(.., |tracked| should_remove(tracked.id, tracked.is_example)).collect();
-            removed.iter().filter_map(|tracked| tracked.abort_controller.as_ref()).for_each(AbortController::abort);
+            removed
+                .iter()
+                .filter_map(|tracked| tracked.abort_controller.as_ref())
+                .for_each(AbortController::abort);
             !removed.is_empty()
         });
         let first_id =

@@ -43,8 +43,11 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
         let is_other_field = target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA"))
             && !is_main_field;
-        let main_field_has_text = is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
-        let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !main_field_has_text) else { return };
+        let main_field_has_text =
+            is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
+        let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !main_field_has_text) else {
+            return;
+        };
         if let Some(files) = data.files().filter(|files| files.length() > 0) {
             event.prevent_default();
             session.add_files(&files);

@@ -94,7 +94,8 @@ impl ClusterSession {
         let origin = pages.origin.take().unwrap_or_default();
         let name =
             if origin.is_empty() { name.to_owned() } else { address::display_name(&origin).to_owned() };
-        let address_for = |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
+        let address_for =
+            |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
         let ingester_ring = pages.ring.take().map(|page| (name.clone(), address_for("/ring"), page));
         let other_rings = pages.others.drain(..).map(|other| match other.kind {
             // The path in the address identifies the ring.
@@ -111,8 +112,8 @@ impl ClusterSession {
         }
         if !pages.is_empty() || readiness.is_some() {
             let id = first_id.or_else(|| self.find_by_origin(&name, &origin));
-            let id =
-                id.unwrap_or_else(|| self.add_source(Source::new(&name, &address_for(""), SourceKind::Given)));
+            let id = id
+                .unwrap_or_else(|| self.add_source(Source::new(&name, &address_for(""), SourceKind::Given)));
             self.update_source(id, |tracked| {
                 tracked.source.memberlist = pages.memberlist.or(tracked.source.memberlist.take());
                 tracked.source.has_no_memberlist |= pages.has_no_memberlist;
@@ -130,7 +131,9 @@ impl ClusterSession {
         let new_has_ring = self.update_source(first_id, has_ring) == Some(true);
         let should_stay_selected =
             |tracked: &mut TrackedSource| has_ring(tracked) && (tracked.poller.is_some() || !new_has_ring);
-        if self.selected_source_id.get_untracked().and_then(|id| self.update_source(id, should_stay_selected)) != Some(true) {
+        if self.selected_source_id.get_untracked().and_then(|id| self.update_source(id, should_stay_selected))
+            != Some(true)
+        {
             self.selected_source_id.set(Some(first_id));
         }
         self.notify_sources();
@@ -145,7 +148,8 @@ impl ClusterSession {
                 "" => has_name(tracked, name),
                 address => *tracked.source.address == *address,
             };
-            let last = tracked.source.history.latest_frame().filter(|_| is_same_source).map(|last| last.to_page());
+            let last =
+                tracked.source.history.latest_frame().filter(|_| is_same_source).map(|last| last.to_page());
             let is_newer = last.as_ref().is_none_or(|last| last.could_precede(page));
             let is_older = || last.as_ref().is_some_and(|last| page.could_precede(last));
             (is_same_source && (is_newer || is_older())).then_some((tracked.id, is_newer))
@@ -172,7 +176,9 @@ impl ClusterSession {
 
     fn add_recording(self, name: &str, text: &str) -> Result<(), String> {
         let max_heartbeat_gap = max_heartbeat_gap_for(self.heartbeat_timeout());
-        for source in recording::parse(text, max_heartbeat_gap).map_err(|error| format!("{name}: {error}."))? {
+        for source in
+            recording::parse(text, max_heartbeat_gap).map_err(|error| format!("{name}: {error}."))?
+        {
             let id = self.add_source(source.into());
             if self.selected_source_id.get_untracked().is_none() {
                 self.selected_source_id.set(Some(id));

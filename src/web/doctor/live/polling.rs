@@ -112,7 +112,8 @@ impl ClusterSession {
 
     /// Fetches a source immediately, without waiting for its next poll.
     pub(crate) fn refresh(self, id: u32) {
-        let refresh_poller = |tracked: &mut TrackedSource| Some(tracked.poller.as_mut()?.refresh(monotonic_now()));
+        let refresh_poller =
+            |tracked: &mut TrackedSource| Some(tracked.poller.as_mut()?.refresh(monotonic_now()));
         if self.update_source(id, refresh_poller).flatten() == Some(PollAction::Fetch) {
             self.fetch_source(id);
         }
@@ -200,7 +201,11 @@ impl ClusterSession {
                             // Assume that the server generated the response halfway through the request.
                             let half_latency_nanos =
                                 i64::try_from(response.latency.as_nanos() / 2).unwrap_or(0);
-                            tracked.source.history.record(received_at.add_nanos(-half_latency_nanos), &page, max_heartbeat_gap);
+                            tracked.source.history.record(
+                                received_at.add_nanos(-half_latency_nanos),
+                                &page,
+                                max_heartbeat_gap,
+                            );
                             None
                         }
                         Err(error) => {
@@ -274,7 +279,10 @@ impl ClusterSession {
     /// Cancels the requests in flight, when the user leaves the page.
     pub(crate) fn abort_all_requests(self) {
         self.tracked_sources.with_untracked(|sources| {
-            sources.iter().filter_map(|tracked| tracked.abort_controller.as_ref()).for_each(AbortController::abort);
+            sources
+                .iter()
+                .filter_map(|tracked| tracked.abort_controller.as_ref())
+                .for_each(AbortController::abort);
         });
     }
 

@@ -34,7 +34,8 @@ impl TimelineState {
     /// plus a margin.
     fn visible_window(&self) -> TimeWindow {
         let end = self.history.explored.max(Instant::from_nanos(30_000_000_000));
-        self.zoom_window.unwrap_or(TimeWindow { from: Instant::START, to: end + end.since(Instant::START) / 20 })
+        self.zoom_window
+            .unwrap_or(TimeWindow { from: Instant::START, to: end + end.since(Instant::START) / 20 })
     }
 
     /// The time at position `x`; `None` for the right end, which means the present.
@@ -58,8 +59,9 @@ impl TimelineState {
             }
             Some(Hover::Milestone(index)) => {
                 let milestone = self.history.milestones.get(index);
-                milestone
-                    .map_or(String::new(), |milestone| format!("{} {}", format_time(milestone.at), milestone.text))
+                milestone.map_or(String::new(), |milestone| {
+                    format!("{} {}", format_time(milestone.at), milestone.text)
+                })
             }
             _ => String::new(),
         }

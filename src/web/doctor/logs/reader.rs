@@ -96,8 +96,10 @@ pub(crate) async fn unpack_archive(name: String, blob: Blob) -> Result<Vec<(Stri
         return Ok(vec![(name, blob)]);
     }
     // Read one byte beyond the limit, so that `unpack` can detect an oversized archive.
-    let archive_bytes = read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0)).await;
-    let files = archive::unpack(&archive_bytes.unwrap_or_default()).map_err(|error| format!("{name}: {error}."))?;
+    let archive_bytes =
+        read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0)).await;
+    let files =
+        archive::unpack(&archive_bytes.unwrap_or_default()).map_err(|error| format!("{name}: {error}."))?;
     let to_named_blob = |ArchivedFile { name: inner_name, bytes }: ArchivedFile| {
         let parts = js_sys::Array::of1(&Uint8Array::from(&*bytes));
         Some((format!("{name}/{inner_name}"), Blob::new_with_u8_array_sequence(&parts).ok()?))

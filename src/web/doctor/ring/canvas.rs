@@ -46,8 +46,8 @@ impl ViewportState {
             let home_camera = displayed.diagram.home_camera(size);
             let mut camera = self.camera.unwrap_or(home_camera);
             if let Some(animation) = self.animation {
-                let progress =
-                    ((browser::performance_now() - animation.started_at_ms) / ANIMATION_MILLIS).clamp(0.0, 1.0);
+                let progress = ((browser::performance_now() - animation.started_at_ms) / ANIMATION_MILLIS)
+                    .clamp(0.0, 1.0);
                 let eased = 1.0 - (1.0 - progress) * (1.0 - progress);
                 camera = animation.from.interpolate(&animation.to, eased);
                 if progress >= 1.0 {
@@ -123,7 +123,8 @@ impl RingCanvas {
             let arc = token.and_then(|position| displayed.diagram.arc_at(position));
             let selected_key = arc.map(|arc| f64::from(arc.token) - arc.keys as f64 / 2.0);
             let stream_key = displayed.diagram.traced_key().map(f64::from);
-            let points = [selected_key, stream_key].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
+            let points =
+                [selected_key, stream_key].into_iter().flatten().map(|key| camera.point_at(key, 0.0));
             points.into_iter().find(|&point| camera.size().contains(point, 0.0))
         })?
     }

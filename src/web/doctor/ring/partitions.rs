@@ -57,7 +57,8 @@ pub(crate) fn Partitions() -> impl IntoView {
 fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<PartitionsView> {
     let partitions = sources.iter().find_map(|source| source.partitions.as_deref())?;
     let ingester_sources = sources.iter().filter(|source| !source.has_other_ring());
-    let latest_frame = ingester_sources.filter_map(|source| source.history.latest_frame()).max_by_key(|frame| frame.at);
+    let latest_frame =
+        ingester_sources.filter_map(|source| source.history.latest_frame()).max_by_key(|frame| frame.at);
     let heartbeat_timeout = settings.to_config().0.heartbeat_timeout;
     let ring = latest_frame.map(|frame| {
         let config = RingConfig { heartbeat_timeout, ..RingConfig::default() };
@@ -67,7 +68,9 @@ fn build_view(sources: &[&Source], settings: &RingSettings) -> Option<Partitions
     if let Some(labels) = Labels::parse(&settings.labels).ok().filter(|_| settings.has_custom_stream()) {
         let pushed_labels = if settings.service_name { with_service_name(&labels) } else { labels.clone() };
         let partition_ring = PartitionRing::new(partitions.iter().cloned());
-        if let Ok(partition) = trace_partition(&partition_ring, None, &settings.tenant, &pushed_labels, 0).partition {
+        if let Ok(partition) =
+            trace_partition(&partition_ring, None, &settings.tenant, &pushed_labels, 0).partition
+        {
             view.set_traced_stream(&labels.to_string(), partition);
         }
     }

@@ -158,7 +158,8 @@ impl RingCanvas {
 
     fn step_instance(self, step: i64) {
         let session = self.session;
-        let instance_count = session.with_ring_untracked(|displayed| displayed.rows.len()).unwrap_or(0) as i64;
+        let instance_count =
+            session.with_ring_untracked(|displayed| displayed.rows.len()).unwrap_or(0) as i64;
         if instance_count == 0 {
             return;
         }

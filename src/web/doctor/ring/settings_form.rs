@@ -85,7 +85,8 @@ pub(crate) fn SettingTextInput(
     #[prop(optional)]
     error_id: &'static str,
     /// Returns the field's current error message, if any.
-    #[prop(default = |_| None)] error: fn(ClusterSession) -> Option<String>,
+    #[prop(default = |_| None)]
+    error: fn(ClusterSession) -> Option<String>,
 ) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let error_message = Memo::new(move |_| error(session));

@@ -17,7 +17,8 @@ pub(crate) fn TokenTable() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let selected_instance = Memo::new(move |_| session.focus.with(|focus| focus.instance));
     let tokens = Memo::new(move |_| {
-        let tokens = session.with_ring(|displayed| token_positions(displayed, selected_instance.get()?)).flatten();
+        let tokens =
+            session.with_ring(|displayed| token_positions(displayed, selected_instance.get()?)).flatten();
         Arc::new(tokens.unwrap_or_default())
     });
     let title = move || {

@@ -105,7 +105,11 @@ fn trace_result_view(
 }
 
 /// Renders an instance that the walk found.
-fn replica_view(displayed: &DisplayedRing, candidate: &Candidate, replica_number: usize) -> impl IntoView + use<> {
+fn replica_view(
+    displayed: &DisplayedRing,
+    candidate: &Candidate,
+    replica_number: usize,
+) -> impl IntoView + use<> {
     let ring = displayed.ring();
     let zone = &ring.instance(candidate.instance).zone;
     let state = displayed.rows[candidate.instance as usize].state;

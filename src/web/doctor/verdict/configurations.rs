@@ -36,7 +36,8 @@ fn ConfigSection(part: NamedConfigReport, id: String) -> impl IntoView {
     let flavour = report.flavour.title();
     let run = config::build_scenario(&report).map_err(|error| error.to_string());
     let (intro, counts_text) = (format!("{flavour}."), format_finding_counts(&report.findings));
-    let findings = report.findings.into_iter().map(|finding| config_finding_view(&name, finding)).collect_view();
+    let findings =
+        report.findings.into_iter().map(|finding| config_finding_view(&name, finding)).collect_view();
     view! {
         <details class="fold" id=section_id data-testid="config-part">
             <summary><span>"What "<bdi>{name}</bdi>" says: "{counts_text}</span></summary>

@@ -82,7 +82,13 @@ impl ClusterSession {
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (diagnosis, contradictions) = (result.situation, result.together);
-        Some(PageDiagnosis { diagnosis, contradictions, settings_note, process_states: states_by_instance, has_wrong_clock })
+        Some(PageDiagnosis {
+            diagnosis,
+            contradictions,
+            settings_note,
+            process_states: states_by_instance,
+            has_wrong_clock,
+        })
     }
 
     /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their

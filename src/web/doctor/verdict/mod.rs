@@ -246,8 +246,11 @@ pub(super) fn ReportButtons() -> impl IntoView {
             &InputsReport { log: log_report, configs, together: contradictions },
         )
     };
-    let copy_report =
-        move |_| session.page.copy_to_clipboard(report_text(), "Save the report instead, or select the text and copy it.");
+    let copy_report = move |_| {
+        session
+            .page
+            .copy_to_clipboard(report_text(), "Save the report instead, or select the text and copy it.")
+    };
     let save_report = move |_| browser::download("ringside-report.md", &report_text(), "text/markdown");
     let is_disabled = move || !has_diagnosis.get();
     view! {

@@ -72,7 +72,9 @@ impl<T: 'static> CanvasHandle<T> {
             let surface = surface.as_mut()?;
             let size = surface.fit_to_element()?;
             let mut is_animating = false;
-            self.with_content(|content| surface.paint(|scene| is_animating = (self.paint)(content, size, scene)));
+            self.with_content(|content| {
+                surface.paint(|scene| is_animating = (self.paint)(content, size, scene))
+            });
             Some(is_animating)
         });
         if needs_frame.flatten() == Some(true) {

@@ -61,7 +61,8 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     let request_and_response = throttled_response(session, target_pod, path);
     let text_memo = move |selector: fn(&ResponseView) -> String| {
         Memo::new(move |_| {
-            request_and_response.with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, selector))
+            request_and_response
+                .with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, selector))
         })
     };
     let status = text_memo(|response_view| response_view.status.clone());

@@ -22,7 +22,9 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
     let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
     let items = Memo::new(move |_| {
         let observer = session.observer.get();
-        session.with_tracked(|state| menu_for(target, observer, state.simulator.simulation())).unwrap_or_default()
+        session
+            .with_tracked(|state| menu_for(target, observer, state.simulator.simulation()))
+            .unwrap_or_default()
     });
     let groups = Memo::new(move |_| items.with(|items| group_items(items)));
     let hovered_index = RwSignal::new(None::<usize>);
@@ -53,7 +55,9 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
     };
     let on_key_down = move |event: KeyboardEvent| handle_key(&event, list_ref, items, run_item);
     let on_close = Callback::new(move |was_submitted: bool| {
-        if let (Some(list_element), Some((index, _))) = (list_ref.get_untracked(), open_prompt.get_untracked()) {
+        if let (Some(list_element), Some((index, _))) =
+            (list_ref.get_untracked(), open_prompt.get_untracked())
+        {
             focus_first(&list_element, &format!("[data-place='{index}']"));
         }
         open_prompt.set(None);

@@ -179,10 +179,12 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
             session.mark_changed();
         }
     };
-    let current_steps = move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
+    let current_steps =
+        move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let parsed = script::parse(time_text.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
+        let parsed =
+            script::parse(time_text.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
         match parsed {
             Err(error) => error_message.set(Some(error.to_string())),
             Ok(new_step) => {

@@ -25,8 +25,9 @@ struct PlaybackState {
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let playback =
-        Memo::new(move |_| session.with_tracked(|state| playback_state(&state.simulator)).unwrap_or_default());
+    let playback = Memo::new(move |_| {
+        session.with_tracked(|state| playback_state(&state.simulator)).unwrap_or_default()
+    });
     let icon_button = move |action: UiAction, icon: Icon, label: &'static str, shortcut: &'static str| {
         view! {
             <button type="button" class="icon" aria-label=label title=format!("{label} ({shortcut})")

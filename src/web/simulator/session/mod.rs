@@ -207,9 +207,9 @@ impl SimulatorSession {
         let started_at = browser::performance_now();
         self.with(|state| {
             state.simulator.seek(at);
-            state
-                .simulator
-                .advance_frame(Duration::ZERO, || browser::performance_now() - started_at < OPENING_BUDGET_MILLIS);
+            state.simulator.advance_frame(Duration::ZERO, || {
+                browser::performance_now() - started_at < OPENING_BUDGET_MILLIS
+            });
             state.simulator.clock.playing = autoplay && !browser::prefers_reduced_motion();
             state.is_opening = true;
             // Take a snapshot right away, so that panels created next don't report a missing ring.
@@ -355,7 +355,8 @@ impl SimulatorSession {
         let started_at = browser::performance_now();
         let outcome = self.with(|state| {
             state.is_frame_scheduled = false;
-            let elapsed_millis = state.last_frame_at.map_or(16.0, |last| started_at - last).clamp(0.0, 1_000.0);
+            let elapsed_millis =
+                state.last_frame_at.map_or(16.0, |last| started_at - last).clamp(0.0, 1_000.0);
             if state.last_frame_at.is_none() {
                 state.last_painted_at = started_at;
             }
@@ -481,7 +482,9 @@ impl SimulatorState {
         let mut can_skip_snapshot = is_recent
             && self.snapshot.nodes.len() > LARGE_CLUSTER_PODS
             && self.simulator.compared().is_none();
-        self.for_each_pane(|pane, content| can_skip_snapshot = can_skip_snapshot && pane.update_traffic(content));
+        self.for_each_pane(|pane, content| {
+            can_skip_snapshot = can_skip_snapshot && pane.update_traffic(content)
+        });
         if can_skip_snapshot {
             self.snapshot.now = self.simulator.now();
             collect_messages(self.simulator.simulation(), self.message_window(), &mut self.snapshot.messages);

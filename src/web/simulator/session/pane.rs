@@ -137,7 +137,12 @@ impl Pane {
         }
         tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
         let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
-        self.cluster_diagram.update_from_merged_ring(merged_ring, simulation, snapshot.observer, message_window);
+        self.cluster_diagram.update_from_merged_ring(
+            merged_ring,
+            simulation,
+            snapshot.observer,
+            message_window,
+        );
     }
 
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.

@@ -95,7 +95,13 @@ impl SettingsPanelContext {
                 draft.set(SettingsDraft::default());
             }
         });
-        Self { session, draft, cluster_settings, search_query: RwSignal::default(), only_changed: RwSignal::new(false) }
+        Self {
+            session,
+            draft,
+            cluster_settings,
+            search_query: RwSignal::default(),
+            only_changed: RwSignal::new(false),
+        }
     }
 
     pub(crate) fn with<T: Default>(self, read: impl FnOnce(&ClusterSettings) -> T) -> T {

@@ -24,7 +24,8 @@ pub(crate) fn SettingField(
     let label = label.unwrap_or(setting.label);
     let id = format!("lab-field-{}", NEXT_FIELD_ID.fetch_add(1, Ordering::Relaxed));
     let path = StoredValue::new(path);
-    let edited_text = move |cluster: &ClusterSettings| path.with_value(|path| cluster.edited_values.text(path));
+    let edited_text =
+        move |cluster: &ClusterSettings| path.with_value(|path| cluster.edited_values.text(path));
     let value = Memo::new(move |_| panel.with(edited_text));
     let running_value =
         Memo::new(move |_| panel.with(|cluster| path.with_value(|path| cluster.running_values.text(path))));
@@ -37,7 +38,8 @@ pub(crate) fn SettingField(
         is_valid
     };
     let is_changed = Memo::new(move |_| value.with(|value| value != setting.default));
-    let awaits_restart = Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
+    let awaits_restart =
+        Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
     let is_visible = Memo::new(move |_| path.with_value(|path| panel.is_visible(path, setting)));
     let default_text = if setting.default.is_empty() { "nothing" } else { setting.default };
     let applies_live = path.with_value(|path| can_change_live(path));
@@ -148,7 +150,8 @@ fn SubsetInput(
 ) -> impl IntoView {
     let is_selected = move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
     let set_selected = move |choice: &'static str, is_checked: bool| {
-        let is_included = |item: &&&str| if **item == choice { is_checked } else { untrack(|| is_selected(item)) };
+        let is_included =
+            |item: &&&str| if **item == choice { is_checked } else { untrack(|| is_selected(item)) };
         let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
         submit.run(items.join(", "));
     };

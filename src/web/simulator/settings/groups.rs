@@ -23,10 +23,12 @@ pub(crate) fn IngesterFields() -> impl IntoView {
     let is_help_open = RwSignal::new(false);
     let on_zones_change = move |event: leptos::ev::Event| {
         let text = event_target_value(&event);
-        let path = ingester_group.get_untracked().map(|group| format!("groups.{group}.zones")).unwrap_or_default();
+        let path =
+            ingester_group.get_untracked().map(|group| format!("groups.{group}.zones")).unwrap_or_default();
         let zones_text = match text.trim().parse::<usize>() {
             Ok(requested_zones) => panel.with_untracked(|cluster| {
-                let rezoned = settings::with_zones(&cluster.edited, requested_zones).map_err(|error| error.to_string());
+                let rezoned =
+                    settings::with_zones(&cluster.edited, requested_zones).map_err(|error| error.to_string());
                 Some(rezoned.map(|scenario| settings::SettingValues::from_scenario(&scenario).text(&path)))
             }),
             Err(_) => Some(Err(format!("{text:?} is not a number of zones; expected 1 to 26"))),
@@ -85,15 +87,16 @@ fn PresetSizeButtons(path: String) -> impl IntoView {
 pub(crate) fn GroupList() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let group_count = Memo::new(move |_| panel.with(|cluster| cluster.edited.options.groups.len()));
-    let has_match = move || {
-        settings::group_settings().iter().any(|setting| setting.matches_query(&panel.search_text()))
-    };
+    let has_match =
+        move || settings::group_settings().iter().any(|setting| setting.matches_query(&panel.search_text()));
     let target_name = RwSignal::new("querier".to_owned());
     let error_message = RwSignal::new(None::<String>);
     let add_group = move |_| {
-        let chosen_target =
-            Target::ALL.into_iter().find(|candidate| target_name.with_untracked(|name| candidate.name() == name));
-        error_message.set(chosen_target.and_then(|target| panel.apply_edit(SettingEdit::AddGroup(target)).err()));
+        let chosen_target = Target::ALL
+            .into_iter()
+            .find(|candidate| target_name.with_untracked(|name| candidate.name() == name));
+        error_message
+            .set(chosen_target.and_then(|target| panel.apply_edit(SettingEdit::AddGroup(target)).err()));
     };
     view! {
         <div class:gone=move || panel.is_filtering() && !has_match()>
@@ -137,7 +140,8 @@ fn GroupView(group_index: usize) -> impl IntoView {
             })
             .unwrap_or_default()
     });
-    let has_several_groups = Memo::new(move |_| panel.with(|cluster| cluster.edited.options.groups.len() > 1));
+    let has_several_groups =
+        Memo::new(move |_| panel.with(|cluster| cluster.edited.options.groups.len() > 1));
     let error_message = RwSignal::new(None::<String>);
     let remove_group = move |_| {
         let edit = SettingEdit::RemoveGroup { number: group_index, name: name.get_untracked() };

@@ -26,8 +26,9 @@ pub(crate) fn LokiYamlSection() -> impl IntoView {
 fn YamlText(include_defaults: RwSignal<bool>) -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let session = expect_context::<SimulatorSession>();
-    let text =
-        Memo::new(move |_| panel.with(|cluster| to_loki_yaml(&cluster.edited.options, include_defaults.get())));
+    let text = Memo::new(move |_| {
+        panel.with(|cluster| to_loki_yaml(&cluster.edited.options, include_defaults.get()))
+    });
     let copy = move |_| session.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
     let save =
         move |_| text.with_untracked(|text| browser::download("loki-rings.yaml", text, "application/yaml"));

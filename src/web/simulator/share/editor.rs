@@ -103,7 +103,8 @@ pub(super) fn EmbedEditor(
     });
     let attributes_memo = Memo::new(move |_| {
         permalink_memo.with(|permalink| {
-            effective_options.with(|options| figure_attributes(permalink.as_ref()?, options, embed_format.get()).ok())
+            effective_options
+                .with(|options| figure_attributes(permalink.as_ref()?, options, embed_format.get()).ok())
         })
     });
     let file_stem = Memo::new(move |_| {
@@ -114,8 +115,9 @@ pub(super) fn EmbedEditor(
     let snippet = Signal::derive(move || {
         let snippet_for = |permalink: &Permalink| {
             file_stem.with(|file_stem| {
-                effective_options
-                    .with(|options| embed_format.get().snippet(&browser::site_url(), permalink, options, file_stem))
+                effective_options.with(|options| {
+                    embed_format.get().snippet(&browser::site_url(), permalink, options, file_stem)
+                })
             })
         };
         permalink_memo.with(|permalink| permalink.as_ref().map(snippet_for)).unwrap_or(Ok(String::new()))
@@ -223,7 +225,8 @@ fn FigurePreview(attributes_memo: Memo<Option<Vec<(String, String)>>>) -> impl I
                 element
             }
         };
-        attributes.with(|attributes| sync_attributes(&element, attributes.as_deref().unwrap_or_default()));
+        attributes_memo
+            .with(|attributes| sync_attributes(&element, attributes.as_deref().unwrap_or_default()));
         // The figure starts when it is attached, so attach it only after its attributes are set.
         if !element.is_connected() {
             let _ = container.append_child(&element);
@@ -236,8 +239,10 @@ fn FigurePreview(attributes_memo: Memo<Option<Vec<(String, String)>>>) -> impl I
 /// Makes the element's attributes equal to `attributes`, removing all others except `class` and `style`.
 fn sync_attributes(element: &web_sys::Element, attributes: &[(String, String)]) {
     let names = element.get_attribute_names();
-    for attribute_name in
-        names.iter().filter_map(|attribute_name| attribute_name.as_string()).filter(|attribute_name| !["class", "style"].contains(&&**attribute_name))
+    for attribute_name in names
+        .iter()
+        .filter_map(|attribute_name| attribute_name.as_string())
+        .filter(|attribute_name| !["class", "style"].contains(&&**attribute_name))
     {
         if !attributes.iter().any(|(wanted_name, _)| *wanted_name == attribute_name) {
             let _ = element.remove_attribute(&attribute_name);

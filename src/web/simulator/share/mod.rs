@@ -69,7 +69,9 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
         }
     });
     Effect::new(move || {
-        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore_context.status.get() else { return };
+        let Some(RestoreStatus::Seeking { permalink, autoplay }) = restore_context.status.get() else {
+            return;
+        };
         let seek_outcome = session.with_tracked(|state| {
             let has_arrived = state.now() == permalink.at || autoplay && state.now() > permalink.at;
             let check = |fingerprint| FingerprintCheck::compare(state.simulator.current(), fingerprint);

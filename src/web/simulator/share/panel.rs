@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 
 use super::copy_field::CopyField;
 use super::editor::{EmbedDraft, EmbedEditor};
-use super::{RestoreContext, open_dropped_files, current_permalink, open_file};
+use super::{RestoreContext, current_permalink, open_dropped_files, open_file};
 use crate::base::query;
 use crate::base::text::plural_without_separators;
 use crate::simulator::share::Permalink;
@@ -25,7 +25,8 @@ impl ShareContent {
     fn capture(session: SimulatorSession, anonymize: bool) -> Option<Self> {
         let permalink = current_permalink(session)?;
         let real_pod_name = permalink.custom_pod_names().next().map(str::to_owned);
-        let permalink = if anonymize && real_pod_name.is_some() { permalink.anonymized()? } else { permalink };
+        let permalink =
+            if anonymize && real_pod_name.is_some() { permalink.anonymized()? } else { permalink };
         Some(Self { permalink, real_pod_name })
     }
 
@@ -99,7 +100,9 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
         content.with(|content| content.as_ref().map_or_else(String::new, get_text))
     };
     let real_pod_name = Memo::new(move |_| content.with(|content| content.as_ref()?.real_pod_name.clone()));
-    let link = Memo::new(move |_| permalink_memo.with(|permalink_memo| permalink_memo.as_ref().map(Permalink::to_query_string)));
+    let link = Memo::new(move |_| {
+        permalink_memo.with(|permalink_memo| permalink_memo.as_ref().map(Permalink::to_query_string))
+    });
     let is_too_long = Memo::new(move |_| link.with(|link| matches!(link, Some(Err(_)))));
     let query = Signal::derive(move || link.get().and_then(Result::ok).unwrap_or_default());
     let url = Signal::derive(move || format!("{}#/simulate?{}", browser::site_url(), query.get()));

@@ -28,7 +28,11 @@ pub(super) async fn build_html(title: &str, attributes: &[(String, String)]) -> 
     let mut gzipped = Vec::new();
     GzEncoder::new(&wasm_bytes[..], Compression::best()).read_to_end(&mut gzipped)?;
     let attributes = attributes.iter().map(|(name, value)| (&**name, &**value));
-    Ok(standalone_html(title, attributes, FigureAssets { element: &element_script, glue: &glue, packed: &gzipped }))
+    Ok(standalone_html(
+        title,
+        attributes,
+        FigureAssets { element: &element_script, glue: &glue, packed: &gzipped },
+    ))
 }
 
 async fn fetch_text(file: &str) -> Result<String, BundleError> {
@@ -36,10 +40,8 @@ async fn fetch_text(file: &str) -> Result<String, BundleError> {
 }
 
 async fn fetch_file(file: &str) -> Result<Response, BundleError> {
-    let response = Request::get(&(browser::site_url() + file))
-        .send()
-        .await
-        .map_err(|error| load_error(file, error))?;
+    let response =
+        Request::get(&(browser::site_url() + file)).send().await.map_err(|error| load_error(file, error))?;
     if response.ok() {
         Ok(response)
     } else {

@@ -169,7 +169,9 @@ impl SimulatorSession {
             }
             UiAction::SeekForward => self.apply_change(|simulator| simulator.seek_by(10)),
             UiAction::SeekBack => self.apply_change(|simulator| simulator.seek_by(-10)),
-            UiAction::ToStart => self.apply_change(|simulator| simulator.seek(crate::base::time::Instant::START)),
+            UiAction::ToStart => {
+                self.apply_change(|simulator| simulator.seek(crate::base::time::Instant::START))
+            }
             UiAction::ToEnd => self.apply_change(|simulator| simulator.seek_end()),
             UiAction::Faster => self.change_speed(|speed| speed.faster()),
             UiAction::Slower => self.change_speed(|speed| speed.slower()),
@@ -201,7 +203,9 @@ impl SimulatorSession {
             UiAction::UntilFailedQuery => {
                 self.apply_change(|simulator| simulator.run_until(StopCondition::FirstFailedQuery))
             }
-            UiAction::UntilRecovered => self.apply_change(|simulator| simulator.run_until(StopCondition::Served)),
+            UiAction::UntilRecovered => {
+                self.apply_change(|simulator| simulator.run_until(StopCondition::Served))
+            }
             UiAction::UntilAgreement => {
                 self.apply_change(|simulator| simulator.run_until(StopCondition::ViewsAgree))
             }

@@ -102,23 +102,23 @@ pub(crate) fn CommandPalette() -> impl IntoView {
 /// The palette's results for `text`: a time if `text` parses as one, then the shortcuts that match every
 /// word.
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
-    let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).from_sources();
+    let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
     let is_match = |shortcut: &Shortcut| {
         let keywords = EXTRA_KEYWORDS
             .iter()
-            .filter_healthy(|(action, _)| *action == shortcut.action)
+            .filter(|(action, _)| *action == shortcut.action)
             .map(|(_, keywords)| *keywords);
         let haystack = [shortcut.group, shortcut.description]
             .into_iter()
             .chain(keywords)
-            .from_sources::<Vec<_>>()
+            .collect::<Vec<_>>()
             .join(" ")
             .to_lowercase();
         terms.iter().all(|term| haystack.contains(term.as_str())) && shortcut.action != UiAction::OpenPalette
     };
-    let commands = SHORTCUTS.iter().enumerate().filter_healthy(|(_, shortcut)| is_match(shortcut));
+    let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));
     let time = Instant::parse(text).map(PaletteMatch::Time);
-    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).from_sources()
+    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).collect()
 }
 
 #[component]
@@ -132,10 +132,10 @@ pub(crate) fn HelpSheet() -> impl IntoView {
             let _ = close_button.focus();
         }
     });
-    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter_healthy(|shortcut| !shortcut.key.is_empty()).from_sources();
+    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()).collect();
     let groups = bound_shortcuts.chunk_by(|a, b| a.group == b.group);
     let groups = StoredValue::new(
-        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).from_sources::<Vec<_>>(),
+        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).collect::<Vec<_>>(),
     );
     view! {
         <Show when=move || session.is_help_open.get()>

@@ -43,7 +43,9 @@ pub(crate) fn render_svg(session: SimulatorSession, is_dark: bool) -> Option<Str
 pub(crate) fn save_png(session: SimulatorSession, name: &str, is_dark: bool) {
     let Some((mut scene, _)) = build_scene(session) else { return };
     scene.pixel_ratio = PNG_PIXEL_RATIO;
-    let Some(canvas) = browser::new_canvas(IMAGE_SIZE.width, IMAGE_SIZE.height, PNG_PIXEL_RATIO) else { return };
+    let Some(canvas) = browser::new_canvas(IMAGE_SIZE.width, IMAGE_SIZE.height, PNG_PIXEL_RATIO) else {
+        return;
+    };
     let context = canvas.get_context("2d").ok().flatten();
     let Some(context) = context.and_then(|context| context.dyn_into::<CanvasRenderingContext2d>().ok())
     else {

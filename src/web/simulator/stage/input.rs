@@ -75,8 +75,9 @@ impl PaneInput {
     }
 
     fn instant_at(self, x: f64) -> Option<Instant> {
-        self.session
-            .with(|state| state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.instant_at(x)))?
+        self.session.with(|state| {
+            state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.instant_at(x))
+        })?
     }
 
     fn update_pane(self, change: impl FnOnce(&mut Pane, &SimulatorState)) {
@@ -125,11 +126,13 @@ impl PaneInput {
 
     pub(super) fn on_pointer_move(self, event: &PointerEvent) {
         let position = pointer_position(event);
-        let Some(mut active_press) = self.press.get_value().filter(|press| press.pointer_id == event.pointer_id())
+        let Some(mut active_press) =
+            self.press.get_value().filter(|press| press.pointer_id == event.pointer_id())
         else {
             return self.set_hover(self.hit_test(position, 0.0));
         };
-        let delta = Point::new(position.x - active_press.last_position.x, position.y - active_press.last_position.y);
+        let delta =
+            Point::new(position.x - active_press.last_position.x, position.y - active_press.last_position.y);
         active_press.distance += delta.x.abs() + delta.y.abs();
         active_press.last_position = position;
         self.press.set_value(Some(active_press));
@@ -187,7 +190,7 @@ impl PaneInput {
         };
         self.session.select(target);
         if opens_menu && !self.is_inspector_visible() {
-            self.menu.set(Some(OpenMenu { target, position: position }));
+            self.menu.set(Some(OpenMenu { target, position }));
         }
     }
 
@@ -211,7 +214,8 @@ impl PaneInput {
                 self.session.isolate_pods(&partition.pods);
             }
             // Dragging from one node to another selects their link.
-            if let (Some(from), Some(Hover::Node(to))) = (active_press.node, self.hit_test(position, TOUCH_TOLERANCE))
+            if let (Some(from), Some(Hover::Node(to))) =
+                (active_press.node, self.hit_test(position, TOUCH_TOLERANCE))
                 && from != to
             {
                 self.select_element(Hover::Link { from, to }, position, true);

@@ -48,17 +48,35 @@ const RING_LEGEND: [LegendRow; 11] = [
     (&[filled(DISC, OWNER_COLOUR), stroked(OUTER_CIRCLE, ERROR_COLOUR, SOLID)], "UNHEALTHY in the ring"),
     (&[filled(DISC, OWNER_COLOUR), stroked(OUTER_CIRCLE, OWNER_COLOUR, "4 3")], "JOINING the ring"),
     (&[filled(BAND, OWNER_COLOUR)], "Part of the hash space that it owns"),
-    (&[filled(BAND, TRAFFIC_COLOUR), filled("M8 4H16V16H8Z", OWNER_COLOUR)], "Part that a new ingester has just taken"),
-    (&[stroked("M2 12H13", TRAFFIC_COLOUR, SOLID), filled("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", TRAFFIC_COLOUR)], "Message"),
+    (
+        &[filled(BAND, TRAFFIC_COLOUR), filled("M8 4H16V16H8Z", OWNER_COLOUR)],
+        "Part that a new ingester has just taken",
+    ),
+    (
+        &[
+            stroked("M2 12H13", TRAFFIC_COLOUR, SOLID),
+            filled("M12 12a3 3 0 1 0 6 0a3 3 0 1 0-6 0", TRAFFIC_COLOUR),
+        ],
+        "Message",
+    ),
     (&[stroked(HORIZONTAL_LINE, TEXT_COLOUR, SOLID)], "Copy of the log stream"),
     (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "4 3")], "Copy that is refused or lost"),
-    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "2 3"), stroked(CROSS, ERROR_COLOUR, SOLID)], "Link that is cut"),
+    (
+        &[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "2 3"), stroked(CROSS, ERROR_COLOUR, SOLID)],
+        "Link that is cut",
+    ),
 ];
 
 const TIMELINE_LEGEND: [LegendRow; 6] = [
     (&[filled(BAND, OWNER_COLOUR)], "ACTIVE"),
     (&[filled(BAND, ERROR_COLOUR)], "UNHEALTHY"),
-    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, SOLID), stroked("M4 8L12 16M12 8L4 16", ERROR_COLOUR, SOLID)], "Down"),
+    (
+        &[
+            stroked(HORIZONTAL_LINE, ERROR_COLOUR, SOLID),
+            stroked("M4 8L12 16M12 8L4 16", ERROR_COLOUR, SOLID),
+        ],
+        "Down",
+    ),
     (&[filled("M12 6L18 18H6Z", ERROR_COLOUR)], "What was done to the cluster"),
     (&[filled(DOT, "var(--ink-soft)")], "What happened then"),
     (&[stroked(DOT, TEXT_COLOUR, SOLID)], "Still to come"),

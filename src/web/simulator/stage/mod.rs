@@ -96,7 +96,11 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
     let aria_label = move || {
         session.with_tracked(|state| {
             let PaneContent { snapshot, history, ring, .. } = state.pane_content(is_compared);
-            format!("{} picture. {}", kind.name(), text_alternative::summarize_diagram(kind, snapshot, history, ring))
+            format!(
+                "{} picture. {}",
+                kind.name(),
+                text_alternative::summarize_diagram(kind, snapshot, history, ring)
+            )
         })
     };
     view! {

@@ -16,9 +16,13 @@ pub(crate) fn Narration() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let caption = Memo::new(move |_| {
         let is_paused = !session.is_playing.get();
-        session.drag_hint.get().or_else(|| session.with_tracked(|state| caption_text(state, is_paused)).flatten())
+        session
+            .drag_hint
+            .get()
+            .or_else(|| session.with_tracked(|state| caption_text(state, is_paused)).flatten())
     });
-    let is_over = Memo::new(move |_| session.with_tracked(|state| state.simulator.current().is_over()) == Some(true));
+    let is_over =
+        Memo::new(move |_| session.with_tracked(|state| state.simulator.current().is_over()) == Some(true));
     let ending = Memo::new(move |_| {
         session.edit_count.track();
         is_over
@@ -36,7 +40,9 @@ pub(crate) fn Narration() -> impl IntoView {
     });
     let remaining_faults = Memo::new(move |_| {
         session
-            .with_tracked(|state| Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?)))
+            .with_tracked(|state| {
+                Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?))
+            })
             .flatten()
             .unwrap_or_default()
     });

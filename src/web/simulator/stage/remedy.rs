@@ -14,11 +14,14 @@ pub(crate) fn RemedyButton() -> impl IntoView {
     });
     // Track the remedy separately from its position, so that a button that only moves isn't recreated and
     // keeps the keyboard focus.
-    let remedy =
-        Memo::new(move |_| placed_remedy.with(|placed_remedy| placed_remedy.as_ref().map(|(remedy, _)| remedy.clone())));
+    let remedy = Memo::new(move |_| {
+        placed_remedy.with(|placed_remedy| placed_remedy.as_ref().map(|(remedy, _)| remedy.clone()))
+    });
     let css_px = move |coordinate: fn(&Point) -> f64| {
         placed_remedy.with(|placed_remedy| {
-            placed_remedy.as_ref().map_or(String::new(), |(_, position)| format!("{:.0}px", coordinate(position)))
+            placed_remedy
+                .as_ref()
+                .map_or(String::new(), |(_, position)| format!("{:.0}px", coordinate(position)))
         })
     };
     move || {

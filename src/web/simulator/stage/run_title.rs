@@ -20,8 +20,9 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
         titles.flatten().map(|titles| titles[usize::from(is_compared)].clone())
     });
     let badges = Memo::new(move |_| {
-        let statuses =
-            session.with_tracked(|state| cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_statuses());
+        let statuses = session.with_tracked(|state| {
+            cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_statuses()
+        });
         statuses.flatten().map_or_else(Vec::new, Vec::from)
     });
     view! {

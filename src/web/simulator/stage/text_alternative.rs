@@ -11,12 +11,20 @@ use crate::web::simulator::session::pane::PaneKind;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 /// Describes a diagram in one or two sentences.
-pub(crate) fn summarize_diagram(kind: PaneKind, snapshot: &Snapshot, history: &History, ring: Option<&Ring>) -> String {
+pub(crate) fn summarize_diagram(
+    kind: PaneKind,
+    snapshot: &Snapshot,
+    history: &History,
+    ring: Option<&Ring>,
+) -> String {
     match kind {
         PaneKind::Cluster => {
             let (instance_count, token_count) =
                 ring.map_or((0, 0), |ring| (ring.instances().len(), ring.topology().tokens().len()));
-            format!("{}. The ring has {instance_count} instances, {token_count} tokens.", summarize_nodes(snapshot))
+            format!(
+                "{}. The ring has {instance_count} instances, {token_count} tokens.",
+                summarize_nodes(snapshot)
+            )
         }
         PaneKind::Beliefs => beliefs::describe_matrix(snapshot),
         PaneKind::Timeline => timeline::describe_timeline(history, snapshot),
@@ -151,7 +159,9 @@ pub(crate) fn NodeTable() -> impl IntoView {
         name.map_or("as it really is".to_owned(), |name| format!("as {name} sees it"))
     };
     let hidden_row_count = move || {
-        session.with_tracked(|state| state.snapshot.nodes.len().saturating_sub(MAX_TABLE_ROWS)).filter(|count| *count > 0)
+        session
+            .with_tracked(|state| state.snapshot.nodes.len().saturating_sub(MAX_TABLE_ROWS))
+            .filter(|count| *count > 0)
     };
     view! {
         <div class="lab-twin">

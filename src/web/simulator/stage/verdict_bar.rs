@@ -41,7 +41,8 @@ enum SuggestedAction {
 
 impl BadgeVerdict {
     fn new(request_verdict: RequestVerdict, ring: Option<&Ring>, simulation: &Simulation) -> Self {
-        let mut pods = request_verdict.culprits.iter().filter_map(|instance| simulation.pod(ring?.id(*instance)));
+        let mut pods =
+            request_verdict.culprits.iter().filter_map(|instance| simulation.pod(ring?.id(*instance)));
         let culprit = pods.next().map(|pod| (pod.index, Arc::clone(&pod.name)));
         Self { request_verdict, culprit }
     }
@@ -68,8 +69,9 @@ pub(crate) fn VerdictBar() -> impl IntoView {
             })
             .and_then(Result::transpose)
     });
-    let error_message =
-        move || verdicts_result.with(|result| result.as_ref().and_then(|result| result.as_ref().err().cloned()));
+    let error_message = move || {
+        verdicts_result.with(|result| result.as_ref().and_then(|result| result.as_ref().err().cloned()))
+    };
     // A cluster that is still starting isn't shown as failing.
     let startup_label = Memo::new(move |_| {
         let label = session.with_tracked(|state| {
@@ -112,8 +114,14 @@ fn worst_verdicts(
     tenant: &str,
     labels: &Labels,
 ) -> Option<[BadgeVerdict; 3]> {
-    let SimulatorState { simulator, ring, observer_clock: observer_clock, partition_rings: partition_rings, panes, .. } =
-        state;
+    let SimulatorState {
+        simulator,
+        ring,
+        observer_clock,
+        partition_rings,
+        panes,
+        ..
+    } = state;
     let simulation = simulator.simulation();
     let labels = with_service_name(labels);
     let island_observers = match observer {
@@ -123,7 +131,8 @@ fn worst_verdicts(
     let has_recent_failures = simulator.current().record().recent_failures(simulator.now());
     let cut_off_process = cluster_pane(panes, false)
         .and_then(|pane| pane.diagram().request_statuses().find_map(|island| island.cut_off.first()));
-    let cut_off_failure = cut_off_process.map(|process| (process.failing_requests(), process.describe(simulation)));
+    let cut_off_failure =
+        cut_off_process.map(|process| (process.failing_requests(), process.describe(simulation)));
     let lacks_entry_point = missing_entry_points(simulation);
     partition_rings.resize_with(island_observers.len(), Default::default);
     let island_verdicts =
@@ -144,7 +153,9 @@ fn worst_verdicts(
             {
                 match &cut_off_failure {
                     _ if lacks_entry_point[index] => verdict.mark_no_entry_point(request_kind),
-                    Some((failing_kinds, reason)) if failing_kinds[index] => verdict.mark_cut_off(request_kind, reason),
+                    Some((failing_kinds, reason)) if failing_kinds[index] => {
+                        verdict.mark_cut_off(request_kind, reason)
+                    }
                     _ if has_recent_failures[index] => verdict.mark_recent_failures(request_kind),
                     _ => {}
                 }
@@ -152,7 +163,8 @@ fn worst_verdicts(
             [write, read, ready].map(|verdict| BadgeVerdict::new(verdict, ring, simulation))
         };
     let verdicts_per_island = island_observers.into_iter().zip(partition_rings).map(island_verdicts);
-    verdicts_per_island.min_by_key(|[write, read, _]| (write.request_verdict.service, read.request_verdict.service))
+    verdicts_per_island
+        .min_by_key(|[write, read, _]| (write.request_verdict.service, read.request_verdict.service))
 }
 
 /// A status badge; a click opens its explanation. `index` is 0 for pushes, 1 for queries and 2 for readiness.
@@ -172,9 +184,9 @@ fn StatusBadge(badge_index: usize, verdict: Memo<Option<BadgeVerdict>>) -> impl 
     // The readiness badge only appears if a starting pod wouldn't become ready.
     let is_visible = move || {
         verdict.with(|verdict| {
-            verdict
-                .as_ref()
-                .is_some_and(|verdict| badge_index < 2 || verdict.request_verdict.service != Availability::Works)
+            verdict.as_ref().is_some_and(|verdict| {
+                badge_index < 2 || verdict.request_verdict.service != Availability::Works
+            })
         })
     };
     let toggle = move |event: leptos::ev::MouseEvent| {

@@ -124,9 +124,9 @@ pub(super) fn SidePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
         <aside class="lab-side" id="lab-side" aria-label="Cluster and faults" class:gone=move || session.side_tab.get().is_none()>
-            <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAlive>
-            <KeepAliveTab tab=SideTab::Settings><SettingsPanel /></KeepAlive>
-            <KeepAliveTab tab=SideTab::Commands><FaultPanel /><CommandList /></KeepAlive>
+            <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAliveTab>
+            <KeepAliveTab tab=SideTab::Settings><SettingsPanel /></KeepAliveTab>
+            <KeepAliveTab tab=SideTab::Commands><FaultPanel /><CommandList /></KeepAliveTab>
         </aside>
     }
 }

@@ -16,7 +16,9 @@ pub(crate) fn DetailsSection(
     children: ChildrenFn,
 ) -> impl IntoView {
     let key = StoredValue::new(title.clone());
-    let is_open = Memo::new(move |_| expanded_titles.with(|expanded_titles| key.with_value(|key| expanded_titles.contains(key))));
+    let is_open = Memo::new(move |_| {
+        expanded_titles.with(|expanded_titles| key.with_value(|key| expanded_titles.contains(key)))
+    });
     let toggle = move |event: leptos::ev::MouseEvent| {
         // The `is_open` signal controls the `open` attribute, so prevent the element from toggling itself.
         event.prevent_default();

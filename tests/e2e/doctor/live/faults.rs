@@ -81,7 +81,8 @@ fn a_clock_that_is_ahead_is_named() {
     let site = Site::start();
     let other_pods_rows = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", -89)];
     let skewed_pod_rows = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), ("loki-2", "ACTIVE", 1)];
-    let (_pods, page, _) = watch_three_pods(&site, [(&other_pods_rows, 0), (&other_pods_rows, 0), (&skewed_pod_rows, 90)]);
+    let (_pods, page, _) =
+        watch_three_pods(&site, [(&other_pods_rows, 0), (&other_pods_rows, 0), (&skewed_pod_rows, 90)]);
     page.wait_for_verdict("act");
     page.wait_for_finding("clock");
     page.wait_for_text("#verdict-headline", "loki-2");

@@ -12,8 +12,14 @@ const START_UNIX_SECS: i64 = 1_790_000_000;
 /// Polls a ring through three states: all ingesters are ACTIVE, then loki-1 is LEAVING, then loki-1 is gone.
 fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     let rings = [
-        ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-1", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
-        ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-1", "LEAVING", 1), ("loki-2", "ACTIVE", 1)]),
+        ring_json_at(
+            START_UNIX_SECS,
+            &[("loki-0", "ACTIVE", 1), ("loki-1", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)],
+        ),
+        ring_json_at(
+            START_UNIX_SECS,
+            &[("loki-0", "ACTIVE", 1), ("loki-1", "LEAVING", 1), ("loki-2", "ACTIVE", 1)],
+        ),
         ring_json_at(START_UNIX_SECS, &[("loki-0", "ACTIVE", 1), ("loki-2", "ACTIVE", 1)]),
     ];
     let pod = MockPod::start(&rings[0], &site.address);
@@ -77,7 +83,11 @@ fn a_recording_is_saved_and_opened_again() {
     second_page.wait_for_source_status("recorded");
     second_page.wait_for_text("#stage-notice", "RECORDED");
     assert_eq!(second_page.ring_changes(), changes);
-    second_page.drop_file("#main", "recording.json", &recording_json.replacen("\"roster\":0", "\"roster\":9", 1));
+    second_page.drop_file(
+        "#main",
+        "recording.json",
+        &recording_json.replacen("\"roster\":0", "\"roster\":9", 1),
+    );
     second_page.wait_for_text("[data-testid=input-problem]", "roster 9");
     second_page.assert_console_is_clean();
 }

@@ -15,7 +15,8 @@ const FAST_JOIN_LOG: &str = include_str!("../../../../public/samples/doctor/fast
 /// A row of a ring page: ID, state, and heartbeat age in seconds.
 type RingRow = (&'static str, &'static str, i64);
 
-const HEALTHY_RING: [RingRow; 3] = [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
+const HEALTHY_RING: [RingRow; 3] =
+    [("loki-0", "ACTIVE", 2), ("loki-1", "ACTIVE", 3), ("loki-2", "ACTIVE", 1)];
 
 /// The files that a user has during an incident, and what the web UI must show.
 struct IncidentCase {
@@ -150,7 +151,10 @@ fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
             let context = format!("{}, {screen:?}", incident.name);
             assert_eq!(page.attributes("#verdict-word", "data-verdict"), [incident.verdict], "{context}");
             let headline = page.texts("#verdict-headline").concat();
-            assert!(incident.headline_parts.iter().all(|part| headline.contains(part)), "{context}: {headline}");
+            assert!(
+                incident.headline_parts.iter().all(|part| headline.contains(part)),
+                "{context}: {headline}"
+            );
             // Each element's text, and the position of its bottom edge as a fraction of the screen's height.
             let script =
                 "return ['#verdict-headline', '#verdict-first pre', '#verdict-avoid'].flatMap(part => {
@@ -168,7 +172,10 @@ fn verdict_command_and_warning_come_first_and_the_rest_is_collapsed() {
                 assert!(text.contains(part), "{context}: no {part:?} in {text:?}");
             }
             assert!(elements.is_sorted_by(|a, b| a.1 < b.1), "{context}: {elements:#?}");
-            assert!(elements.iter().all(|(_, bottom)| *bottom <= 1.0), "{context} needs scrolling: {elements:#?}");
+            assert!(
+                elements.iter().all(|(_, bottom)| *bottom <= 1.0),
+                "{context} needs scrolling: {elements:#?}"
+            );
 
             let script = "return [...document.querySelectorAll('#application details[open] > summary')]
                 .filter(it => it.checkVisibility()).map(it => it.textContent)";
@@ -193,8 +200,9 @@ fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
     page.drop_files("#main", &[(name, &rings)]);
     page.wait_for_verdict("healthy");
     let pod_list = |last_status: &str| {
-        let row =
-            |number: usize, status: &str| format!("loki-{number}  {status}  0  2d  10.1.0.{number}  node-a\n");
+        let row = |number: usize, status: &str| {
+            format!("loki-{number}  {status}  0  2d  10.1.0.{number}  node-a\n")
+        };
         format!(
             "NAME  READY  STATUS  RESTARTS  AGE  IP  NODE\n{}{}{}",
             row(0, RUNNING_COLUMNS),

@@ -146,7 +146,9 @@ fn respond(behaviour: &PodBehaviour, request: &Request<Body>) -> (Response<Body>
         return (builder.body(Body::empty()).unwrap(), false);
     }
     let authorization = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    if behaviour.required_authorization.is_some() && behaviour.required_authorization.as_deref() != authorization {
+    if behaviour.required_authorization.is_some()
+        && behaviour.required_authorization.as_deref() != authorization
+    {
         return (builder.status(401).body(Body::from("who are you?")).unwrap(), false);
     }
     let other_page = match request.uri().path() {

@@ -15,8 +15,10 @@ use crate::proxy::Proxy;
 use crate::server::Site;
 
 fn pod_without_cors(site: &Site) -> MockPod {
-    let pod =
-        MockPod::start(&ring_json(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), &site.address);
+    let pod = MockPod::start(
+        &ring_json(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]),
+        &site.address,
+    );
     pod.set_cors(CorsPolicy::Disabled);
     pod
 }
@@ -107,7 +109,10 @@ fn relay_allows_access_with_and_without_headers() {
 fn bookmarklet_copies_responses_that_the_web_ui_accepts() {
     let site = Site::start();
     let pod = pod_without_cors(&site);
-    pod.set_memberlist_and_metrics(r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#, "");
+    pod.set_memberlist_and_metrics(
+        r#"{"SortedMembers":[{"Name":"a-0259e398","Addr":"10.0.0.0","Port":7946}]}"#,
+        "",
+    );
     let page = ClusterPage::open_empty(&site);
     let bookmarklet: String =
         from_json(page.eval("return document.querySelector('#bookmarklet').getAttribute('href')", &[]));

@@ -26,10 +26,15 @@ fn check_layout(page: &ClusterPage, name: &str, screens: &[Screen]) {
 }
 
 fn large_ring(instance_count: usize, unhealthy_indexes: &[usize]) -> String {
-    let ids: Vec<_> =
-        (0..instance_count).map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3])).collect();
+    let ids: Vec<_> = (0..instance_count)
+        .map(|index| format!("ingester-zone-{}-{index}", ["a", "b", "c"][index % 3]))
+        .collect();
     let to_row = |(index, id): (usize, &'static str)| {
-        if unhealthy_indexes.contains(&index) { (id, "UNHEALTHY", 90) } else { (id, "ACTIVE", (index % 5) as i64) }
+        if unhealthy_indexes.contains(&index) {
+            (id, "UNHEALTHY", 90)
+        } else {
+            (id, "ACTIVE", (index % 5) as i64)
+        }
     };
     let ids = ids.into_iter().map(|id| &*id.leak());
     ring_json(&ids.enumerate().map(to_row).collect::<Vec<_>>())

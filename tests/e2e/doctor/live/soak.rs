@@ -33,8 +33,9 @@ fn memory_does_not_grow_while_a_large_ring_is_polled_for_five_minutes() {
         rng_state = rng_state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (rng_state >> 32) as u32
     };
-    let tokens_by_instance: Vec<_> =
-        (0..INSTANCE_COUNT).map(|_| (0..TOKENS_PER_INSTANCE).map(|_| next_token()).collect::<Vec<_>>()).collect();
+    let tokens_by_instance: Vec<_> = (0..INSTANCE_COUNT)
+        .map(|_| (0..TOKENS_PER_INSTANCE).map(|_| next_token()).collect::<Vec<_>>())
+        .collect();
     let pod = MockPod::start(&large_ring(&tokens_by_instance, 0), &site.address);
     let page = ClusterPage::visit(&site, "?bench=1#/cluster?every=1s", Screen::DESKTOP);
     page.watch(&pod.address);
@@ -51,8 +52,13 @@ fn memory_does_not_grow_while_a_large_ring_is_polled_for_five_minutes() {
         }
     }
     let (late_mb, request_count) = (memory_mb(), pod.take_requests().len());
-    println!("{request_count} pages; wasm memory {early_mb:.0} MB after one minute, {late_mb:.0} MB after five");
+    println!(
+        "{request_count} pages; wasm memory {early_mb:.0} MB after one minute, {late_mb:.0} MB after five"
+    );
     assert!(request_count > 100, "only {request_count} pages came");
-    assert!(late_mb <= early_mb * 1.25 + 16.0, "{early_mb:.0} MB after one minute, {late_mb:.0} MB after five");
+    assert!(
+        late_mb <= early_mb * 1.25 + 16.0,
+        "{early_mb:.0} MB after one minute, {late_mb:.0} MB after five"
+    );
     page.assert_console_is_clean();
 }

@@ -41,8 +41,10 @@ fn polling_follows_a_captured_cluster_through_a_kill_and_a_restart() {
 #[test]
 fn selection_and_open_sections_survive_updates() {
     let site = Site::start();
-    let pod =
-        MockPod::start(&ring_json(&[("a", "ACTIVE", 1), ("b", "LEAVING", 1), ("c", "ACTIVE", 1)]), &site.address);
+    let pod = MockPod::start(
+        &ring_json(&[("a", "ACTIVE", 1), ("b", "LEAVING", 1), ("c", "ACTIVE", 1)]),
+        &site.address,
+    );
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_verdict("wait");
@@ -50,7 +52,12 @@ fn selection_and_open_sections_survive_updates() {
     page.click("#ring-table tbody tr:nth-child(1) button");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
     // The update has new heartbeats, and a new instance that shifts the rows.
-    pod.set_ring(&ring_json(&[("a", "ACTIVE", 0), ("aa", "ACTIVE", 0), ("b", "LEAVING", 0), ("c", "ACTIVE", 0)]));
+    pod.set_ring(&ring_json(&[
+        ("a", "ACTIVE", 0),
+        ("aa", "ACTIVE", 0),
+        ("b", "LEAVING", 0),
+        ("c", "ACTIVE", 0),
+    ]));
     page.wait_for_text("#ring-table", "aa");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
     assert_eq!(page.eval("return document.querySelector('#closer').open", &[]), true);

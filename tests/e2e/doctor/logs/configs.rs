@@ -62,7 +62,10 @@ fn log_error_that_the_ring_shows_as_resolved_is_reported_once() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
     let log = FAST_JOIN_LOG.replace("loki-0", "loki-1");
-    page.drop_bytes(&[("ring.json", read_capture(HEALTHY_CAPTURE).as_bytes()), ("loki-1.log", log.as_bytes())]);
+    page.drop_bytes(&[
+        ("ring.json", read_capture(HEALTHY_CAPTURE).as_bytes()),
+        ("loki-1.log", log.as_bytes()),
+    ]);
     page.wait_for_verdict("cant-tell");
     page.wait_for_finding("unasked");
     page.wait_for_any_text("#story [data-finding=log]");

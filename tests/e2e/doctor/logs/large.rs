@@ -35,7 +35,8 @@ fn large_log_shows_progress_can_be_cancelled_and_keeps_the_page_responsive() {
     page.eval(DROP_LARGE_LOG_SCRIPT, &[json!(lines), json!(60)]);
     page.wait_for_text("#doctor-progress", "of 60");
     page.wait_until("it gets on", |page| {
-        let progress = page.eval("return document.querySelector('#doctor-progress progress')?.value ?? 0", &[]);
+        let progress =
+            page.eval("return document.querySelector('#doctor-progress progress')?.value ?? 0", &[]);
         progress.as_f64().unwrap() > 0.05
     });
     let frames_before = frame_count(&page);
@@ -53,8 +54,10 @@ fn large_log_shows_progress_can_be_cancelled_and_keeps_the_page_responsive() {
 
 #[test]
 fn the_worker_starts_below_any_path_of_a_plain_static_host() {
-    let page =
-        ClusterPage::from(Page::open(&format!("{}#/cluster", serve_as_static_host("/tools/ring")), Screen::DESKTOP));
+    let page = ClusterPage::from(Page::open(
+        &format!("{}#/cluster", serve_as_static_host("/tools/ring")),
+        Screen::DESKTOP,
+    ));
     page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.texts("#doctor-on-page"), [""; 0]);

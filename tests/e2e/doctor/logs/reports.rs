@@ -112,7 +112,9 @@ fn show_me_opens_the_linked_scenario_and_back_returns_to_the_report() {
     page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     page.click("[data-testid=show-me]");
-    page.wait_until("the laboratory", |page| page.location_hash().contains("simulate?scenario=wrong-join-list"));
+    page.wait_until("the laboratory", |page| {
+        page.location_hash().contains("simulate?scenario=wrong-join-list")
+    });
     page.wait_until("its canvas", |page| !page.texts(".lab-canvas").is_empty());
     page.eval("history.back()", &[]);
     page.wait_for_verdict("act");

@@ -95,7 +95,8 @@ impl RingCommand {
         for pages in sources.iter_mut().filter_map(|source| source.answer.as_mut().ok()) {
             self.settings.set_evaluation_time(pages);
         }
-        let assumptions = self.settings.override_assumptions(RingAssumptions::from_evidence([].iter(), &sources));
+        let assumptions =
+            self.settings.override_assumptions(RingAssumptions::from_evidence([].iter(), &sources));
         let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
         let (partitions, memberlists) =
             (PartitionsCopy::from_sources(&sources, &copies), members::memberlist_pages(&sources));
@@ -109,8 +110,10 @@ impl RingCommand {
         } else if self.svg {
             render_diagram(&copies, &partitions)
         } else {
-            let memberlist_tables = memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
-            let extra_tables = partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
+            let memberlist_tables =
+                memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
+            let extra_tables =
+                partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
             format!("{}{}{extra_tables}", check::format_diagnosis(&diagnosis), format_tables(&copies))
         };
         Ok((text, check::to_outcome(&diagnosis)))
@@ -234,19 +237,24 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
             let _ = write!(text, "\nRing: {name}");
         }
         text.push('\n');
-        let mut ids: Vec<_> = copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
+        let mut ids: Vec<_> =
+            copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
         ids.sort();
         ids.dedup();
-        let state_columns =
-            copies_of_ring.iter().map(|copy| if copies_of_ring.len() == 1 { "STATE" } else { copy.source_name });
-        let has_read_only =
-            copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).any(|(_, instance)| instance.read_only);
+        let state_columns = copies_of_ring
+            .iter()
+            .map(|copy| if copies_of_ring.len() == 1 { "STATE" } else { copy.source_name });
+        let has_read_only = copies_of_ring
+            .iter()
+            .flat_map(|copy| copy.ring.instances())
+            .any(|(_, instance)| instance.read_only);
         let header =
             std::iter::once("INSTANCE").chain(state_columns).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
         let header = header.chain(has_read_only.then_some("READ-ONLY"));
         let mut rows = vec![header.map(str::to_owned).collect::<Vec<_>>()];
         let build_row = |id: &&std::sync::Arc<str>| {
-            let (copy, index) = copies_of_ring.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
+            let (copy, index) =
+                copies_of_ring.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
             let (instance, instance_stats) =
                 (copy.ring.instance(index), &copy.stats.instances[index as usize]);
             let mut row = vec![id.to_string()];

@@ -80,8 +80,10 @@ impl<'w> PartitionsCopy<'w> {
         let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"].map(str::to_owned);
         let build_row = |partition: &Partition| {
             let locked_suffix = if partition.state_change_locked { ", locked" } else { "" };
-            let owners: Vec<_> =
-                partition_readers(partition, self.ingester_ring).iter().map(PartitionReader::to_string).collect();
+            let owners: Vec<_> = partition_readers(partition, self.ingester_ring)
+                .iter()
+                .map(PartitionReader::to_string)
+                .collect();
             let owned_count = owned_by_partition.get(&partition.id).copied().unwrap_or(0);
             [
                 partition.id.to_string(),

@@ -245,9 +245,14 @@ fn format_poll(poll: &Value) -> String {
     let now = unix_secs(&poll["now"]);
     let mut line = format!("shows {now}");
     for (id, entry) in poll["ring"].as_object().into_iter().flatten() {
-        let [heartbeat_offset, registered_offset] = ["heartbeat", "registered"].map(|key| unix_secs(&entry[key]) - now);
+        let [heartbeat_offset, registered_offset] =
+            ["heartbeat", "registered"].map(|key| unix_secs(&entry[key]) - now);
         let [state, addr, zone] = ["state", "addr", "zone"].map(|key| entry[key].as_str().unwrap());
-        let _ = write!(line, " {id},{state},{heartbeat_offset},{registered_offset},{},{addr},{zone}", entry["tokens"]);
+        let _ = write!(
+            line,
+            " {id},{state},{heartbeat_offset},{registered_offset},{},{addr},{zone}",
+            entry["tokens"]
+        );
     }
     for name in poll["memberlist"].as_object().into_iter().flat_map(|members| members.keys()) {
         let _ = write!(line, " member,{name}");

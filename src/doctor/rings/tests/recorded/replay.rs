@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::capture::{
-    Liveness, RecordedEntry, RecordedPoll, RecordedPod, Replay, capture_to_extract, read_replay,
+    Liveness, RecordedEntry, RecordedPod, RecordedPoll, Replay, capture_to_extract, read_replay,
 };
 use crate::base::time::WallTime;
 use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
@@ -64,12 +64,16 @@ fn estimate_heartbeat(
     let newest_heartbeat = entry.heartbeat_at + (heartbeat_count * writer.heartbeat_period_secs) as i64;
     // The next recorded response has this heartbeat or a later one, which is an upper bound.
     let next_poll = pod.polls.iter().find(|next| next.at > poll.at);
-    let next_entry =
-        next_poll.and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
+    let next_entry = next_poll
+        .and_then(|next| next.entries.iter().find(|next| next.id == entry.id && next.addr == entry.addr));
     match next_entry {
         // The heartbeat that made the entry healthy again hasn't arrived yet.
-        Some(next_entry) if entry.state == "UNHEALTHY" && next_entry.state != entry.state => entry.heartbeat_at,
-        Some(next_entry) if next_entry.heartbeat_at >= entry.heartbeat_at => newest_heartbeat.min(next_entry.heartbeat_at),
+        Some(next_entry) if entry.state == "UNHEALTHY" && next_entry.state != entry.state => {
+            entry.heartbeat_at
+        }
+        Some(next_entry) if next_entry.heartbeat_at >= entry.heartbeat_at => {
+            newest_heartbeat.min(next_entry.heartbeat_at)
+        }
         _ => newest_heartbeat,
     }
 }
@@ -112,7 +116,8 @@ pub(crate) fn responses_at(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
                 "tokens": tokens.into_iter().collect::<Vec<_>>(),
             })
         });
-        let ring = json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": format_time(now as i64) });
+        let ring =
+            json!({ "shards": shards.into_iter().collect::<Vec<_>>(), "now": format_time(now as i64) });
         add_response("/ring", "200 OK", &ring.to_string());
         let members: Vec<_> = poll
             .members
@@ -127,7 +132,11 @@ pub(crate) fn responses_at(replay: &Replay, at: f64) -> Vec<ProcessEvidence> {
             })
             .collect();
         add_response("/memberlist", "200 OK", &json!({ "SortedMembers": members }).to_string());
-        add_response("/metrics", "200 OK", &format!("loki_distributor_replication_factor {}", pod.replication_factor));
+        add_response(
+            "/metrics",
+            "200 OK",
+            &format!("loki_distributor_replication_factor {}", pod.replication_factor),
+        );
         match pod.readiness_at(at) {
             Some("ready") => add_response("/ready", "200 OK", "ready"),
             Some("stopping") => add_response("/ready", "503 x", "Application is stopping"),
@@ -244,7 +253,8 @@ fn score_replay(path: &Path) -> ReplayScore {
             continue;
         }
         let (pushed, total) = probe.push_counts;
-        let actual = (Prediction::from_is_failing(pushed < total), Prediction::from_is_failing(!probe.is_query_ok));
+        let actual =
+            (Prediction::from_is_failing(pushed < total), Prediction::from_is_failing(!probe.is_query_ok));
         let is_consistent = |prediction: Prediction, outcome: Prediction| {
             prediction == Prediction::Undecided || prediction == outcome
         };
@@ -302,21 +312,27 @@ fn predictions_match_the_recorded_request_outcomes() {
             std::fs::write(fixtures_dir.join(&name).with_extension("txt"), capture_to_extract(&path))
                 .unwrap();
         }
-        let ReplayScore { probe_count, correct_count, undecided_count, finding_counts, mispredictions } = score_replay(&path);
+        let ReplayScore { probe_count, correct_count, undecided_count, finding_counts, mispredictions } =
+            score_replay(&path);
         let first_wrong_second = mispredictions.first().map_or("", |(second, _)| second);
         println!(
             "{name:<20} {probe_count:8} {correct_count:6} {:6} {undecided_count:11}  {first_wrong_second:>11}  {finding_counts:?}",
             mispredictions.len()
         );
-        let is_explained =
-            |second: &str| KNOWN_MISPREDICTIONS.iter().any(|(recording, at, _)| *recording == name && *at == second);
+        let is_explained = |second: &str| {
+            KNOWN_MISPREDICTIONS.iter().any(|(recording, at, _)| *recording == name && *at == second)
+        };
         let unexplained = mispredictions.into_iter().filter(|(second, _)| !is_explained(second));
         failures.extend(unexplained.map(|(_, line)| format!("{name} {line}")));
-        let Some((_, min_correct, max_undecided, cause_key)) = EXPECTED_SCORES.iter().find(|(recording, ..)| *recording == name)
+        let Some((_, min_correct, max_undecided, cause_key)) =
+            EXPECTED_SCORES.iter().find(|(recording, ..)| *recording == name)
         else {
             continue;
         };
-        if correct_count < *min_correct || undecided_count > *max_undecided || !finding_counts.contains_key(cause_key) {
+        if correct_count < *min_correct
+            || undecided_count > *max_undecided
+            || !finding_counts.contains_key(cause_key)
+        {
             failures.push(format!(
                 "{name}: {correct_count} of {min_correct} right, {undecided_count} of {max_undecided} open, {cause_key} in {finding_counts:?}"
             ));

@@ -116,5 +116,9 @@ fn renamed_pod_is_not_reported_as_a_duplicate() {
     let rename_steps = json!([
         ["60s", {"kill": {"pod": "loki-3"}}], ["62s", {"start": {"pod": "loki-3", "rename": "loki-4"}}],
     ]);
-    check_scenario(&json!({}), &rename_steps, &[(70, Verdict::Wait, "shared-address", &["loki-3", "loki-4"])]);
+    check_scenario(
+        &json!({}),
+        &rename_steps,
+        &[(70, Verdict::Wait, "shared-address", &["loki-3", "loki-4"])],
+    );
 }

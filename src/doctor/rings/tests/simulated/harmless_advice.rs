@@ -120,7 +120,8 @@ fn check_forget_advice(
     if let Some(pod) = pods_to_forget.iter().find(is_alive) {
         return Err(format!("{} lives", pod.name));
     }
-    let Some(via) = simulation.pods.iter().find(|pod| pod.ready).filter(|_| !pods_to_forget.is_empty()) else {
+    let Some(via) = simulation.pods.iter().find(|pod| pod.ready).filter(|_| !pods_to_forget.is_empty())
+    else {
         return Ok(());
     };
     let ids = pod_names(&pods_to_forget);
@@ -228,7 +229,12 @@ fn pod_names(pods: &[&Pod]) -> Vec<String> {
 /// Whether no rollout is in progress, no pod is still starting, and none was started or resumed just before
 /// second `at`. The diagnosis can't foresee which pod a rollout stops next, and requests to a pod that was
 /// down still time out shortly after it is back.
-fn is_in_steady_state(simulation: &Simulation, scenario: &Scenario, at: u64, processes: &[ProcessEvidence]) -> bool {
+fn is_in_steady_state(
+    simulation: &Simulation,
+    scenario: &Scenario,
+    at: u64,
+    processes: &[ProcessEvidence],
+) -> bool {
     let has_recent_start = scenario.steps.iter().any(|step| {
         let is_start = matches!(step.command, Command::Start { .. } | Command::Resume { .. });
         is_start && (at.saturating_sub(OBSERVATION_SECS)..=at).contains(&step.at.0.as_secs())
@@ -276,9 +282,12 @@ fn check_diagnoses_at(
     };
     // With network faults, requests may keep failing after the entries are forgotten, so their results are
     // ignored.
-    let forget_checks = [(&full_diagnosis, true), (&partial_diagnosis, false)].map(|(diagnosis, were_all_queried)| {
-        check_forget_advice(diagnosis, simulation, |via| !has_network_faults && (were_all_queried || was_queried(via)))
-    });
+    let forget_checks =
+        [(&full_diagnosis, true), (&partial_diagnosis, false)].map(|(diagnosis, were_all_queried)| {
+            check_forget_advice(diagnosis, simulation, |via| {
+                !has_network_faults && (were_all_queried || was_queried(via))
+            })
+        });
     let has_no_upcoming_steps =
         !scenario.steps.iter().any(|step| (at..=at + MAX_WAIT_SECS).contains(&step.at.0.as_secs()));
     let mut errors = Vec::new();
@@ -362,7 +371,10 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
             failures.extend(new_failures.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
             if !has_network_faults {
                 *verdict_counts
-                    .entry((full_diagnosis.verdict, full_diagnosis.findings.first().map_or("", |top_finding| top_finding.key)))
+                    .entry((
+                        full_diagnosis.verdict,
+                        full_diagnosis.findings.first().map_or("", |top_finding| top_finding.key),
+                    ))
                     .or_default() += 1;
             }
         }
@@ -377,6 +389,9 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
     let seed_count = seeds.end - seeds.start;
     if seed_count >= DEFAULT_SEED_COUNT {
         assert!(total >= MIN_CHECKED_INSTANTS, "only {total} instants were checked");
-        assert!(skipped_seeds.len() as u64 * 6 <= seed_count, "too many clusters can’t be built: {skipped_seeds:#?}");
+        assert!(
+            skipped_seeds.len() as u64 * 6 <= seed_count,
+            "too many clusters can’t be built: {skipped_seeds:#?}"
+        );
     }
 }

@@ -88,7 +88,8 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
         let mut pods: Vec<_> = (0..simulation.pods.len() as u32).collect();
         let logging_pod = pods.swap_remove(prng.index(pods.len()));
         while pods.len() > 1 {
-            let pod_to_kill = simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
+            let pod_to_kill =
+                simulation.pods[pods.swap_remove(prng.index(pods.len())) as usize].name.to_string();
             simulation.apply(Command::Kill { pod: pod_to_kill, dark: false }).unwrap();
             let mut forked = simulation.clone();
             forked.run_until(forked.now() + Duration::from_secs(COPY_DELAY_SECS));

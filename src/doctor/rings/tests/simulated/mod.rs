@@ -102,7 +102,8 @@ impl RequestResults {
         select_counts: impl Fn(&SecondResults) -> &CountsByProcess,
         is_included: impl Fn(&str) -> bool,
     ) -> bool {
-        let seconds: Vec<_> = self.seconds.iter().map(|second| sum_counts(select_counts(second), &is_included)).collect();
+        let seconds: Vec<_> =
+            self.seconds.iter().map(|second| sum_counts(select_counts(second), &is_included)).collect();
         seconds[0].0 > 0 && seconds.iter().all(|(_, failed)| *failed == 0)
     }
 }

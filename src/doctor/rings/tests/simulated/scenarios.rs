@@ -25,7 +25,8 @@ fn produces_finding(finding_key: &str, scenario_name: &str) -> bool {
             .map(|range| query_pods(&mut simulation, |pod| range.contains(&pod)));
         let mut findings =
             samples.iter().flat_map(|processes| diagnose(processes, &assumptions_for(&scenario)).findings);
-        findings.any(|finding| finding.key == finding_key && finding.scenario.as_deref() == Some(scenario_name))
+        findings
+            .any(|finding| finding.key == finding_key && finding.scenario.as_deref() == Some(scenario_name))
     })
 }
 
@@ -33,7 +34,11 @@ fn produces_finding(finding_key: &str, scenario_name: &str) -> bool {
 fn each_linked_scenario_produces_its_finding() {
     for (finding_key, verdict, _, scenario_name) in FINDING_SCENARIOS {
         assert!(catalog::find(scenario_name).is_some(), "{scenario_name}");
-        assert!(*finding_key == HISTORY_FINDING_KEY || produces_finding(finding_key, scenario_name), "{finding_key} {}: {scenario_name}", verdict.key());
+        assert!(
+            *finding_key == HISTORY_FINDING_KEY || produces_finding(finding_key, scenario_name),
+            "{finding_key} {}: {scenario_name}",
+            verdict.key()
+        );
     }
     for scenario_name in ["single-replica-rf3", "two-of-three-killed", "wal-replay-blackout"] {
         assert!(produces_finding("service", scenario_name), "{scenario_name}");

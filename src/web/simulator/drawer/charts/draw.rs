@@ -236,12 +236,10 @@ impl ChartPainter {
             Marker::Diamond => {
                 root.draw(&Polygon::new([vertex(0, -3), vertex(3, 0), vertex(0, 3), vertex(-3, 0)], colour))
             }
-            Marker::Plus => {
-                draw_segment([vertex(-3, 0), vertex(3, 0)]).and_then(|()| draw_segment([vertex(0, -3), vertex(0, 3)]))
-            }
-            Marker::Cross => {
-                draw_segment([vertex(-2, -2), vertex(2, 2)]).and_then(|()| draw_segment([vertex(-2, 2), vertex(2, -2)]))
-            }
+            Marker::Plus => draw_segment([vertex(-3, 0), vertex(3, 0)])
+                .and_then(|()| draw_segment([vertex(0, -3), vertex(0, 3)])),
+            Marker::Cross => draw_segment([vertex(-2, -2), vertex(2, 2)])
+                .and_then(|()| draw_segment([vertex(-2, 2), vertex(2, -2)])),
             Marker::Bars => {
                 root.draw(&Rectangle::new([vertex(-3, -2), vertex(3, 2)], background))?;
                 draw_segment([vertex(-3, -1), vertex(3, -1)])?;

@@ -329,7 +329,12 @@ fn save_chart_image(session: SimulatorSession, subject: ChartSubject) {
     let Some(canvas) = browser::new_canvas(width, height, pixel_ratio) else { return };
     let name = session.with(|state| {
         let frame = chart_frame(state, subject, width);
-        ChartPainter::new(&surface::theme_colours()).paint(canvas.clone(), &frame, (width, pixel_ratio), true);
+        ChartPainter::new(&surface::theme_colours()).paint(
+            canvas.clone(),
+            &frame,
+            (width, pixel_ratio),
+            true,
+        );
         export_file_name(state.simulator.current(), subject.id(), "png")
     });
     let Some(name) = name else { return };

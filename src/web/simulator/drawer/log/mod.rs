@@ -137,8 +137,10 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     let list = LogList { session, state, filter, extent, scroller };
     let now = Memo::new(move |_| extent.with(|extent| extent.now));
     let current_line = Memo::new(move |_| extent.with(|extent| extent.current_line));
-    let selected_id =
-        move || selected_line.with(|line| line.as_ref().map(|(sequence_number, _)| format!("lab-line-{sequence_number}")));
+    let selected_id = move || {
+        selected_line
+            .with(|line| line.as_ref().map(|(sequence_number, _)| format!("lab-line-{sequence_number}")))
+    };
     let is_single_pod = Memo::new(move |_| filter.with(|filter| filter.pod.is_some()));
     view! {
         <div class="lab-log" data-testid="log">
@@ -196,12 +198,15 @@ impl LogList {
     }
 
     fn move_selection(self, offset: i64) {
-        let selected_sequence_number =
-            self.state.selected_line.with_untracked(|line| line.as_ref().map(|(sequence_number, _)| *sequence_number));
+        let selected_sequence_number = self
+            .state
+            .selected_line
+            .with_untracked(|line| line.as_ref().map(|(sequence_number, _)| *sequence_number));
         let target = self.session.with(|state| {
             let view = filtered_log(state, &self.filter.get_untracked());
-            let moved_row =
-                selected_sequence_number.and_then(|sequence_number| view.row_of(sequence_number)).map(|row| row as i64 + offset);
+            let moved_row = selected_sequence_number
+                .and_then(|sequence_number| view.row_of(sequence_number))
+                .map(|row| row as i64 + offset);
             let current_row = self.extent.with_untracked(|extent| extent.next_row) as i64 - 1;
             let row = moved_row.unwrap_or(current_row).clamp(0, (view.len() as i64 - 1).max(0)) as usize;
             Some((row, view.sequence_number(row)?, view.line(row)?.clone()))
@@ -278,8 +283,9 @@ fn LogToolbar(
             format!("{matching_count} of {total_count} lines{dropped_note}")
         }
     };
-    let copy =
-        move |_| session.copy_to_clipboard(export_text(MAX_COPIED_LINES), "Use Download to save the lines as a file.");
+    let copy = move |_| {
+        session.copy_to_clipboard(export_text(MAX_COPIED_LINES), "Use Download to save the lines as a file.")
+    };
     let download = move |_| browser::download("ringside.log", &export_text(usize::MAX), "text/plain");
     view! {
         <div class="lab-bar">
@@ -315,7 +321,12 @@ fn LogToolbar(
 
 /// The last `max_lines` matching lines as text. Unless the filter selects one pod, each line starts with its
 /// pod’s name.
-fn log_as_text(session: SimulatorSession, filter: &LogFilter, node_names: &[String], max_lines: usize) -> String {
+fn log_as_text(
+    session: SimulatorSession,
+    filter: &LogFilter,
+    node_names: &[String],
+    max_lines: usize,
+) -> String {
     let lines = session.with(|state| {
         let view = filtered_log(state, filter);
         let mut lines = String::new();

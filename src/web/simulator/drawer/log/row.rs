@@ -47,12 +47,14 @@ pub(super) fn LogRow(
     let is_future = Memo::new(move |_| now.get() < at);
     let is_current = Memo::new(move |_| current_line.get() == Some(sequence_number));
     let is_selected = Memo::new(move |_| {
-        selected_line
-            .with(|selected| selected.as_ref().is_some_and(|(selected_number, _)| *selected_number == sequence_number))
+        selected_line.with(|selected| {
+            selected.as_ref().is_some_and(|(selected_number, _)| *selected_number == sequence_number)
+        })
     });
     let pod_label = move || {
         (!is_single_pod.get()).then(|| {
-            let name = node_names.with(|node_names| node_names.get(pod as usize).cloned()).unwrap_or_default();
+            let name =
+                node_names.with(|node_names| node_names.get(pod as usize).cloned()).unwrap_or_default();
             view! { <span class="lab-log-pod">{name}</span> }
         })
     };
