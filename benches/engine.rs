@@ -154,5 +154,12 @@ fn with_newer_heartbeats(desc: &Desc) -> Desc {
     desc.ingesters.iter().map(|(id, entry)| (Arc::clone(id), advance(entry))).collect()
 }
 
-criterion_group!(engine, bench_ring_get, bench_merge, bench_token_generation, bench_shuffle_shard, bench_other_operations);
+criterion_group!(
+    engine,
+    bench_ring_get,
+    bench_merge,
+    bench_token_generation,
+    bench_shuffle_shard,
+    bench_other_operations
+);
 criterion_main!(engine);

@@ -91,5 +91,12 @@ fn bench_seek(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, bench_simulated_second, bench_join, bench_settled_start, bench_checkpoint, bench_seek);
+criterion_group!(
+    benches,
+    bench_simulated_second,
+    bench_join,
+    bench_settled_start,
+    bench_checkpoint,
+    bench_seek
+);
 criterion_main!(benches);

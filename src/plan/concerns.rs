@@ -370,16 +370,44 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     if query_failures.0 + stream_failures.0 == 0.0 {
         return rollout_stuck(comparison);
     }
+    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+    let (summary, extra_note) = describe_interruption(comparison, query_failures, stream_failures);
+    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let cause = match comparison.upgrade.strategy {
+        RolloutStrategy::NoRestart if new_count < old_count => {
+            "All ingesters that go away stop at the same time."
+        }
+        RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
+        RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
+            "One ingester of each zone restarts at the same time."
+        }
+        _ if new.options.replication_factor == 1 => {
+            "Each stream has only 1 copy, so a restart interrupts its ingester’s streams."
+        }
+        _ => "There is no spare ingester while one restarts.",
+    };
+    // A single ingester can't be restarted without an outage.
+    let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
+    let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
+    Some(Concern { is_unavoidable, ..regression(format!("{upgrade_phrase} stops {summary}"), explanation) })
+}
+
+/// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing
+/// fraction and its duration in seconds.
+fn describe_interruption(
+    comparison: &ClusterComparison,
+    query_failures: (f64, u64),
+    stream_failures: (f64, u64),
+) -> (String, String) {
     let duration_phrase = |seconds: u64| match seconds {
         0 => " while it runs".to_owned(),
         seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
-    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let is_total_outage = query_failures.0 >= 0.99
         && stream_failures.0 >= 0.99
         && query_failures.1.abs_diff(stream_failures.1) <= 5;
     // Queries are named first, unless pushes fail for more than twice as long.
-    let (summary, extra_note) = if query_failures.0 > 0.0 && query_failures.1 * 2 >= stream_failures.1 {
+    if query_failures.0 > 0.0 && query_failures.1 * 2 >= stream_failures.1 {
         if is_total_outage {
             (
                 format!("all pushes and queries{}", duration_phrase(query_failures.1.max(stream_failures.1))),
@@ -432,25 +460,7 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
             .map(|push_note| format!(" {}.", capitalize(&push_note)))
             .unwrap_or_default();
         (format!("{pushes_text}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
-    };
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
-    let cause = match comparison.upgrade.strategy {
-        RolloutStrategy::NoRestart if new_count < old_count => {
-            "All ingesters that go away stop at the same time."
-        }
-        RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
-        RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
-            "One ingester of each zone restarts at the same time."
-        }
-        _ if new.options.replication_factor == 1 => {
-            "Each stream has only 1 copy, so a restart interrupts its ingester’s streams."
-        }
-        _ => "There is no spare ingester while one restarts.",
-    };
-    // A single ingester can't be restarted without an outage.
-    let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
-    let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
-    Some(Concern { is_unavoidable, ..regression(format!("{upgrade_phrase} stops {summary}"), explanation) })
+    }
 }
 
 /// Requests that fail only while some pods still have the old settings.

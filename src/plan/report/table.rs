@@ -173,7 +173,8 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     ]
 }
 
-fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+/// The value of the new file that decides how the ingesters restart.
+fn rollout_cause(comparison: &ClusterComparison) -> Option<&EffectiveValue> {
     let rollout_settings = comparison.new.rollout_settings();
     let cause = rollout_settings.map(|rollout| match comparison.upgrade.strategy {
         RolloutStrategy::Rolling
@@ -184,7 +185,7 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         RolloutStrategy::Rolling if comparison.new.has_stateful_set_per_zone() => &rollout.operator,
         _ => &rollout.strategy,
     });
-    let cause = match comparison.upgrade.strategy {
+    match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart
             if comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1 =>
         {
@@ -193,7 +194,11 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         RolloutStrategy::NoRestart => None,
         RolloutStrategy::Replaced => comparison.first_changed_value(&[ZONE_AWARENESS_KEY, "deploymentMode"]),
         _ => cause.filter(|cause| !cause.key.is_empty()),
-    };
+    }
+}
+
+fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let cause = rollout_cause(comparison);
     let simulation = comparison.simulation.as_ref();
     let duration_text = match comparison.upgrade.strategy {
         RolloutStrategy::Manual => Some("until you delete the pods".to_owned()),

@@ -287,7 +287,12 @@ impl HeadlessUi {
                 push_cache,
             );
         }
+        self.render_panels(wall_time);
+    }
 
+    fn render_panels(&self, wall_time: WallTime) {
+        let (observer, simulator) = (self.observer, &self.simulator);
+        let (simulation, record) = (simulator.simulation(), simulator.current().record());
         let node = self.selected_pod.unwrap_or_default();
         let sections = [
             inspect::inspect_node(simulation, node, self.ring.as_ref()),

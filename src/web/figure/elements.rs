@@ -112,13 +112,7 @@ impl FigureElements {
         let simulator_link =
             create("a", "figure-link").filter(|_| controls != FigureControls::None && !site_url.is_empty());
         if let Some(link) = &simulator_link {
-            link.set_text_content(Some("Open in Simulate"));
-            let _ = link.set_attribute("href", &format!("{site_url}#/simulate"));
-            if !browser::base_url().starts_with(site_url) {
-                // Open the simulator in a new tab, so that the user doesn't lose the host page.
-                let _ = link.set_attribute("target", "_blank");
-                let _ = link.set_attribute("rel", "noopener");
-            }
+            init_simulator_link(link, site_url);
             button_row.append_child(link).ok()?;
         }
         let container = create("div", "figure")?;
@@ -304,5 +298,15 @@ pub(super) fn button_target(model: &FigureModel, is_applied: impl Fn(&Pod) -> bo
         (_, Some(name)) => ButtonTarget::Selected(Arc::clone(name)),
         (Some(name), None) => ButtonTarget::Applied(Arc::clone(name)),
         (None, None) => ButtonTarget::Any,
+    }
+}
+
+fn init_simulator_link(link: &Element, site_url: &str) {
+    link.set_text_content(Some("Open in Simulate"));
+    let _ = link.set_attribute("href", &format!("{site_url}#/simulate"));
+    if !browser::base_url().starts_with(site_url) {
+        // Open the simulator in a new tab, so that the user doesn't lose the host page.
+        let _ = link.set_attribute("target", "_blank");
+        let _ = link.set_attribute("rel", "noopener");
     }
 }

@@ -85,6 +85,11 @@ impl HeatMap<'_> {
                     .size = 13.0;
             }
         }
+        self.paint_titles(size, scene);
+    }
+
+    fn paint_titles(&self, size: Size, scene: &mut Scene) {
+        let Self(answer, row_axis, _) = self;
         let axis_title_position =
             Point::new(LEFT_MARGIN + (size.width - LEFT_MARGIN) / 2.0, size.height - BOTTOM_MARGIN + 36.0);
         scene

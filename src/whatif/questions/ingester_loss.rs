@@ -161,15 +161,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     }
     let is_exact = outcomes.iter().all(|outcome| outcome.is_exhaustive)
         || is_generic_loss && stream_count == 1 && !is_zone_aware;
-    let coverage = match (chosen.is_empty(), is_exact) {
-        (false, _) => "exactly this loss",
-        (true, true) => "every way to lose them",
-        (true, false) => "thousands of ways to lose them",
-    };
-    let ring_description = match &query.ring {
-        Some(_) => "the ring of the page".to_owned(),
-        None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
-    };
+
     // Without chosen ingesters, the link kills the first pods. They are in different zones, which is the loss
     // that the headline warns about.
     let pods = if chosen.is_empty() { (0..selected_lost_count).collect::<Vec<_>>() } else { chosen.clone() };
@@ -188,7 +180,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     WhatIfAnswer {
         headline,
         detail,
-        method: format!("{}: {coverage}, on {ring_description}", if is_exact { "Exact" } else { "Sampled" }),
+        method: describe_method(query, !chosen.is_empty(), is_exact),
         axis: "lost",
         axis_words: if is_zone_aware { "ingesters lost, in different zones" } else { "ingesters lost" },
         points: outcomes.into_iter().map(|outcome| outcome.point).collect(),
@@ -198,6 +190,19 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         unit: ChartUnit::Share,
         link: can_simulate.then(|| cluster.loss_link(&title, &pods)).flatten(),
     }
+}
+
+fn describe_method(query: &WhatIfQuery, has_chosen_ingesters: bool, is_exact: bool) -> String {
+    let coverage = match (has_chosen_ingesters, is_exact) {
+        (true, _) => "exactly this loss",
+        (false, true) => "every way to lose them",
+        (false, false) => "thousands of ways to lose them",
+    };
+    let ring_description = match &query.ring {
+        Some(_) => "the ring of the page".to_owned(),
+        None => format!("a ring with {TOKENS_PER_INGESTER} random tokens each"),
+    };
+    format!("{}: {coverage}, on {ring_description}", if is_exact { "Exact" } else { "Sampled" })
 }
 
 /// The ring that a query describes, and the losses to evaluate on it.
@@ -377,15 +382,7 @@ impl LossModel {
         } else {
             0.0
         };
-        let zone_unaware_case =
-            self.zone_unaware_map.as_ref().filter(|_| lost_count == selected_lost_count).and_then(
-                |unaware_map| {
-                    let with_failure_share = |lost: &u128| {
-                        (*lost, push_failure_share(stream_count, unaware_map.unwritable_share(*lost)))
-                    };
-                    group_into_cases(unaware_map, loss_sets.iter().map(with_failure_share)).pop()
-                },
-            );
+        let zone_unaware_case = self.zone_unaware_case(lost_count, &loss_sets);
         LossOutcome {
             point: DataPoint { at: lost_count.to_string(), metrics },
             cases: loss_cases,
@@ -394,6 +391,15 @@ impl LossModel {
             worst_loss: loss_sets[worst_index],
             is_exhaustive,
         }
+    }
+
+    /// The worst case of the selected loss if zone awareness were off.
+    fn zone_unaware_case(&self, lost_count: usize, loss_sets: &[u128]) -> Option<LossCase> {
+        let unaware_map =
+            self.zone_unaware_map.as_ref().filter(|_| lost_count == self.selected_lost_count)?;
+        let with_failure_share =
+            |lost: &u128| (*lost, push_failure_share(self.stream_count, unaware_map.unwritable_share(*lost)));
+        group_into_cases(unaware_map, loss_sets.iter().map(with_failure_share)).pop()
     }
 
     /// A sentence that names an ingester whose loss alone makes more requests fail than already do; empty if

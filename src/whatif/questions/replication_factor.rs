@@ -42,21 +42,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         replication_factor,
         down_probability: query.number_value("down_minutes") as f64 / MINUTES_PER_MONTH,
     };
-    let point = |replication_factor: usize| {
-        let model = model_for(replication_factor);
-        let exact_or_zero = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
-        DataPoint {
-            at: replication_factor.to_string(),
-            metrics: vec![
-                ("pushes_may_lose", exact_or_zero(model.push_tolerance())),
-                ("queries_may_lose", exact_or_zero(model.query_tolerance())),
-                ("push_minutes", Estimate::exact(model.push_failure_rate(stream_count) * MINUTES_PER_MONTH)),
-                ("query_minutes", Estimate::exact(model.query_failure_rate() * MINUTES_PER_MONTH)),
-                ("bytes_stored", exact_or_zero(Some(model.replicas_per_stream()))),
-            ],
-        }
-    };
-    let points: Vec<_> = (1..=7).map(point).collect();
+    let points: Vec<_> = (1..=7).map(|factor| data_point(&model_for(factor), stream_count)).collect();
     let (selected_point, model) = (&points[replication_factor - 1], model_for(replication_factor));
     let is_too_small = model.push_tolerance().is_none();
     let tolerated = model.query_tolerance().min(model.push_tolerance()).unwrap_or(0);
@@ -120,6 +106,20 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
             &format!("{} lost with replication factor {replication_factor}", lost_targets.len()),
             &lost_targets,
         ),
+    }
+}
+
+fn data_point(model: &DowntimeModel<'_>, stream_count: usize) -> DataPoint {
+    let exact_or_zero = |number: Option<usize>| Estimate::exact(number.unwrap_or(0) as f64);
+    DataPoint {
+        at: model.replication_factor.to_string(),
+        metrics: vec![
+            ("pushes_may_lose", exact_or_zero(model.push_tolerance())),
+            ("queries_may_lose", exact_or_zero(model.query_tolerance())),
+            ("push_minutes", Estimate::exact(model.push_failure_rate(stream_count) * MINUTES_PER_MONTH)),
+            ("query_minutes", Estimate::exact(model.query_failure_rate() * MINUTES_PER_MONTH)),
+            ("bytes_stored", exact_or_zero(Some(model.replicas_per_stream()))),
+        ],
     }
 }
 

@@ -102,12 +102,8 @@ impl ScenarioQuestion {
         let (at, quote_search) =
             at.split_once(": ").map_or((at, None), |(at, search_text)| (at, Some(search_text.to_owned())));
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
-        let preview = ScenarioPreview {
-            scenario: name.to_owned(),
-            time: at.to_owned(),
-            observer,
-            quote_search,
-        };
+        let preview =
+            ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search };
         Ok(Self { preview, text: scenario.title, answer: ending.shown, description: scenario.about })
     }
 

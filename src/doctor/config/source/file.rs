@@ -169,15 +169,19 @@ impl<'a> ConfigFile<'a> {
             excerpt_section,
         };
         if flavour == ConfigFlavour::Helm {
-            file.set_chart_version(
-                file.chart.version.unwrap_or_else(|| helm::guess_chart_version(file.values())),
-            );
-            file.flags = helm::extra_arg_names(file.values());
-            file.has_config_template = file
-                .entry_at("loki.config")
-                .is_some_and(|entry| file.tree.node(entry.value.node).text().is_some());
+            file.read_chart_settings();
         }
         Ok(file)
+    }
+
+    fn read_chart_settings(&mut self) {
+        self.set_chart_version(
+            self.chart.version.unwrap_or_else(|| helm::guess_chart_version(self.values())),
+        );
+        self.flags = helm::extra_arg_names(self.values());
+        self.has_config_template = self
+            .entry_at("loki.config")
+            .is_some_and(|entry| self.tree.node(entry.value.node).text().is_some());
     }
 
     /// Reinterprets the values for the given chart version.

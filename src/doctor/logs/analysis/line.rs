@@ -69,10 +69,7 @@ impl LogAnalysis<'_> {
         let entry = classified.matches.first().map(|entry_match| entry_match.entry);
         if entry.is_some() {
             let version = record_identity(source_process, run, mark, fields);
-            let versions = &mut self.totals.versions;
-            let new_version =
-                version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
-            versions.extend(new_version);
+            self.record_version(version);
         }
         self.record_exit((process, run), classified.may_explain_exit, fields);
         let is_warn_or_above = fields.level >= Level::Warn;
@@ -132,6 +129,13 @@ impl LogAnalysis<'_> {
         if let Some(observer) = self.observer.as_mut().filter(|_| is_warn_or_above || entry.is_some()) {
             observer(observed);
         }
+    }
+
+    fn record_version(&mut self, version: Option<String>) {
+        let versions = &mut self.totals.versions;
+        let new_version =
+            version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
+        versions.extend(new_version);
     }
 
     /// Whether a line with this hash appeared before, in another file or in another part of this file. A line

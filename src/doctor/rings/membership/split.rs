@@ -103,34 +103,7 @@ impl ClusterEvidence<'_> {
     pub(crate) fn check_split_brain(&self) -> Option<Finding> {
         let sides = self.split_sides();
         let (largest_side, other_sides) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
-        let format_side = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
-        let headline = match other_sides {
-            [other] => format!(
-                "There are 2 rings: {} {} in one, {} in the other.",
-                format_side(largest_side),
-                is_or_are(largest_side.len()),
-                format_side(other)
-            ),
-            _ => {
-                let (multi_process_sides, single_process_sides) =
-                    sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
-                let mut clauses: Vec<_> = multi_process_sides
-                    .iter()
-                    .take(MAX_NAMES)
-                    .map(|side| format!("{} share one", format_side(side)))
-                    .collect();
-                if multi_process_sides.len() > MAX_NAMES {
-                    clauses.push(format!("{} more are shared", multi_process_sides.len() - MAX_NAMES));
-                }
-                let verb_phrase = if single_process_sides.len() == 1 { "is" } else { "are each" };
-                let ids = format_names(
-                    single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)),
-                );
-                clauses
-                    .extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
-                format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
-            }
-        };
+        let headline = describe_sides(&sides);
         let has_new_process = self.views.iter().any(registered_recently);
         let blocked_port = self.blocked_gossip_port();
         let reason = match self.views.iter().find_map(|view| Some((view, advertised_addr_mismatch(view)?))) {
@@ -244,4 +217,34 @@ fn advertised_addr_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &
     let memberlist = view.process.memberlist()?;
     let advertised = machine_ip(&memberlist.member_of(view.own_id.as_ref()?, "")?.addr)?;
     (advertised != actual).then_some((advertised, actual))
+}
+
+/// Says how many rings there are, and which processes are in each. The largest side comes first.
+fn describe_sides(sides: &[Vec<&ProcessView<'_>>]) -> String {
+    let format_side = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
+    match sides {
+        [largest_side, other] => format!(
+            "There are 2 rings: {} {} in one, {} in the other.",
+            format_side(largest_side),
+            is_or_are(largest_side.len()),
+            format_side(other)
+        ),
+        _ => {
+            let (multi_process_sides, single_process_sides) =
+                sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
+            let mut clauses: Vec<_> = multi_process_sides
+                .iter()
+                .take(MAX_NAMES)
+                .map(|side| format!("{} share one", format_side(side)))
+                .collect();
+            if multi_process_sides.len() > MAX_NAMES {
+                clauses.push(format!("{} more are shared", multi_process_sides.len() - MAX_NAMES));
+            }
+            let verb_phrase = if single_process_sides.len() == 1 { "is" } else { "are each" };
+            let ids =
+                format_names(single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)));
+            clauses.extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
+            format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
+        }
+    }
 }

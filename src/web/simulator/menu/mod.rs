@@ -54,9 +54,7 @@ pub(super) fn ContextMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
         session.with_tracked(|state| super::inspector::target_title(state, target))
     };
     let origin = move || {
-        menu.get()
-            .map(|OpenMenu { position, .. }| (position.x + 8.0, position.y + 8.0))
-            .unwrap_or_default()
+        menu.get().map(|OpenMenu { position, .. }| (position.x + 8.0, position.y + 8.0)).unwrap_or_default()
     };
     let left = move || format!("min({:.0}px, calc(100% - 26rem))", origin().0);
     let top = move || format!("min({:.0}px, 12%)", origin().1);

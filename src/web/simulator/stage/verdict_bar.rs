@@ -114,14 +114,7 @@ fn worst_verdicts(
     tenant: &str,
     labels: &Labels,
 ) -> Option<[BadgeVerdict; 3]> {
-    let SimulatorState {
-        simulator,
-        ring,
-        observer_clock,
-        partition_rings,
-        panes,
-        ..
-    } = state;
+    let SimulatorState { simulator, ring, observer_clock, partition_rings, panes, .. } = state;
     let simulation = simulator.simulation();
     let labels = with_service_name(labels);
     let island_observers = match observer {
