@@ -49,7 +49,7 @@ pub enum JournalEvent {
     Fault {
         /// The command's description.
         text: String,
-        /// Whether the command can harm the cluster; see [`Command::is_harmful`](super::Command::is_harmful).
+        /// Whether the command can harm the cluster; see [`crate::sim::Command::is_harmful`].
         hurts: bool,
     },
     /// A pod's process started.

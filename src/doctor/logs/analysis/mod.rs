@@ -69,7 +69,7 @@ pub struct ObservedLine {
     pub line: u64,
     /// Index of the entry in the catalogue.
     pub entry: Option<u32>,
-    /// The ID of the line's group, with which [`super::Verdicts`] looks up the line's verdict.
+    /// The ID of the line's group, with which [`super::LineVerdicts`] looks up the line's verdict.
     pub group: Option<u32>,
 }
 
