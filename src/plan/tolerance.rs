@@ -150,11 +150,11 @@ impl Rings {
     /// The share of streams whose replicas are all on ingesters that match `is_selected`.
     pub(super) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
-        let exclusive_ranges = key_shares(&sample_keys).filter(|(key, _)| {
+        let ranges_only_on_selected = key_shares(&sample_keys).filter(|(key, _)| {
             let replicas = self.0.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
             replicas.into_iter().all(|index| is_selected(self.0.id(index)))
         });
-        exclusive_ranges.fold(0.0, |sum, (_, share)| sum + share)
+        ranges_only_on_selected.fold(0.0, |sum, (_, share)| sum + share)
     }
 
     /// The share of all pushed logs that the busiest ingester gets.

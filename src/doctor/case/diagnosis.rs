@@ -9,7 +9,7 @@ use crate::doctor::config;
 use crate::doctor::config::{NamedConfigReport, Severity};
 use crate::doctor::logs::LogReport;
 use crate::doctor::rings::{
-    ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions, RingDiagnosis, Verdict, detect_platform,
+    ClusterDiagnosis, DiagnosisBuilder, Finding, ProcessEvidence, RingAssumptions, Verdict, detect_platform,
 };
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
@@ -30,7 +30,7 @@ pub(crate) fn check_all(
     configs: &[NamedConfigReport],
     now: WallTime,
 ) -> CheckResult {
-    let ring_diagnosis = RingDiagnosis::new(processes, assumptions, log);
+    let ring_diagnosis = DiagnosisBuilder::new(processes, assumptions, log);
     let (is_all_clear, log_facts, comparable_configs) = (
         ring_diagnosis.is_all_clear(),
         log.map(LogFacts::from_report),

@@ -9,7 +9,7 @@
 //!
 //! To see how a verdict is reached, read `facts::gather` (groups saved responses by process),
 //! `facts::overview` (the combined evidence), `priority` (the findings in order) and
-//! `RingDiagnosis::conclude` (picks the headline). Each of the other files detects one kind of problem.
+//! `DiagnosisBuilder::conclude` (picks the headline). Each of the other files detects one kind of problem.
 
 pub mod facts;
 mod from_logs;
@@ -113,8 +113,7 @@ impl ClusterDiagnosis {
         self.findings.iter().find(has_step)?.follow_up()
     }
 
-    /// The explanation of a finding with its warnings. It omits the texts of `follow_up` and `avoid`, which
-    /// are shown earlier.
+    /// A finding's explanation, without the follow-up and the warning that are shown above it.
     pub fn explanation_for(&self, finding: &Finding) -> String {
         finding.explanation_without_warning(self.avoid.as_ref())
     }
@@ -155,17 +154,17 @@ pub fn diagnose_all(
     let config_findings = configs
         .iter()
         .filter_map(|config| config.findings.first()?.to_doctor_finding("config", Severity::Act));
-    RingDiagnosis::new(processes, assumptions, log_report).conclude(configs.len(), config_findings)
+    DiagnosisBuilder::new(processes, assumptions, log_report).conclude(configs.len(), config_findings)
 }
 
 /// The findings from endpoint responses, before those from logs and configs are added.
-pub(super) struct RingDiagnosis<'w> {
+pub(super) struct DiagnosisBuilder<'w> {
     evidence: ClusterEvidence<'w>,
     log_report: Option<&'w LogReport>,
     findings: Vec<Finding>,
 }
 
-impl<'w> RingDiagnosis<'w> {
+impl<'w> DiagnosisBuilder<'w> {
     pub(super) fn new(
         processes: &'w [ProcessEvidence],
         assumptions: &'w RingAssumptions,
@@ -245,8 +244,7 @@ impl<'w> RingDiagnosis<'w> {
 /// Where the cluster runs, according to its pod lists or its logs.
 pub(super) fn detect_platform(processes: &[ProcessEvidence], log_report: Option<&LogReport>) -> Platform {
     let platforms = processes.iter().filter_map(ProcessEvidence::pod).map(ListedPod::platform);
-    // Commands are written for the `loki` namespace, so prefer a pod in that namespace: the commands then
-    // work for any pod in it.
+    // The command templates use the namespace `loki`. If a listed pod is in it, they stay as they are.
     let platform = platforms.min_by_key(|platform| platform.namespace.as_deref() != Some("loki"));
     let log_platform = log_report.map(|report| report.totals.place.clone()).unwrap_or_default();
     platform.unwrap_or_default().or(&log_platform)
@@ -347,7 +345,8 @@ fn describe_sources(
         sources.push(format!("the {ring_prefix}{noun} of {responding}"));
     }
     // A list of running pods adds little if there is also a response from a process.
-    let has_only_pod_list = responding.is_empty() && processes.iter().any(ProcessEvidence::is_only_listed);
+    let has_only_pod_list =
+        responding.is_empty() && processes.iter().any(ProcessEvidence::has_only_pod_status);
     if has_only_pod_list || processes.iter().any(ProcessEvidence::is_reported_down) {
         let tool = platform.tool.unwrap_or_default();
         let noun =

@@ -369,7 +369,7 @@ mod tests {
     const NOW: i64 = 1_000_000;
 
     #[test]
-    fn every_ring_kind_has_a_purpose() {
+    fn every_ring_kind_has_a_built_in_purpose() {
         let purposes: Vec<RingPurpose> = serde_json::from_str(RINGS_JSON).unwrap();
         let is_known =
             |name: &str| purposes.iter().any(|purpose| purpose.rings.iter().any(|ring| ring == name));

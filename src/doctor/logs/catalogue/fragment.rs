@@ -22,8 +22,8 @@ pub(crate) fn match_fragment(catalogue: &Catalogue, fields: &LogFields<'_>) -> O
     if fields.pairs.iter().any(|(name, _)| !matches!(&**name, "level" | "msg")) {
         return None;
     }
-    // A quoted message below level warn is also complete: "processing request" must not match "error
-    // processing request".
+    // A complete structured line below level warn is a whole message, not a fragment: "processing request"
+    // must not match "error processing request".
     if fields.is_structured && !fields.is_incomplete && fields.level < Level::Warn {
         return None;
     }

@@ -168,7 +168,9 @@ fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidenc
     };
     let is_same_process = |existing: &&mut ProcessEvidence| match (&existing.host, &new.host) {
         // Kubernetes reports addresses without ports.
-        (Some(existing_host), Some(new_host)) if existing.is_only_listed() || new.is_only_listed() => {
+        (Some(existing_host), Some(new_host))
+            if existing.has_only_pod_status() || new.has_only_pod_status() =>
+        {
             existing.name == new.name || host_of(existing_host) == host_of(new_host)
         }
         (Some(existing_host), Some(host)) => existing_host == host,
@@ -220,10 +222,10 @@ pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result
 /// several requests counts as running.
 fn merge_evidence(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     // Prefer the pod name that Kubernetes reports.
-    if incoming.is_only_listed() {
+    if incoming.has_only_pod_status() {
         existing.name = incoming.name;
         existing.host = existing.host.take().or(incoming.host);
-    } else if existing.is_only_listed() {
+    } else if existing.has_only_pod_status() {
         existing.host = incoming.host.or(existing.host.take());
     }
     existing.readiness = incoming.readiness.or(existing.readiness);
@@ -306,7 +308,7 @@ impl ProcessEvidence {
     }
 
     /// Whether the process is only known from a pod list, without any response of its own.
-    pub(crate) fn is_only_listed(&self) -> bool {
+    pub(crate) fn has_only_pod_status(&self) -> bool {
         self.pod().is_some()
     }
 

@@ -19,7 +19,7 @@ pub(crate) enum DownEvidence {
     Unresponsive(ConnectionFailure),
     /// A log shows that connections to the instance fail, and it has shown no sign of life since. The flag is
     /// true if they are refused, and false if they time out.
-    PortClosed(bool),
+    ConnectionsFail(bool),
     /// The process reports that it is stopping.
     Stopping,
     /// The process reports that it is starting. Its ingester may already be running.
@@ -95,7 +95,7 @@ impl InstanceEvidence {
         let is_conclusive = |evidence: &DownEvidence| {
             matches!(
                 evidence,
-                DownEvidence::Unhealthy(_) | DownEvidence::Stopping | DownEvidence::PortClosed(_)
+                DownEvidence::Unhealthy(_) | DownEvidence::Stopping | DownEvidence::ConnectionsFail(_)
             )
         };
         let is_unresponsive_or_starting = self.connection_failure().is_some() || self.is_starting();
@@ -110,7 +110,7 @@ impl InstanceEvidence {
     pub(crate) fn is_stopping(&self) -> bool {
         self.down_evidence.contains(&DownEvidence::Stopping)
             && self.connection_failure().is_none()
-            && self.closed_port().is_none()
+            && self.logged_connection_failure().is_none()
             && !self.is_marked_unhealthy()
     }
 
@@ -136,11 +136,11 @@ impl InstanceEvidence {
         self.down_evidence.contains(&DownEvidence::Starting)
     }
 
-    /// `Some` if a log shows that the instance's port is closed: true if connections are refused, false if
-    /// they time out.
-    pub(crate) fn closed_port(&self) -> Option<bool> {
+    /// `Some(true)` if a log shows that connections to the instance are refused, and `Some(false)` if they
+    /// time out.
+    pub(crate) fn logged_connection_failure(&self) -> Option<bool> {
         self.down_evidence.iter().find_map(|evidence| match evidence {
-            DownEvidence::PortClosed(is_refused) => Some(*is_refused),
+            DownEvidence::ConnectionsFail(is_refused) => Some(*is_refused),
             _ => None,
         })
     }
@@ -264,20 +264,20 @@ fn apply_log_evidence(
     let responded_at = own_views.map(|view| view.now.unix_secs() - skew_secs(&instance.id)).max();
     let heartbeat_at = instance.heartbeat_at - skew_secs(&instance.id);
     let last_alive_at = heartbeat_at.max(responded_at.unwrap_or(heartbeat_at));
-    let responded_without_time = instance.is_responding && responded_at.is_none();
+    let has_undated_response = instance.is_responding && responded_at.is_none();
     if let Some((is_refused, AddressSighting { first_seen, last_seen, .. })) =
         log_failures.connection_failure(&instance.addrs)
     {
-        // Refused connections are expected until an ingester has restarted, so they count as over at its
-        // first sign of life, unless requests still fail.
+        // Refused connections stop once the ingester is back, so they need no grace period, unless
+        // requests still fail.
         let grace_secs = if is_refused && !log_failures.do_requests_fail() { 0 } else { RETRY_SECS };
         let has_recovered = last_seen
             .zip(log_failures.now)
             .is_some_and(|(last, now)| last_alive_at > last + TOLERANCE_SECS && now - last > grace_secs);
-        if !responded_without_time
+        if !has_undated_response
             && first_seen.map_or(!instance.is_responding, |first| last_alive_at <= first + TOLERANCE_SECS)
         {
-            instance.down_evidence.push(DownEvidence::PortClosed(is_refused))
+            instance.down_evidence.push(DownEvidence::ConnectionsFail(is_refused))
         } else {
             instance.is_cut_off = !has_recovered
         }
@@ -288,7 +288,7 @@ fn apply_log_evidence(
         .iter()
         .find(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)));
     if let Some(last_seen) = unhealthy_sighting.and_then(|sighting| sighting.last_seen)
-        && !responded_without_time
+        && !has_undated_response
         && last_alive_at + timeout_secs <= last_seen + TOLERANCE_SECS
     {
         instance
@@ -298,7 +298,7 @@ fn apply_log_evidence(
     instance.is_responding &= !instance
         .down_evidence
         .iter()
-        .any(|evidence| matches!(evidence, DownEvidence::PortClosed(_) | DownEvidence::Unhealthy(_)));
+        .any(|evidence| matches!(evidence, DownEvidence::ConnectionsFail(_) | DownEvidence::Unhealthy(_)));
 }
 
 /// Whether every process that reports its memberlist members lacks the instance.
@@ -322,8 +322,8 @@ fn is_missing_from_memberlist(processes: &[ProcessEvidence], instance: &Instance
     !votes.is_empty() && votes.iter().all(|is_missing| *is_missing)
 }
 
-/// For each view, the oldest heartbeat timestamp with which an entry that the view marks UNHEALTHY may still
-/// belong to a running ingester. `None` if there is no reason to doubt the view.
+/// A cutoff for each view: UNHEALTHY entries with a heartbeat at or after it may be false alarms. `None` if
+/// there is no reason to doubt the view.
 fn false_alarm_cutoffs(
     views: &[ProcessView<'_>],
     by_id: &BTreeMap<Arc<str>, InstanceEvidence>,

@@ -336,7 +336,7 @@ fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
     if lost.iter().all(|instance| instance.is_starting()) {
         return "starting";
     }
-    let has_closed_port = |instance: &&InstanceEvidence| instance.closed_port().is_some();
+    let has_closed_port = |instance: &&InstanceEvidence| instance.logged_connection_failure().is_some();
     let is_confirmed = |instance: &&InstanceEvidence| {
         instance.connection_failure().is_some()
             || instance.down_evidence.contains(&DownEvidence::Stopping)

@@ -51,7 +51,7 @@ pub(crate) fn describe_pod_command(name: &str) -> String {
 impl ClusterEvidence<'_> {
     /// The next step when an ingester seems to be missing, but no response says which one.
     pub(crate) fn missing_pods_step(&self) -> NextStep {
-        if !self.processes.iter().any(ProcessEvidence::is_only_listed) {
+        if !self.processes.iter().any(ProcessEvidence::has_only_pod_status) {
             return NextStep::with_command(
                 "See whether all ingesters are running",
                 "kubectl -n loki get pods -o wide",
@@ -64,7 +64,7 @@ impl ClusterEvidence<'_> {
             self.instances.iter().any(|instance| is_same_statefulset(&instance.id, &process.name))
         };
         let absent = self.processes.iter().find(|process| {
-            process.is_only_listed() && !is_in_ring(process) && is_named_like_ingester(process)
+            process.has_only_pod_status() && !is_in_ring(process) && is_named_like_ingester(process)
         });
         match absent {
             Some(absent) => NextStep::with_command(

@@ -554,7 +554,7 @@ impl ClusterEvidence<'_> {
         });
         let evidence_text = evidence_texts.into_iter().collect::<Vec<_>>().join(" ");
         let is_shown_active = |instance: &&&InstanceEvidence| {
-            instance.closed_port().is_some() && !instance.is_marked_unhealthy()
+            instance.logged_connection_failure().is_some() && !instance.is_marked_unhealthy()
         };
         let still_active_note = match lost.iter().filter(is_shown_active).count() {
             0 => "",
@@ -695,8 +695,8 @@ fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> Stri
         }
         DownEvidence::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
         DownEvidence::Unresponsive(_) => "isn’t responding".to_owned(),
-        DownEvidence::PortClosed(true) => "refuses connections (see the log)".to_owned(),
-        DownEvidence::PortClosed(false) => "doesn’t accept connections (see the log)".to_owned(),
+        DownEvidence::ConnectionsFail(true) => "refuses connections (see the log)".to_owned(),
+        DownEvidence::ConnectionsFail(false) => "doesn’t accept connections (see the log)".to_owned(),
         DownEvidence::Stopping => "is stopping".to_owned(),
         DownEvidence::Starting => "is starting".to_owned(),
         DownEvidence::Leaving => "was shutting down".to_owned(),

@@ -84,7 +84,7 @@ fn every_enabled_action_works_and_shortcuts_are_unique() {
         assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), keys.len(), "{target:?}: {keys:?}");
         for item in &items {
             let word_count = item.label.split([' ', '\u{a0}']).count();
-            assert!(word_count <= 3 && item.label.len() <= 20, "{:?} is no label", item.label);
+            assert!(word_count <= 3 && item.label.len() <= 20, "{:?} is too long for a label", item.label);
             assert!(item.about.ends_with('.'), "{:?}", item.about);
         }
         for item in items.iter().filter(|item| item.disabled_reason.is_none()) {
@@ -108,7 +108,7 @@ fn disabled_items_give_a_reason() {
     assert_eq!(
         common_disabled_reason(&pod_menu(&timeline, 1)),
         Some("loki-1 is down"),
-        "one reason stands for all"
+        "disabled items share one reason"
     );
     let store = menu_for(MenuTarget::Store, None, timeline.simulation());
     assert!(store[0].disabled_reason.as_deref().is_some_and(|reason| reason.contains("memberlist")));

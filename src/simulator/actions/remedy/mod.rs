@@ -171,7 +171,7 @@ fn lost_zone<'s>(pod: &'s Pod, simulation: &'s Simulation) -> Option<&'s str> {
     is_lost.then_some(&*pod.zone).filter(|zone| !zone.is_empty())
 }
 
-/// Whether a pod never comes back: the scenario forgets ring entries and doesn't start the pod again.
+/// Whether a pod never comes back: the scenario has a Forget step, and no later Start for this pod.
 fn is_gone_for_good(pod: &Pod, simulation: &Simulation, steps: &[TimedCommand]) -> bool {
     let selects_pod = |name: &str| simulation.select_pods(name).is_ok_and(|pods| pods.contains(&pod.index));
     let comes_back = main_events(steps).any(|(at, command)| {

@@ -11,7 +11,7 @@ use crate::simulator::setup::yaml::to_loki_yaml;
 /// Options that have no setting in the panel, each with the reason.
 const UNLISTED_OPTIONS: [(&str, &str); 4] = [
     ("groups", "each group has its own settings"),
-    ("epoch", "the date only shows in texts of time"),
+    ("epoch", "the date only affects formatted timestamps"),
     ("journal", "how much of a run is kept, not what happens in it"),
     ("journal_packets", "how much of a run is kept, not what happens in it"),
 ];
@@ -33,7 +33,7 @@ fn every_option_is_a_setting_or_an_exception_with_a_reason() {
         listed.clone().map(String::from).collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>(),
         paths.into_iter().collect::<Vec<_>>()
     );
-    assert_eq!(listed.clone().count(), listed.collect::<BTreeSet<_>>().len(), "each is there once");
+    assert_eq!(listed.clone().count(), listed.collect::<BTreeSet<_>>().len(), "duplicate setting path");
 
     let group = serde_json::to_value(PodGroup::default()).unwrap();
     let fields: BTreeSet<_> = group.as_object().unwrap().keys().map(String::as_str).collect();

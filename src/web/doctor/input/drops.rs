@@ -57,7 +57,7 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
         if text.trim().is_empty() || is_main_field && address::looks_like_address(&text) {
             return;
         }
-        // A long text would freeze the field, so it goes straight to the list of inputs.
+        // Only addresses go into the field; other text may be long enough to freeze it.
         event.prevent_default();
         match field::element().filter(|_| address::looks_like_address(&text)) {
             Some(field) => field.set_value(text.trim()),
