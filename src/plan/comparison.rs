@@ -59,8 +59,10 @@ impl ClusterComparison {
                 ConfigChange { key: "chart".into(), was: old_version, is: new_version, line: None },
             );
         }
-        let unanalyzed_change =
-            old.as_ref().and_then(|old| find_unexplained_change(&old.text, &new.text, &changes));
+        let unanalyzed_change = old.as_ref().and_then(|old| {
+            find_unexplained_change(&old.text, &new.text, &changes)
+                .or_else(|| find_unreadable_change(old, &new, &changes))
+        });
         let upgrade = Upgrade::between(old.as_ref(), &new, &changes);
         let current = old.as_ref().unwrap_or(&new);
         let real_members = ring_page.as_ref().map(members_from_page);
@@ -221,4 +223,19 @@ impl ClusterComparison {
             .map(|effective| effective.key.as_str())
             .collect()
     }
+}
+
+/// The key of the first change whose old or new value couldn't be parsed, such as `replicas: 1.0`.
+fn find_unreadable_change(
+    old: &DeployedCluster,
+    new: &DeployedCluster,
+    changes: &[ConfigChange],
+) -> Option<String> {
+    let is_unreadable = |change: &&ConfigChange| {
+        [old, new]
+            .iter()
+            .filter_map(|cluster| cluster.effective_value(&change.key))
+            .any(|effective| effective.value == ConfigValue::Unknown)
+    };
+    changes.iter().find(is_unreadable).map(|change| change.key.clone())
 }

@@ -613,6 +613,7 @@ fn unanalyzed_difference_is_reported_and_never_safe() {
             "line 10",
         ),
         (format!("{SCALABLE_VALUES}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
+        (SCALABLE_VALUES.to_owned(), ("  replicas: 3", "  replicas: 1.0"), "write.replicas"),
     ] {
         let new = apply_edits(&old, &[edit]);
         for new in [apply_edits(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
