@@ -98,11 +98,17 @@ impl fmt::Display for UnhealthyReason {
 pub fn trace_stream(ring: &Ring, tenant: &str, labels: &Labels, now: WallTime) -> StreamTrace {
     let canonical = labels.to_string();
     let key = token_for(tenant, &canonical);
+    StreamTrace { canonical, ..trace_position(ring, key, now) }
+}
+
+/// Traces a bare position on the ring, as if a stream hashed to it. Its `canonical` is empty.
+pub(crate) fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
     let operation = match ring.config().strategy {
         ReplicationStrategy::Default => Operation::WRITE_NO_EXTEND,
         ReplicationStrategy::IgnoreUnhealthy => Operation::WRITE,
     };
-    StreamTrace { write: trace_key(ring, key, operation, now), read: trace_read(ring, now), canonical, key }
+    let (write, read) = (trace_key(ring, key, operation, now), trace_read(ring, now));
+    StreamTrace { canonical: String::new(), key, write, read }
 }
 
 /// Explains the lookup of one key, step by step.

@@ -9,12 +9,14 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    FlightTiming, IngesterView, Rect, RingEntry, RingInteraction, RingLayout, RingView, TracedStream,
+    IngesterView, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
+    StreamInteraction, TracedStream, Walk,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
 use crate::draw::table::natural_cmp;
 use crate::dskit::ring::{Ring, Topology, token_distance};
+use crate::loki::trace::KeyTrace;
 
 /// The keys that a token owns: from the previous token up to, but excluding, the token itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -54,6 +56,7 @@ pub struct RealRingFocus {
 pub struct RealRingDiagram {
     ring: Ring,
     view: RingView,
+    overlays: Overlays,
     /// Instance indices in display order around the ring.
     display_order: Vec<u32>,
     /// Each instance's colour index, which stays stable when other instances join or leave.
@@ -66,6 +69,7 @@ impl RealRingDiagram {
         let mut diagram = Self {
             ring,
             view: RingView::default(),
+            overlays: Overlays::default(),
             display_order: Vec::new(),
             colour_indices: BTreeMap::new(),
         };
@@ -99,7 +103,7 @@ impl RealRingDiagram {
         self.view.set_tokens(topology, &display_indices);
         self.view.places = display_indices.into_iter().map(Some).collect();
         self.view.zones = topology.zones().iter().map(Arc::clone).collect();
-        self.view.stream = None;
+        self.clear_traced_stream();
         self.display_order = order;
         self.assign_colours();
     }
@@ -154,10 +158,25 @@ impl RealRingDiagram {
         let stream_replicas =
             replicas.map(|(instance, is_available)| (display_index(instance), is_available)).collect();
         self.view.stream = Some(TracedStream { labels: labels.into(), key, copies: stream_replicas });
+        self.overlays.walk = None;
+    }
+
+    /// Shows a stream with the walk in `trace`. `labels` is empty for a bare position on the ring.
+    pub fn set_walk(&mut self, labels: &str, key: u32, trace: &KeyTrace) {
+        let replicas =
+            trace.candidates.iter().map(|candidate| (candidate.instance, candidate.health.is_ok()));
+        self.set_traced_stream(labels, key, replicas);
+        let display_index = |instance: u32| self.view.ingester_index(instance).unwrap_or_default();
+        // A ring page doesn’t say whether a process answers.
+        self.overlays.walk = Some(Walk::new(&self.ring, trace, display_index, |_| true));
     }
 
     pub fn clear_traced_stream(&mut self) {
-        self.view.stream = None;
+        (self.view.stream, self.overlays.walk) = (None, None);
+    }
+
+    pub(crate) fn painter(&self) -> RingPainter<'_> {
+        RingPainter::new(&self.view, &self.overlays)
     }
 
     /// The ring key of the traced stream.
@@ -167,7 +186,7 @@ impl RealRingDiagram {
 
     /// A camera that shows the whole ring on a canvas of this size.
     pub fn home_camera(&self, size: Size) -> Camera {
-        let layout = RingLayout::new(&self.view, canvas_rect(size));
+        let layout = self.painter().layout(canvas_rect(size));
         Camera::home(size, layout.center, layout.radius)
     }
 
@@ -175,10 +194,11 @@ impl RealRingDiagram {
         &self.ring
     }
 
-    /// An instance's colour; `None` if there are more instances than colours.
+    /// An instance's colour, or its zone’s; `None` without zones if there are more instances than colours.
     pub fn colour(&self, instance: u32) -> Option<Role> {
         let display_index = self.view.ingester_index(instance)?;
-        (self.display_order.len() <= ring::MAX_COLOURED).then(|| self.view.colour(display_index))
+        let is_distinctive = self.view.has_zones() || self.display_order.len() <= ring::MAX_COLOURED;
+        is_distinctive.then(|| self.view.colour(display_index))
     }
 
     /// The arc of the token at a position.
@@ -197,7 +217,7 @@ impl RealRingDiagram {
 
     /// The element under `point`. `tolerance` enlarges the targets for touch input.
     pub fn hit_test(&self, camera: &Camera, point: Point, tolerance: f64) -> Option<RealRingTarget> {
-        let layout = RingLayout::new(&self.view, canvas_rect(camera.size())).with_camera(camera);
+        let layout = self.painter().layout(canvas_rect(camera.size())).with_camera(camera);
         match layout.hit_test(&self.view, point, tolerance)? {
             ring::RingTarget::Ingester(display_index) => {
                 Some(RealRingTarget::Instance(self.display_order[display_index as usize]))
@@ -248,6 +268,17 @@ impl RealRingDiagram {
 
     /// Draws the part of the ring that `camera` shows.
     pub fn paint(&self, camera: &Camera, focus: RealRingFocus, scene: &mut Scene) {
+        self.paint_with_stream(camera, focus, StreamInteraction::default(), scene);
+    }
+
+    /// Like `paint`, while the user handles the stream.
+    pub(crate) fn paint_with_stream(
+        &self,
+        camera: &Camera,
+        focus: RealRingFocus,
+        stream: StreamInteraction,
+        scene: &mut Scene,
+    ) -> PaintedRing {
         let display_index = |instance: u32| self.view.ingester_index(instance);
         // Any key of a token's arc identifies the arc, and its last key always exists.
         let key_of = |position: usize| Some(self.arc_at(position)?.token.wrapping_sub(1));
@@ -265,8 +296,11 @@ impl RealRingDiagram {
             ..RingInteraction::default()
         };
         scene.clear();
-        let canvas = canvas_rect(camera.size());
-        ring::paint(&self.view, (&[], FlightTiming::default()), interaction, canvas, Some(camera), scene);
+        RingPainter { interaction, stream, ..self.painter() }.paint(
+            canvas_rect(camera.size()),
+            Some(camera),
+            scene,
+        )
     }
 }
 
@@ -345,7 +379,7 @@ mod tests {
         for zone_count in [1, 3] {
             let diagram = test_diagram(12, 8, zone_count);
             let camera = diagram.home_camera(SIZE);
-            let layout = RingLayout::new(&diagram.view, canvas_rect(SIZE));
+            let layout = diagram.painter().layout(canvas_rect(SIZE));
             let mut hit_ids = Vec::new();
             for disc in &layout.discs {
                 let Some(RealRingTarget::Instance(instance)) = diagram.hit_test(&camera, *disc, 0.0) else {

@@ -1,19 +1,23 @@
-//! Places all text in the ring diagram except the ingesters' labels. Each text has a few candidate positions
+//! Places text in the ring diagram. Each text has a few candidate positions
 //! and takes the first free one. A text without a free position is omitted, since every diagram also has a
 //! text alternative with the same information.
 
 use super::area::Rect;
 use super::band;
-use super::layout::{RingLayout, polar};
+use super::layout::{DetailLevel, RingLayout, polar};
 use super::occupancy::Occupancy;
-use super::view::{FollowedHeartbeat, OtherProcess, RingView, TracedStream};
+use super::view::{FollowedHeartbeat, OtherProcess, RingView};
+use crate::base::text::format_count;
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene};
+use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::text_width::text_width;
 
 /// Line height, as a multiple of the font size.
 pub(super) const LINE_HEIGHT: f64 = 1.3;
+
+/// The width of every character in common monospaced fonts, bold or not, as a multiple of the font size.
+pub(super) const MONO_CHAR_WIDTH: f64 = 0.61;
 
 /// A styled line of text that has no position yet.
 pub(super) struct TextLine<'t> {
@@ -24,10 +28,16 @@ pub(super) struct TextLine<'t> {
     pub role: Role,
 }
 
-impl TextLine<'_> {
+impl<'t> TextLine<'t> {
+    pub(super) const fn plain(text: &'t str, font_size: f64, role: Role) -> Self {
+        Self { text, font_size, is_bold: false, is_monospace: false, role }
+    }
+
+    pub(super) const fn bold(text: &'t str, font_size: f64, role: Role) -> Self {
+        Self { is_bold: true, ..Self::plain(text, font_size, role) }
+    }
+
     pub(super) fn width(&self) -> f64 {
-        // In common monospaced fonts every character has this width, bold or not.
-        const MONO_CHAR_WIDTH: f64 = 0.61;
         if self.is_monospace {
             self.text.chars().count() as f64 * self.font_size * MONO_CHAR_WIDTH
         } else {
@@ -44,7 +54,7 @@ impl TextLine<'_> {
 
 /// Draws `lines` stacked and vertically centred on `position`, if there is room for all of them. Returns
 /// whether they were drawn.
-fn try_draw_lines(
+pub(super) fn try_draw_lines(
     lines: &[TextLine<'_>],
     position: Point,
     anchor: Anchor,
@@ -89,6 +99,27 @@ fn stack_lines<'l, 't>(
     })
 }
 
+/// The width to reserve for a line of text. A one-digit count of seconds gets room for a second digit, so
+/// that the label doesn't move when the count reaches 10.
+fn reserved_width(line: &TextLine<'_>) -> f64 {
+    let may_gain_digit = !line.is_bold && line.text.chars().filter(char::is_ascii_digit).count() == 1;
+    line.width() + if may_gain_digit { text_width("0", line.font_size, false) } else { 0.0 }
+}
+
+/// The bounding box of `lines`, placed in direction `angle` at `distance` from the disc's centre.
+pub(super) fn text_bounds(lines: &[TextLine<'_>], disc: Point, angle: f64, distance: f64) -> Rect {
+    let width = lines.iter().map(reserved_width).fold(0.0, f64::max);
+    let height = lines.iter().map(|line| line.font_size * LINE_HEIGHT).sum::<f64>();
+    let direction = polar(Point::default(), angle, 1.0);
+    let center_distance =
+        ((distance + width / 2.0) / direction.x.abs()).min((distance + height / 2.0) / direction.y.abs());
+    let top_left = Point::new(
+        disc.x + direction.x * center_distance - width / 2.0,
+        disc.y + direction.y * center_distance - height / 2.0,
+    );
+    Rect::new(top_left, width, height)
+}
+
 /// Labels each slice that is wide enough with its owner and its token.
 pub(super) fn label_slices(
     view: &RingView,
@@ -117,14 +148,8 @@ pub(super) fn label_slices(
         let token = view.tokens[slice.token_index].0.to_string();
         let name = &view.ingesters[slice.owner as usize].name;
         let lines = [
-            TextLine { text: name, font_size: 13.0, is_bold: true, is_monospace: false, role: Role::Ink },
-            TextLine {
-                text: &token,
-                font_size: 12.0,
-                is_bold: false,
-                is_monospace: true,
-                role: Role::InkSoft,
-            },
+            TextLine::bold(name, 13.0, Role::Ink),
+            TextLine { is_monospace: true, ..TextLine::plain(&token, 12.0, Role::InkSoft) },
         ];
         let angle = angle_of((from + to) / 2.0);
         // On the left and right of the ring, a wide text needs a larger offset to clear the band.
@@ -142,112 +167,8 @@ pub(super) fn label_slices(
     }
 }
 
-/// Draws the stream's labels beside `marker_end`, the outer end of the stream's marker. `center` is the
-/// centre of the ring.
-pub(super) fn label_stream(
-    stream: &TracedStream,
-    marker_end: Point,
-    center: Point,
-    occupancy: &mut Occupancy,
-    scene: &mut Scene,
-) {
-    let line = [TextLine {
-        text: &stream.labels,
-        font_size: 14.0,
-        is_bold: true,
-        is_monospace: true,
-        role: Role::Ink,
-    }];
-    let width = line[0].width();
-    let (top, bottom) = (occupancy.viewport.from.y + 11.0, occupancy.viewport.to.y - 11.0);
-    let y = marker_end.y.clamp(top.min(bottom), bottom);
-    let side_candidates = [
-        (Point::new(marker_end.x + 11.0, y), Anchor::Start),
-        (Point::new(marker_end.x - 11.0, y), Anchor::End),
-    ];
-    // If the ring leaves no room beside the marker, try above and below it, nearest first.
-    let (min_x, max_x) =
-        (occupancy.viewport.from.x + 4.0 + width / 2.0, occupancy.viewport.to.x - 4.0 - width / 2.0);
-    let x = marker_end.x.clamp(min_x.min(max_x), max_x);
-    let y_offsets = [18.0, 26.0, 36.0, 48.0, 62.0, 78.0].into_iter().flat_map(|offset| [offset, -offset]);
-    // There is more room near the side of the diagram, because the ring curves away from it.
-    let edge_x = if marker_end.x < center.x { min_x } else { max_x };
-    let vertical_candidates = y_offsets
-        .flat_map(|offset| [x, edge_x].map(|x| (Point::new(x, marker_end.y + offset), Anchor::Middle)));
-    let candidates: Vec<_> = side_candidates.into_iter().chain(vertical_candidates).collect();
-    let _ = candidates
-        .into_iter()
-        .any(|(position, anchor)| try_draw_lines(&line, position, anchor, occupancy, scene));
-}
-
-/// Draws each zone's name between its ingesters and the centre. Returns the bounding boxes with their zone
-/// indices.
-pub(super) fn label_zones(
-    view: &RingView,
-    layout: &RingLayout,
-    occupancy: &mut Occupancy,
-    scene: &mut Scene,
-) -> Vec<(Rect, u16)> {
-    /// The minimum distance of a zone's name from the centre. Any nearer, the name could belong to any zone.
-    const MIN_CENTER_DISTANCE: f64 = 14.0;
-
-    let mut zone_rects = Vec::new();
-    for sector in &layout.sectors {
-        let name = view.zones.get(sector.zone as usize).map_or("", |name| &**name);
-        let text = if name.is_empty() { "no zone" } else { name };
-        let line =
-            [TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft }];
-        let mid_angle = (sector.from + sector.to) / 2.0;
-        let angle_step = (sector.to - sector.from) / 8.0;
-        let half_width = line[0].width() / 2.0;
-        let candidates = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
-            let angle = mid_angle + step * angle_step;
-            // On the left and right of the ring, a wide text needs a larger offset to clear the ingesters.
-            let offset = 12.0 + half_width * angle.sin().abs();
-            let distances =
-                [offset, offset + 14.0, offset + 30.0].map(|offset| sector.inner - offset).into_iter();
-            distances
-                .filter(|distance| *distance >= MIN_CENTER_DISTANCE)
-                .map(move |distance| polar(layout.center, angle, distance))
-        });
-        let is_drawn = candidates
-            .into_iter()
-            .collect::<Vec<_>>()
-            .into_iter()
-            .any(|position| try_draw_lines(&line, position, Anchor::Middle, occupancy, scene));
-        zone_rects.extend(occupancy.text_bounds.last().filter(|_| is_drawn).map(|rect| (*rect, sector.zone)));
-    }
-    zone_rects
-}
-
-/// Lists the counts of non-ingester processes in the centre, one line for each kind.
-pub(super) fn label_process_counts(
-    view: &RingView,
-    layout: &RingLayout,
-    occupancy: &mut Occupancy,
-    scene: &mut Scene,
-) {
-    let texts = view.others.iter().map(|(kind, count)| match count {
-        1 => format!("1 {kind}"),
-        count => format!("{count} {kind}s"),
-    });
-    let texts: Vec<_> = texts.into_iter().collect();
-    let to_line =
-        |text| TextLine { text, font_size: 13.0, is_bold: false, is_monospace: false, role: Role::InkSoft };
-    let lines: Vec<_> = texts.iter().map(|text| to_line(text.as_str())).collect();
-    let spread = layout.radius * 0.3;
-    let candidates =
-        [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.6, 0.0), (0.6, 0.0), (0.0, -1.0), (0.0, 1.0), (-1.0, 0.4)];
-    if !lines.is_empty() {
-        let to_point =
-            |(x, y): (f64, f64)| Point::new(layout.center.x + x * spread, layout.center.y + y * spread);
-        let _ = candidates
-            .into_iter()
-            .any(|candidate| try_draw_lines(&lines, to_point(candidate), Anchor::Middle, occupancy, scene));
-    }
-}
-
-/// Shows how many ingesters have received the followed heartbeat.
+/// Shows how many ingesters have received the followed heartbeat. The count is always drawn, with as much of
+/// its caption as fits.
 pub(super) fn label_heartbeat_progress(
     view: &RingView,
     followed: &FollowedHeartbeat,
@@ -275,36 +196,46 @@ pub(super) fn label_heartbeat_progress(
             vec![format!("after {elapsed}")],
         ],
     };
-    let to_line = |text, size, strong, role| TextLine {
-        text,
-        font_size: size,
-        is_bold: strong,
-        is_monospace: false,
-        role,
-    };
-    let count_font_size = (layout.radius * 0.16).clamp(22.0, 44.0);
+    let free_radius =
+        layout.discs.iter().map(|disc| disc.distance(layout.center)).fold(layout.radius, f64::min)
+            - layout.disc
+            - layout.rim_margin();
     // Reserve room for the largest count, so that the text doesn't move as the count grows.
+    let total = format_count(total as u64);
     let widest_text = format!("{total} of {total}");
-    for caption in &captions {
-        let mut lines = vec![to_line(&widest_text, count_font_size, true, Role::Ink)];
-        lines.extend(caption.iter().map(|text| to_line(text, 14.0, false, Role::InkSoft)));
-        if !try_reserve(&lines, layout.center, Anchor::Middle, occupancy) {
-            continue;
-        }
-        let mut lines = stack_lines(&lines, layout.center);
-        if let Some((headline, Point { x, y })) = lines.next() {
-            let gap = count_font_size * 0.8;
-            for (text, x, anchor) in [
-                (&*received_count.to_string(), x - gap, Anchor::End),
-                ("of", x, Anchor::Middle),
-                (&*total.to_string(), x + gap, Anchor::Start),
-            ] {
-                TextLine { text, ..*headline }.draw(Point::new(x, y), anchor, scene);
-            }
-        }
-        lines.for_each(|(line, position)| line.draw(position, Anchor::Middle, scene));
-        return;
+    let width_per_point = TextLine::bold(&widest_text, 1.0, Role::Ink).width();
+    let font_size =
+        (layout.radius * 0.16).clamp(22.0, 44.0).min((free_radius * 1.8 / width_per_point).floor().max(14.0));
+    let with_caption = |caption| count_lines(&widest_text, font_size, caption);
+    let fitting = captions
+        .iter()
+        .map(|caption| with_caption(caption))
+        .find(|lines| try_reserve(lines, layout.center, Anchor::Middle, occupancy));
+    let lines = fitting.unwrap_or_else(|| with_caption(&[]));
+    if layout.scale == DetailLevel::Dots {
+        // Hundreds of messages cross the centre.
+        scene
+            .add_layer(Role::Ground, Style::Fill)
+            .with_opacity(0.85)
+            .disc(layout.center, free_radius.min(font_size * width_per_point * 0.6));
     }
+    let mut lines = stack_lines(&lines, layout.center);
+    if let Some((headline, Point { x, y })) = lines.next() {
+        let gap = font_size * 0.8;
+        for (text, x, anchor) in [
+            (&*format_count(received_count as u64), x - gap, Anchor::End),
+            ("of", x, Anchor::Middle),
+            (&*total, x + gap, Anchor::Start),
+        ] {
+            TextLine { text, ..*headline }.draw(Point::new(x, y), anchor, scene);
+        }
+    }
+    lines.for_each(|(line, position)| line.draw(position, Anchor::Middle, scene));
+}
+
+fn count_lines<'t>(count: &'t str, font_size: f64, caption: &'t [String]) -> Vec<TextLine<'t>> {
+    let caption = caption.iter().map(|text| TextLine::plain(text, 14.0, Role::InkSoft));
+    [TextLine::bold(count, font_size, Role::Ink)].into_iter().chain(caption).collect()
 }
 
 /// Draws the name of each non-ingester process beside its marker.
@@ -316,13 +247,7 @@ pub(super) fn label_other_processes(
     const OFFSET: f64 = 16.0;
 
     for (process, position) in processes {
-        let line = [TextLine {
-            text: &process.name,
-            font_size: 13.0,
-            is_bold: true,
-            is_monospace: false,
-            role: Role::Ink,
-        }];
+        let line = [TextLine::bold(&process.name, 13.0, Role::Ink)];
         let side_offset = OFFSET * 0.7;
         let candidates = [
             (0.0, OFFSET, Anchor::Middle),

@@ -1,7 +1,10 @@
 //! Rectangles, for laying out the ring diagram and detecting overlaps.
 
+use std::f64::consts::FRAC_PI_2;
+
 use crate::draw::geometry::Point;
-use crate::draw::scene::Anchor;
+use crate::draw::palette::Role;
+use crate::draw::scene::{Anchor, Scene, Style};
 
 /// An axis-aligned rectangle.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -43,9 +46,45 @@ impl Rect {
 
     /// The distance from `point` to the rectangle; 0 if the point is inside.
     pub fn distance(&self, point: Point) -> f64 {
-        let nearest =
-            Point::new(point.x.clamp(self.from.x, self.to.x), point.y.clamp(self.from.y, self.to.y));
-        nearest.distance(point)
+        self.nearest_point(point).distance(point)
+    }
+
+    pub(super) fn nearest_point(&self, point: Point) -> Point {
+        Point::new(point.x.clamp(self.from.x, self.to.x), point.y.clamp(self.from.y, self.to.y))
+    }
+
+    /// The upper `height` pixels, and the rest.
+    pub(super) fn split_at_y(&self, height: f64) -> (Self, Self) {
+        let lower =
+            Self::new(Point::new(self.from.x, self.from.y + height), self.width(), self.height() - height);
+        (Self::new(self.from, self.width(), height), lower)
+    }
+
+    /// The left `width` pixels, and the rest.
+    pub(super) fn split_at_x(&self, width: f64) -> (Self, Self) {
+        let right =
+            Self::new(Point::new(self.from.x + width, self.from.y), self.width() - width, self.height());
+        (Self::new(self.from, width, self.height()), right)
+    }
+
+    /// Draws the rectangle as an opaque box with round corners and a border.
+    pub(super) fn paint_box(&self, border: Role, border_width: f64, scene: &mut Scene) {
+        const RADIUS: f64 = 8.0;
+
+        let (left, top, right, bottom) =
+            (self.from.x + RADIUS, self.from.y + RADIUS, self.to.x - RADIUS, self.to.y - RADIUS);
+        for (role, style) in [(Role::Ground, Style::Fill), (border, Style::Stroke(border_width))] {
+            let layer = scene.add_layer(role, style);
+            layer.move_to(Point::new(left, self.from.y));
+            for ((x, y), quarter) in
+                [(right, top), (right, bottom), (left, bottom), (left, top)].into_iter().zip(0..)
+            {
+                for step in 0..=4 {
+                    let (sine, cosine) = ((f64::from(quarter) + f64::from(step) / 4.0) * FRAC_PI_2).sin_cos();
+                    layer.line_to(Point::new(x + sine * RADIUS, y - cosine * RADIUS));
+                }
+            }
+        }
     }
 
     pub fn overlaps(&self, other: &Self) -> bool {

@@ -4,8 +4,9 @@ use std::f64::consts::TAU;
 use std::time::Duration;
 
 use super::RingInteraction;
+use super::colours::Shade;
 use super::layout::{DetailLevel, RingLayout, polar};
-use super::traffic::FlightTiming;
+use super::network::traffic::FlightTiming;
 use super::view::RingView;
 use crate::draw::geometry::{KEY_COUNT, Point, angle_of};
 use crate::draw::palette::Role;
@@ -13,6 +14,13 @@ use crate::draw::scene::{Layer, Scene, Style};
 
 /// How far the polyline that approximates an arc may deviate from the circle, in pixels.
 const ARC_TOLERANCE: f64 = 0.12;
+/// Tokens are marked if they are at least this many pixels apart on average.
+pub(super) const MIN_TOKEN_SPACING: f64 = 12.0;
+/// Where slices are narrower than this on average, the band shows the owner of one key in each stretch of
+/// this many pixels.
+const SAMPLE_WIDTH: f64 = 2.2;
+/// The opacity of the slices that are not emphasized while others are.
+const FADED: f64 = 0.26;
 
 /// The range of keys that ends at a token and belongs to the token's owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -26,27 +34,39 @@ pub(super) struct Slice {
     pub token_index: usize,
 }
 
-/// Draws the band. If an ingester is selected, only its slices are coloured. In a large cluster, only the
-/// slices of the traced stream's replicas are coloured. A hovered or selected token is outlined, and slices
-/// that just changed owner are raised above the band.
+/// Draws the band. If an ingester is selected, all other slices fade; likewise if there are
+/// `emphasized_tokens`. A hovered or selected token is outlined, and slices that just changed owner are raised
+/// above the band.
 pub(super) fn paint(
-    view: &RingView,
+    (view, shades): (&RingView, &[Shade]),
     layout: &RingLayout,
-    interaction: &RingInteraction,
+    (interaction, emphasized_tokens): (&RingInteraction, Option<&[u32]>),
     flight_timing: FlightTiming,
     scene: &mut Scene,
 ) {
     let band_radius = layout.radius - layout.band / 2.0;
-    // Paint the whole ring grey first, so that it is visible without tokens and there are no gaps between
-    // slices.
-    let background = scene.add_layer(Role::Line, Style::Stroke(layout.band));
-    draw_key_range(background, layout, band_radius, layout.seen.from, layout.seen.len);
-    if layout.scale == DetailLevel::Few && interaction.selected.is_none() && view.followed.is_none() {
-        paint_all_coloured(view, layout, band_radius, scene);
-    } else {
-        paint_grey_with_highlights(view, layout, band_radius, interaction.selected, scene);
+    // A followed heartbeat is the only thing in colour.
+    if view.tokens.is_empty() || view.followed.is_some() {
+        let layer = scene.add_layer(Role::Line, Style::Stroke(layout.band));
+        return draw_key_range(layer, layout, band_radius, layout.seen.from, layout.seen.len);
     }
-    paint_newcomer_slices(view, layout, interaction.selected, flight_timing, scene);
+    let emphasized: Option<Vec<_>> = match (emphasized_tokens, interaction.selected) {
+        (Some(tokens), _) => {
+            Some(tokens.iter().filter_map(|token| slice_containing(view, token.wrapping_sub(1))).collect())
+        }
+        (None, Some(owner)) => Some(slices_of(view, layout, owner).collect()),
+        (None, None) => None,
+    };
+    let opacity = if emphasized.is_some() { FADED } else { 1.0 };
+    paint_slices(&merged_slices(view, layout), (view, shades), opacity, layout, scene);
+    for slices in emphasized.iter().flat_map(|slices| slices.chunk_by(|a, b| a.owner == b.owner)) {
+        let layer = scene.add_layer(shades[slices[0].owner as usize].role, Style::Stroke(layout.band));
+        slices.iter().for_each(|slice| draw_visibly(layer, layout, band_radius, slice));
+    }
+    paint_newcomer_slices(view, layout, flight_timing, scene);
+    if shows_tokens(view, layout) {
+        paint_tokens(view, layout, shades, scene);
+    }
     for (key, role, width) in
         [(interaction.hovered_key(), Role::Ink, 1.6), (interaction.key, Role::Accent, 2.4)]
     {
@@ -56,18 +76,41 @@ pub(super) fn paint(
     }
 }
 
-/// Paints each owner's slices in its colour. Slices of UNHEALTHY owners are pale, with a red edge.
-fn paint_all_coloured(view: &RingView, layout: &RingLayout, band_radius: f64, scene: &mut Scene) {
+/// The average distance between two tokens along the band, in pixels.
+fn token_spacing(view: &RingView, layout: &RingLayout) -> f64 {
+    layout.radius * TAU / view.tokens.len().max(1) as f64
+}
+
+/// Whether the tokens are far enough apart to be marked one by one.
+pub(super) fn shows_tokens(view: &RingView, layout: &RingLayout) -> bool {
+    token_spacing(view, layout) >= MIN_TOKEN_SPACING
+}
+
+/// Paints slices in their owners’ shades. Slices of UNHEALTHY owners are pale, with a red edge.
+fn paint_slices(
+    slices: &[Slice],
+    (view, shades): (&RingView, &[Shade]),
+    opacity: f64,
+    layout: &RingLayout,
+    scene: &mut Scene,
+) {
     let is_pale = |owner: u32| view.ingesters[owner as usize].entry.is_none_or(|entry| entry.is_unhealthy());
-    let slices = merged_slices(view, layout);
-    for owner in 0..view.ingesters.len() as u32 {
-        // Overlap the next slice by half a pixel to hide the seam.
-        let (opacity, overlap) =
-            if is_pale(owner) { (0.28, 0.0) } else { (1.0, 0.5 / layout.pixels_per_key()) };
-        let layer = scene.add_layer(view.colour(owner), Style::Stroke(layout.band)).with_opacity(opacity);
-        for slice in slices.iter().filter(|slice| slice.owner == owner) {
-            draw_key_range(layer, layout, band_radius, slice.from, slice.key_count + overlap);
-        }
+    let mut layers: Vec<(Shade, usize)> = Vec::new();
+    for slice in slices {
+        let shade = shades[slice.owner as usize];
+        let shade =
+            Shade { opacity: opacity * if is_pale(slice.owner) { 0.22 } else { shade.opacity }, ..shade };
+        let known = layers.iter().find(|(other, _)| *other == shade).map(|(_, layer)| *layer);
+        let layer = known.unwrap_or_else(|| {
+            let layer = scene.add_layers([shade.role].into_iter(), Style::Stroke(layout.band));
+            scene.layer_at(layer).with_opacity(shade.opacity);
+            layers.push((shade, layer));
+            layer
+        });
+        // An opaque slice overlaps the next by half a pixel to hide the seam.
+        let overlap = if shade.opacity < 1.0 { 0.0 } else { 0.5 / layout.pixels_per_key() };
+        let radius = layout.radius - layout.band / 2.0;
+        draw_key_range(scene.layer_at(layer), layout, radius, slice.from, slice.key_count + overlap);
     }
     let unhealthy_edge = scene.add_layer(Role::Bad, Style::Stroke(1.6));
     for slice in slices.iter().filter(|slice| is_pale(slice.owner)) {
@@ -75,12 +118,27 @@ fn paint_all_coloured(view: &RingView, layout: &RingLayout, band_radius: f64, sc
     }
 }
 
+/// Marks each token with a dot in its owner’s colour, at the end of the slice that it owns.
+fn paint_tokens(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
+    let radius = (layout.band * 0.25).min(token_spacing(view, layout) * 0.14).max(1.8);
+    for slice in visible_slices(view, layout) {
+        let center = layout.point_at_key(view.tokens[slice.token_index].0, layout.radius - layout.band / 2.0);
+        scene.add_layer(Role::Ground, Style::Fill).disc(center, radius * 1.4);
+        scene.add_layer(shades[slice.owner as usize].role, Style::Fill).disc(center, radius);
+    }
+}
+
+/// Draws a slice, widening it if it would be too thin to see.
+fn draw_visibly(layer: &mut Layer, layout: &RingLayout, radius: f64, slice: &Slice) {
+    let key_count = slice.key_count.max(1.0 / layout.pixels_per_key());
+    draw_key_range(layer, layout, radius, slice.from + slice.key_count - key_count, key_count);
+}
+
 /// Raises the slices of newly joined ingesters above the band. The slices pulse while the simulation runs,
 /// except with reduced motion.
 fn paint_newcomer_slices(
     view: &RingView,
     layout: &RingLayout,
-    selected: Option<u32>,
     flight_timing: FlightTiming,
     scene: &mut Scene,
 ) {
@@ -88,26 +146,12 @@ fn paint_newcomer_slices(
     const MIN_HEIGHT_FRACTION: f64 = 0.4;
 
     let height_fraction = MIN_HEIGHT_FRACTION + (1.0 - MIN_HEIGHT_FRACTION) * pulse_value(flight_timing);
-    let highlighted: Vec<_> = view.highlighted_ingesters(selected).collect();
-    let min_key_count = 1.0 / layout.pixels_per_key();
     for newcomer in &view.newcomers {
         let width = layout.rise * height_fraction * newcomer.stands_out;
-        let role = match highlighted.iter().find(|(index, _)| *index == newcomer.place) {
-            Some((_, role)) => *role,
-            None if layout.scale == DetailLevel::Few && selected.is_none() => view.colour(newcomer.place),
-            None => Role::InkSoft,
-        };
         // Overlap the edge of the band slightly to hide the seam.
-        let layer = scene.add_layer(role, Style::Stroke(width + 0.5));
-        for slice in visible_slices(view, layout).filter(|slice| slice.owner == newcomer.place) {
-            let key_count = slice.key_count.max(min_key_count);
-            draw_key_range(
-                layer,
-                layout,
-                layout.radius + width / 2.0 - 0.25,
-                slice.from + slice.key_count - key_count,
-                key_count,
-            );
+        let layer = scene.add_layer(view.colour(newcomer.place), Style::Stroke(width + 0.5));
+        for slice in slices_of(view, layout, newcomer.place) {
+            draw_visibly(layer, layout, layout.radius + width / 2.0 - 0.25, &slice);
         }
     }
 }
@@ -123,41 +167,6 @@ fn pulse_value(FlightTiming { now, least: min_flight_time }: FlightTiming) -> f6
         period => {
             let phase = (now.nanos() as u128 % period.as_nanos()) as f64 / period.as_nanos() as f64;
             0.5 - 0.5 * (phase * TAU).cos()
-        }
-    }
-}
-
-/// Paints a grey band in which only the highlighted owners are coloured. Alternate slices are shaded, so that
-/// tokens can be told apart where they are wide enough.
-fn paint_grey_with_highlights(
-    view: &RingView,
-    layout: &RingLayout,
-    band_radius: f64,
-    selected: Option<u32>,
-    scene: &mut Scene,
-) {
-    let (pixels_per_key, min_key_count) = (layout.pixels_per_key(), 0.8 / layout.pixels_per_key());
-    let opacity = if view.highlighted_ingesters(selected).next().is_some() { 0.18 } else { 0.45 };
-    let shade_layer = scene.add_layer(Role::Mute, Style::Stroke(layout.band)).with_opacity(opacity);
-    let (first_index, visible_count) = visible_token_range(view, layout);
-    // With more than 8 tokens per pixel, hardly any slice would be wide enough.
-    if (visible_count as f64) < layout.seen.len * pixels_per_key * 8.0 {
-        for slice in visible_slices(view, layout)
-            .filter(|slice| slice.token_index % 2 == 0 && slice.key_count > min_key_count)
-        {
-            draw_key_range(shade_layer, layout, band_radius, slice.from, slice.key_count);
-        }
-    }
-    for (owner, role) in view.highlighted_ingesters(selected) {
-        let layer = scene.add_layer(role, Style::Stroke(layout.band));
-        // There may be half a million tokens, so this loop does as little as it can.
-        let (tokens, mut index) = (&*view.tokens, first_index);
-        for _ in 0..visible_count {
-            let own_slice = if tokens[index].1 == owner { slice_at(view, index) } else { None };
-            index = if index + 1 < tokens.len() { index + 1 } else { 0 };
-            let Some(slice) = own_slice else { continue };
-            let key_count = slice.key_count.max(min_key_count);
-            draw_key_range(layer, layout, band_radius, slice.from + slice.key_count - key_count, key_count);
         }
     }
 }
@@ -215,9 +224,25 @@ pub(super) fn visible_slices<'v>(
     (first_index..first_index + visible_count).filter_map(move |index| slice_at(view, index))
 }
 
+/// The visible slices of one owner.
+fn slices_of<'v>(
+    view: &'v RingView,
+    layout: &RingLayout,
+    owner: u32,
+) -> impl Iterator<Item = Slice> + use<'v> {
+    let (first_index, visible_count) = visible_token_range(view, layout);
+    // There may be half a million tokens, so the loop over them does as little as it can.
+    let (before, after) = view.tokens.split_at(first_index);
+    let visible = after.iter().chain(before).take(visible_count).zip(first_index..);
+    visible.filter(move |((_, other), _)| *other == owner).filter_map(move |(_, index)| slice_at(view, index))
+}
+
 /// The visible slices, with neighbours of the same owner merged. A slice that is too thin to see is merged
 /// into the previous one.
 fn merged_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+    if token_spacing(view, layout) < SAMPLE_WIDTH {
+        return sampled_slices(view, layout);
+    }
     let min_key_count = 0.2 / layout.pixels_per_key();
     let mut merged: Vec<Slice> = Vec::new();
     for slice in visible_slices(view, layout) {
@@ -231,8 +256,21 @@ fn merged_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
     merged
 }
 
+/// Slices of equal width that stand for many thinner ones, each with the owner of its first key.
+fn sampled_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+    // Among dots, the band is only a texture, so fewer samples do.
+    let width = if layout.scale == DetailLevel::Dots { 2.0 * SAMPLE_WIDTH } else { SAMPLE_WIDTH };
+    let count = (layout.seen.len * layout.pixels_per_key() / width).ceil();
+    let key_count = layout.seen.len / count;
+    let sample = |index: u32| {
+        let from = (layout.seen.from + f64::from(index) * key_count).rem_euclid(KEY_COUNT);
+        Some(Slice { from, key_count, ..slice_containing(view, from as u32)? })
+    };
+    (0..count as u32).filter_map(sample).collect()
+}
+
 /// Draws the visible part of the range of `key_count` keys that starts at `from`.
-fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64, from: f64, key_count: f64) {
+pub(super) fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64, from: f64, key_count: f64) {
     for (from, to) in layout.seen.clip(from, key_count) {
         draw_arc(layer, layout.center, radius, angle_of(from), angle_of(to));
     }

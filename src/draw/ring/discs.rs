@@ -4,6 +4,7 @@
 use std::f64::consts::TAU;
 
 use super::band::draw_arc;
+use super::colours::Shade;
 use super::layout::{DetailLevel, RingLayout};
 use super::view::{IngesterView, RingEntry, RingView};
 use crate::draw::geometry::Point;
@@ -15,64 +16,31 @@ use crate::dskit::ring::InstanceState;
 
 /// The dial turns to the warning colour when less than this fraction of the heartbeat timeout remains.
 const DIAL_WARN_FRACTION: f64 = 0.6;
-/// Outline width of a grey disc.
-const OUTLINE_WIDTH: f64 = 1.5;
-/// With more ingesters than this, discs of the same colour share a layer.
-const SHARED_LAYER_THRESHOLD: usize = 300;
+/// A smaller disc has no badge.
+const MIN_BADGED_RADIUS: f64 = 8.0;
 
 /// Draws all discs. The hovered and the selected disc get an extra outline.
 pub(super) fn paint(
-    view: &RingView,
+    (view, shades): (&RingView, &[Shade]),
     layout: &RingLayout,
     selected: Option<u32>,
     hovered: Option<u32>,
     scene: &mut Scene,
 ) {
     let radius = layout.disc;
-    let background_layer = scene.add_layer(Role::Ground, Style::Fill);
-    for disc in &layout.discs {
-        background_layer.disc(*disc, radius + layout.rim_margin());
+    // Dots stand so close that a margin around each would hide their zone’s area.
+    if layout.scale != DetailLevel::Dots {
+        let background_layer = scene.add_layer(Role::Ground, Style::Fill);
+        layout.discs.iter().for_each(|disc| background_layer.disc(*disc, radius + layout.rim_margin()));
     }
-    let roles = disc_roles(view, layout, selected);
-    // In a large cluster, one draw call per disc would be half of an animation frame's work. So the grey
-    // discs share a layer, as do the discs of ingesters that have received the followed heartbeat.
-    let received_role = view.followed.as_ref().map_or(Role::Mute, |followed| view.colour(followed.of));
-    let first_shared_layer = (view.ingesters.len() > SHARED_LAYER_THRESHOLD).then(|| {
-        let first_layer = scene.add_layers([Role::Mute, received_role].into_iter(), Style::Fill);
-        scene.add_layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH));
-        first_layer
-    });
-    for (index, (ingester, &role)) in view.ingesters.iter().zip(&roles).enumerate() {
+    let shades = disc_shades(view, layout, shades);
+    paint_fills(view, layout, &shades, scene);
+    for (index, (ingester, shade)) in view.ingesters.iter().zip(&shades).enumerate() {
         let (index, center) = (index as u32, layout.discs[index]);
-        match ingester.process {
-            ProcessState::Up | ProcessState::Paused => match first_shared_layer {
-                Some(mute_layer) if role == Role::Mute => scene.layer_at(mute_layer).disc(center, radius),
-                Some(mute_layer) if role == received_role => {
-                    scene.layer_at(mute_layer + 1).disc(center, radius)
-                }
-                _ => scene.add_layer(role, Style::Fill).disc(center, radius),
-            },
-            ProcessState::Waiting => {
-                scene.add_layer(Role::LineStrong, Style::Dashed(1.5)).disc(center, radius - 1.0)
-            }
-            ProcessState::Down | ProcessState::Unknown => {
-                let width = (radius * 0.1).clamp(1.2, 2.5);
-                let role = if role == Role::Mute { Role::LineStrong } else { role };
-                scene.add_layer(role, Style::Stroke(width)).disc(center, radius - width / 2.0);
-            }
-        }
-        // A grey fill alone has too little contrast with the background.
-        if role == Role::Mute && matches!(ingester.process, ProcessState::Up | ProcessState::Paused) {
-            let outline_layer = match first_shared_layer {
-                Some(mute_layer) => scene.layer_at(mute_layer + 2),
-                None => scene.add_layer(Role::LineStrong, Style::Stroke(OUTLINE_WIDTH)),
-            };
-            outline_layer.disc(center, radius - OUTLINE_WIDTH / 2.0);
-        }
-        match ingester.entry {
-            Some(entry) if layout.scale == DetailLevel::Few => paint_dial(entry, center, radius, role, scene),
-            Some(entry) => paint_rim(entry, center, radius, scene),
-            None => {}
+        match (ingester.entry, layout.scale) {
+            (Some(entry), DetailLevel::Dots) => paint_rim(entry, center, radius, scene),
+            (Some(entry), _) => paint_dial(entry, center, layout, shade.role, scene),
+            (None, _) => {}
         }
         if selected == Some(index) || hovered == Some(index) {
             let focus_outline = scene.add_layer(Role::Ink, Style::Stroke(2.0));
@@ -83,44 +51,71 @@ pub(super) fn paint(
         }
         paint_badge(ingester, center, radius, scene);
     }
-    paint_disc_labels(view, layout, &roles, scene);
+    paint_disc_labels(view, layout, &shades, scene);
 }
 
-/// The colour of each disc. An ingester keeps its colour whether it is dead or alive. In a large cluster,
-/// only highlighted ingesters are coloured, and the rest are grey.
-fn disc_roles(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<Role> {
-    let highlighted: Vec<_> = view.highlighted_ingesters(selected).collect();
-    let role_of = |index: u32| match &view.followed {
-        Some(followed) if followed.heard.get(index as usize) == Some(&true) => view.colour(followed.of),
-        Some(_) => Role::Mute,
-        None if layout.scale == DetailLevel::Few => view.colour(index),
-        None => highlighted.iter().find(|(other, _)| *other == index).map_or(Role::Mute, |(_, role)| *role),
+/// The shade of each disc. While a heartbeat is followed, only the ingesters that have it are in colour.
+fn disc_shades(view: &RingView, layout: &RingLayout, shades: &[Shade]) -> Vec<Shade> {
+    let shade_of = |(index, shade): (usize, &Shade)| match &view.followed {
+        Some(followed) if followed.heard.get(index) == Some(&true) => Shade::solid(view.colour(followed.of)),
+        Some(_) => Shade::solid(Role::Mute),
+        // A light dot would look as if it were fading.
+        None if layout.scale == DetailLevel::Dots => Shade::solid(shade.role),
+        None => *shade,
     };
-    (0..view.ingesters.len() as u32).map(role_of).collect()
+    shades.iter().enumerate().map(shade_of).collect()
+}
+
+/// Draws the inside of each disc: filled if its process runs, and otherwise hollow. Discs that look the same
+/// share a layer, because a draw call for each of a thousand would be half of a frame’s work.
+fn paint_fills(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
+    let outline_width = (layout.disc * 0.1).clamp(1.2, 2.5);
+    let mut layers: Vec<((Shade, Style), usize)> = Vec::new();
+    for ((ingester, shade), center) in view.ingesters.iter().zip(shades).zip(&layout.discs) {
+        let look @ (shade, style) = match ingester.process {
+            ProcessState::Up | ProcessState::Paused => (*shade, Style::Fill),
+            ProcessState::Waiting => (Shade::solid(Role::LineStrong), Style::Dashed(outline_width)),
+            // A dot has no room for the badge that says so.
+            ProcessState::Down if layout.disc < MIN_BADGED_RADIUS => {
+                (Shade::solid(Role::Bad), Style::Stroke(outline_width))
+            }
+            ProcessState::Down | ProcessState::Unknown => {
+                (Shade::solid(shade.role), Style::Stroke(outline_width))
+            }
+        };
+        let known = layers.iter().find(|(other, _)| *other == look).map(|(_, layer)| *layer);
+        let layer = known.unwrap_or_else(|| {
+            let layer = scene.add_layers([shade.role].into_iter(), style);
+            scene.layer_at(layer).with_opacity(shade.opacity);
+            layers.push((look, layer));
+            layer
+        });
+        let inset = if style == Style::Fill { 0.0 } else { outline_width / 2.0 };
+        scene.layer_at(layer).disc(*center, (layout.disc - inset).max(0.5));
+    }
 }
 
 /// Draws a dial that shows how much of the heartbeat timeout remains.
-fn paint_dial(entry: RingEntry, center: Point, radius: f64, role: Role, scene: &mut Scene) {
-    const WIDTH: f64 = 3.5;
-
-    let dial_radius = radius + 5.5;
+fn paint_dial(entry: RingEntry, center: Point, layout: &RingLayout, role: Role, scene: &mut Scene) {
+    let width = layout.rim_margin() * 0.44;
+    let dial_radius = layout.disc + layout.rim_margin() * 0.7;
     match entry.state {
         _ if entry.is_unhealthy() => {
-            scene.add_layer(Role::Bad, Style::Stroke(WIDTH)).disc(center, dial_radius)
+            scene.add_layer(Role::Bad, Style::Stroke(width)).disc(center, dial_radius)
         }
         InstanceState::Joining | InstanceState::Pending => {
-            scene.add_layer(role, Style::Dashed(WIDTH)).disc(center, dial_radius);
+            scene.add_layer(role, Style::Dashed(width)).disc(center, dial_radius);
         }
-        InstanceState::Leaving => scene.add_layer(role, Style::Dotted(WIDTH)).disc(center, dial_radius),
+        InstanceState::Leaving => scene.add_layer(role, Style::Dotted(width)).disc(center, dial_radius),
         _ => {
-            scene.add_layer(Role::Line, Style::Stroke(WIDTH)).disc(center, dial_radius);
+            scene.add_layer(Role::Line, Style::Stroke(width)).disc(center, dial_radius);
             let role = if entry.left < DIAL_WARN_FRACTION { Role::Warn } else { role };
-            draw_arc(scene.add_layer(role, Style::Stroke(WIDTH)), center, dial_radius, 0.0, entry.left * TAU);
+            draw_arc(scene.add_layer(role, Style::Stroke(width)), center, dial_radius, 0.0, entry.left * TAU);
         }
     }
 }
 
-/// Draws a small disc's rim, which only shows states other than ACTIVE.
+/// Draws a dot’s rim, which only shows states other than ACTIVE.
 fn paint_rim(entry: RingEntry, center: Point, radius: f64, scene: &mut Scene) {
     let rim_radius = radius + 1.8;
     match entry.state {
@@ -140,7 +135,7 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
         ProcessState::Down => Role::Bad,
         ProcessState::Paused | ProcessState::Unknown => Role::InkSoft,
     };
-    if radius < 8.0 {
+    if radius < MIN_BADGED_RADIUS {
         return;
     }
     let badge_radius = (radius * 0.36).max(6.0);
@@ -170,13 +165,13 @@ fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut 
 }
 
 /// Labels each disc with the part of its ingester's name that differs from the others.
-fn paint_disc_labels(view: &RingView, layout: &RingLayout, roles: &[Role], scene: &mut Scene) {
+fn paint_disc_labels(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
     let prefix_len = view.common_name_prefix().len();
     for (index, ingester) in view.ingesters.iter().enumerate() {
         let name = &ingester.name[prefix_len..];
         let Some(font_size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
-        let role = if is_filled { roles[index].text_role() } else { Role::InkSoft };
+        let role = if is_filled { shades[index].text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
         let label = scene.add_label(
             Point::new(center.x, center.y + 1.0),

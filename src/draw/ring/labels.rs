@@ -4,15 +4,14 @@
 
 use std::f64::consts::{PI, TAU};
 
-use super::annotations::{LINE_HEIGHT, TextLine, draw_lines};
-use super::area::Rect;
-use super::layout::{DetailLevel, RingLayout, angle_at, polar};
+use super::annotations::{TextLine, draw_lines, text_bounds};
+use super::layout::{DetailLevel, RingLayout, angle_at};
 use super::occupancy::{Callout, Occupancy, bent_curve};
 use super::view::RingView;
+use super::zones;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::text_width;
 
 /// Pixels between the rim of a disc and its label.
 const LABEL_GAP: f64 = 5.0;
@@ -26,28 +25,20 @@ const LEADER_DISTANCES: [f64; 6] = [16.0, 24.0, 34.0, 46.0, 60.0, 80.0];
 /// above, beside, then in between.
 const DIRECTIONS: [u8; 16] = [8, 0, 4, 12, 6, 10, 2, 14, 7, 9, 5, 11, 1, 15, 3, 13];
 
-/// Labels the selected ingester and those with a problem, with their full name and status.
+/// Labels the selected ingester and those with a problem, with their full name and status. With
+/// `names_replicas`, the stream’s replicas are labelled where they are only dots.
 pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
-    selected: Option<u32>,
+    (selected, names_replicas): (Option<u32>, bool),
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    for index in labelled_ingesters(view, layout, selected) {
+    for index in labelled_ingesters(view, layout, selected, names_replicas) {
         let ingester = &view.ingesters[index];
         let (status, has_problem) = (ingester.status_text(), ingester.has_problem());
         let role = if has_problem { Role::Bad } else { Role::InkSoft };
-        let lines = [
-            TextLine {
-                text: &ingester.name,
-                font_size: 13.0,
-                is_bold: true,
-                is_monospace: false,
-                role: Role::Ink,
-            },
-            TextLine { text: &status, font_size: 12.0, is_bold: false, is_monospace: false, role },
-        ];
+        let lines = [TextLine::bold(&ingester.name, 13.0, Role::Ink), TextLine::plain(&status, 12.0, role)];
         let try_adjacent = |lines| Some((lines, place_adjacent(lines, layout, occupancy, index)?));
         let try_with_leader = || Some((&lines[..], place_with_leader(&lines, layout, occupancy, index)?));
         // If space is tight, drop the status and keep the name: a status alone could belong to any ingester.
@@ -74,7 +65,12 @@ pub(super) fn paint(
 }
 
 /// The indices of the ingesters that get a label.
-fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32>) -> Vec<usize> {
+fn labelled_ingesters(
+    view: &RingView,
+    layout: &RingLayout,
+    selected: Option<u32>,
+    names_replicas: bool,
+) -> Vec<usize> {
     /// If more ingesters need a label than this, only the selected one gets it.
     const MAX_LABELS: usize = 8;
     /// The maximum number of labels when ingesters are drawn as dots.
@@ -88,14 +84,20 @@ fn labelled_ingesters(view: &RingView, layout: &RingLayout, selected: Option<u32
         return selected.map(|index| index as usize).into_iter().collect();
     }
     let is_drawn_as_dots = layout.scale == DetailLevel::Dots;
-    let with_problem = view.ingesters.iter().enumerate().filter(|(_, ingester)| ingester.has_problem());
+    let lost_zones = layout.sectors.iter().map(|sector| sector.zone);
+    let lost_zones: Vec<_> = lost_zones.filter(|zone| zones::shared_problem(view, *zone).is_some()).collect();
+    let with_problem = view
+        .ingesters
+        .iter()
+        .enumerate()
+        .filter(|(_, ingester)| ingester.has_problem() && !lost_zones.contains(&ingester.zone));
     let with_problem = with_problem.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
     let selected = selected.map(|index| index as usize);
     let mut indices: Vec<_> = selected.into_iter().chain(with_problem).take(MAX_LABELS + 1).collect();
     if indices.len() > if is_drawn_as_dots { MAX_DOT_LABELS } else { MAX_LABELS } {
         indices.truncate(usize::from(selected.is_some()));
     }
-    if is_drawn_as_dots && layout.radius > MIN_RADIUS_FOR_REPLICA_LABELS {
+    if names_replicas && is_drawn_as_dots && layout.radius > MIN_RADIUS_FOR_REPLICA_LABELS {
         let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index as usize);
         let replicas: Vec<_> = replicas.filter(|index| !indices.contains(index)).collect();
         indices.extend(replicas);
@@ -145,8 +147,7 @@ fn place_with_leader(
         if !is_unambiguous || !occupancy.is_free(&bounds) {
             return None;
         }
-        let nearest_label_point =
-            Point::new(disc.x.clamp(bounds.from.x, bounds.to.x), disc.y.clamp(bounds.from.y, bounds.to.y));
+        let nearest_label_point = bounds.nearest_point(disc);
         let length = nearest_label_point.distance(disc);
         let point_on_line = |distance: f64| {
             Point::new(
@@ -167,25 +168,4 @@ fn place_with_leader(
 fn other_disc_centers(layout: &RingLayout, index: usize) -> impl Iterator<Item = Point> {
     let others = layout.discs.iter().enumerate().filter(move |(other, _)| *other != index);
     others.map(|(_, disc)| *disc)
-}
-
-/// The width to reserve for a line of text. A one-digit count of seconds gets room for a second digit, so
-/// that the label doesn't move when the count reaches 10.
-fn reserved_width(line: &TextLine<'_>) -> f64 {
-    let may_gain_digit = !line.is_bold && line.text.chars().filter(char::is_ascii_digit).count() == 1;
-    line.width() + if may_gain_digit { text_width("0", line.font_size, false) } else { 0.0 }
-}
-
-/// The bounding box of `lines`, placed in direction `angle` at `distance` from the disc's centre.
-fn text_bounds(lines: &[TextLine<'_>], disc: Point, angle: f64, distance: f64) -> Rect {
-    let width = lines.iter().map(reserved_width).fold(0.0, f64::max);
-    let height = lines.iter().map(|line| line.font_size * LINE_HEIGHT).sum::<f64>();
-    let direction = polar(Point::default(), angle, 1.0);
-    let center_distance =
-        ((distance + width / 2.0) / direction.x.abs()).min((distance + height / 2.0) / direction.y.abs());
-    let top_left = Point::new(
-        disc.x + direction.x * center_distance - width / 2.0,
-        disc.y + direction.y * center_distance - height / 2.0,
-    );
-    Rect::new(top_left, width, height)
 }

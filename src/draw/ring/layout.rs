@@ -2,11 +2,10 @@
 
 use std::f64::consts::TAU;
 
-use super::MIN_STREAM_LABEL_WIDTH;
 use super::area::Rect;
 use super::view::RingView;
 use crate::draw::camera::Camera;
-use crate::draw::geometry::{KEY_COUNT, KeySpan, Point, angle_of};
+use crate::draw::geometry::{KEY_COUNT, KeySpan, Point, angle_of, key_at_angle};
 use crate::draw::palette;
 
 /// How much detail is shown for each ingester, which depends on the number of ingesters.
@@ -14,7 +13,7 @@ use crate::draw::palette;
 pub enum DetailLevel {
     /// Up to 8 ingesters: each has a colour, a number and a dial that shows its remaining heartbeat timeout.
     Few,
-    /// Up to 30 ingesters: each has a number, and only the selection is coloured.
+    /// Up to 30 ingesters: each has a number, a shade of its zone’s colour and a thin dial.
     Numbered,
     /// More than 30 ingesters: plain dots.
     Dots,
@@ -68,9 +67,10 @@ pub const MAX_COLOURED: usize = palette::OWNER_HUE_COUNT as usize;
 /// The space around a large disc for its heartbeat dial and the gap before the dial.
 pub(super) const DIAL_MARGIN: f64 = 8.0;
 /// The space around a small disc for its rim.
-pub(super) const RIM_MARGIN: f64 = 3.0;
-/// How far the ring may shift sideways to make room for a stream's labels.
-const MAX_STREAM_SHIFT: f64 = 56.0;
+const RIM_MARGIN: f64 = 3.0;
+/// The largest and the smallest radius of a stop on a stream’s walk.
+const MAX_STOP_RADIUS: f64 = 11.0;
+const MIN_STOP_RADIUS: f64 = 7.5;
 /// The minimum radius at which a disc has room for its number.
 const MIN_NUMBERED_DISC_RADIUS: f64 = 10.0;
 /// The preferred centre-to-centre distance of dots that are arranged in several rows.
@@ -94,22 +94,16 @@ impl RingLayout {
     /// Lays out the diagram within `viewport`.
     pub fn new(view: &RingView, viewport: Rect) -> Self {
         let half_size = viewport.width().min(viewport.height()) / 2.0;
-        let marker_length = (half_size * 0.085).clamp(10.0, 22.0);
-        let radius = (half_size - marker_length - 8.0).max(20.0);
+        let marker_length = (half_size * 0.085).clamp(11.0, 21.0);
+        let radius = (half_size - marker_length - stop_radius(marker_length) - 2.0).max(20.0);
         let ingester_count = view.ingesters.len();
         let detail_level = match ingester_count {
             count if count <= MAX_COLOURED => DetailLevel::Few,
             ..=30 => DetailLevel::Numbered,
             _ => DetailLevel::Dots,
         };
-        let band_width = radius * if detail_level == DetailLevel::Dots { 0.06 } else { 0.09 };
-        let mut center = viewport.center();
-        if let Some(stream) = view.stream.as_ref().filter(|_| viewport.width() >= MIN_STREAM_LABEL_WIDTH) {
-            // Shift the ring away from the side with the stream's marker, to make room for the stream's
-            // labels.
-            let shift = ((viewport.width() - 2.0 * half_size) / 2.0).min(MAX_STREAM_SHIFT);
-            center.x += if stream.key < 1 << 31 { -shift } else { shift };
-        }
+        let band_width = radius * if detail_level == DetailLevel::Dots { 0.06 } else { 0.08 };
+        let center = viewport.center();
         let mut layout = Self {
             scale: detail_level,
             center,
@@ -154,8 +148,11 @@ impl RingLayout {
 
     fn place_discs(&mut self, view: &RingView) {
         let zone_groups = group_by_zone(view);
-        let gap_slots =
-            if zone_groups.len() > 1 { if self.scale == DetailLevel::Few { 0.5 } else { 1.0 } } else { 0.0 };
+        let gap_slots = match self.scale {
+            _ if zone_groups.len() < 2 => 0.0,
+            DetailLevel::Few => 0.5,
+            _ => (view.ingesters.len() as f64 / 40.0).max(1.0),
+        };
         let slot_count = view.ingesters.len() as f64 + gap_slots * zone_groups.len() as f64;
         let mut row_radius = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
         if self.scale == DetailLevel::Few {
@@ -236,7 +233,26 @@ impl RingLayout {
 
     /// The space that a disc's dial or rim takes around it.
     pub fn rim_margin(&self) -> f64 {
-        if self.scale == DetailLevel::Few { DIAL_MARGIN } else { RIM_MARGIN }
+        match self.scale {
+            DetailLevel::Few => DIAL_MARGIN,
+            DetailLevel::Numbered => (self.disc * 0.26).max(RIM_MARGIN),
+            DetailLevel::Dots => RIM_MARGIN,
+        }
+    }
+
+    /// The radius of the lane outside the band, on which the stream and its walk are drawn.
+    pub(super) fn lane_radius(&self) -> f64 {
+        self.radius + self.stub
+    }
+
+    /// The radius of a stop on the walk.
+    pub(super) fn stop_radius(&self) -> f64 {
+        stop_radius(self.stub)
+    }
+
+    /// The key in the direction of `point`.
+    pub(crate) fn key_at(&self, point: Point) -> u32 {
+        key_at_angle(angle_at(self.center, point)) as u32
     }
 
     /// The radius of the band's inner edge.
@@ -248,6 +264,10 @@ impl RingLayout {
     pub fn point_at_key(&self, key: u32, distance: f64) -> Point {
         polar(self.center, angle_of(f64::from(key)), distance)
     }
+}
+
+fn stop_radius(marker_length: f64) -> f64 {
+    (marker_length * 0.56).clamp(MIN_STOP_RADIUS, MAX_STOP_RADIUS)
 }
 
 /// The ingester indices of each zone, in display order.

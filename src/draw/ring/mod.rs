@@ -1,5 +1,5 @@
 //! The ring diagram: the hash space as a band, the ingesters inside it with their remaining heartbeat
-//! timeout, the gossip between them, and a log stream with its replicas.
+//! timeout, the gossip between them, and a log stream with the walk to its replicas.
 //!
 //! A [`RingView`] holds everything that is shown. This module doesn't know whether the view comes from a
 //! simulation or from a real cluster's `/ring` responses.
@@ -8,35 +8,42 @@ mod annotations;
 mod area;
 mod band;
 mod button_placement;
-mod cut;
+mod colours;
 mod discs;
 mod labels;
 mod layout;
-mod links;
+mod network;
 mod newcomers;
 mod occupancy;
 mod stream;
 #[cfg(test)]
 mod tests;
-mod traffic;
 mod view;
+mod zones;
 
 pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
-pub use cut::RingCut;
 pub(super) use layout::polar;
 pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
+pub use network::cut::RingCut;
+pub(crate) use network::hubs::{Push, Store};
+pub use network::traffic::FlightTiming;
+use network::{hubs, links, traffic};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
-pub use traffic::FlightTiming;
+pub(crate) use stream::StreamInteraction;
+use stream::StreamPainter;
+pub(crate) use stream::cloud::{Assignment, StreamCloud};
+use stream::regions::Regions;
+pub(crate) use stream::walk::{Stop, StopOutcome, Walk};
 pub use view::{
     FaultyLink, FollowedHeartbeat, HeartbeatHop, IngesterView, LinkFaultKind, OtherProcess, RingEntry,
     RingView, TracedStream,
 };
 
 use super::camera::Camera;
-use super::geometry::{Point, key_at_angle};
+use super::geometry::Point;
 use super::palette::Role;
 use super::scene::{Scene, Style};
 use super::snapshot::Message;
@@ -82,73 +89,156 @@ impl RingInteraction {
 
 /// On a narrower canvas, pings aren't drawn.
 const MIN_WIDTH_FOR_PINGS: f64 = 560.0;
-/// On a narrower canvas, the stream's labels go into the caption instead.
-const MIN_STREAM_LABEL_WIDTH: f64 = 420.0;
+
+/// What a diagram shows in addition to its [`RingView`].
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Overlays {
+    /// The walk of the view’s stream.
+    pub walk: Option<Walk>,
+    pub store: Option<Store>,
+    pub push: Option<Push>,
+    /// Many streams, shown in place of the view’s one.
+    pub cloud: Option<StreamCloud>,
+}
+
+/// Everything that one frame of the diagram is drawn from.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RingPainter<'a> {
+    pub view: &'a RingView,
+    pub overlays: &'a Overlays,
+    pub messages: &'a [Message],
+    pub timing: FlightTiming,
+    pub interaction: RingInteraction,
+    pub stream: StreamInteraction,
+}
+
+/// Where the parts of a diagram were drawn, for hit testing.
+#[derive(Debug, Clone)]
+pub(crate) struct PaintedRing {
+    pub layout: RingLayout,
+    /// The box with the stream’s labels.
+    pub stream_label: Option<Rect>,
+    pub store: Option<Rect>,
+}
 
 /// Draws the diagram into `viewport`, leaving the rest of the scene unchanged. If a `camera` is given,
 /// `viewport` must be the whole canvas. Returns the layout, for hit testing.
 pub fn paint(
     view: &RingView,
-    messages: (&[Message], FlightTiming),
+    (messages, timing): (&[Message], FlightTiming),
     interaction: RingInteraction,
     viewport: Rect,
     camera: Option<&Camera>,
     scene: &mut Scene,
 ) -> RingLayout {
-    scene.ground = Role::Ground;
-    let mut layout = RingLayout::new(view, viewport);
-    if let Some(camera) = camera.filter(|camera| !camera.is_home()) {
-        layout = layout.with_camera(camera);
-    }
-    let mut occupancy = Occupancy::new(&layout, viewport);
-    paint_layers(view, messages, interaction, &mut layout, &mut occupancy, scene);
-    layout
+    let overlays = Overlays::default();
+    let painter = RingPainter { messages, timing, interaction, ..RingPainter::new(view, &overlays) };
+    painter.paint(viewport, camera, scene).layout
 }
 
-fn paint_layers(
-    view: &RingView,
-    (messages, timing): (&[Message], FlightTiming),
-    interaction: RingInteraction,
-    layout: &mut RingLayout,
-    occupancy: &mut Occupancy,
-    scene: &mut Scene,
-) {
-    let RingInteraction { pointed: hover_target, selected, message: selected_message, drag, .. } =
-        interaction;
-    let (hovered_ingester, highlighted_message) = match hover_target {
-        Some(RingTarget::Ingester(index)) => (Some(index), selected_message),
-        Some(RingTarget::Message(id)) => (None, Some(id)),
-        _ => (None, selected_message),
-    };
-    band::paint(view, layout, &interaction, timing, scene);
-    let traffic_focus = traffic::TrafficFocus {
-        ingester: selected,
-        message: highlighted_message,
-        has_room_for_pings: occupancy.viewport.width() >= MIN_WIDTH_FOR_PINGS,
-    };
-    layout.heads = traffic::paint(view, layout, messages, timing, traffic_focus, scene);
-    if let Some((from, to)) = drag {
-        scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
+impl<'a> RingPainter<'a> {
+    /// A painter without messages and without any selection.
+    pub(crate) fn new(view: &'a RingView, overlays: &'a Overlays) -> Self {
+        let (timing, interaction, stream) = Default::default();
+        Self { view, overlays, messages: &[], timing, interaction, stream }
     }
-    let stream = view.stream.as_ref().filter(|_| view.followed.is_none());
-    let marker_end = stream.map(|stream| stream::paint(stream, layout, occupancy, scene));
-    links::paint(view, layout, occupancy, scene);
-    let other_processes = links::paint_other_processes(view, layout, occupancy, scene);
-    discs::paint(view, layout, selected, hovered_ingester, scene);
-    if let Some(followed) = &view.followed {
-        annotations::label_heartbeat_progress(view, followed, layout, occupancy, scene);
+
+    /// The cloud of streams, unless a followed heartbeat has the stage.
+    fn cloud(&self) -> Option<&'a StreamCloud> {
+        self.overlays.cloud.as_ref().filter(|_| self.view.followed.is_none())
     }
-    if let Some((stream, marker_end)) =
-        stream.zip(marker_end).filter(|_| occupancy.viewport.width() >= MIN_STREAM_LABEL_WIDTH)
-    {
-        annotations::label_stream(stream, marker_end, layout.center, occupancy, scene);
+
+    /// The traced stream, unless something else has the stage.
+    fn traced_stream(&self) -> Option<&'a TracedStream> {
+        self.view.stream.as_ref().filter(|_| self.view.followed.is_none() && self.overlays.cloud.is_none())
     }
-    annotations::label_other_processes(&other_processes, occupancy, scene);
-    labels::paint(view, layout, selected.or(hovered_ingester), occupancy, scene);
-    annotations::label_slices(view, layout, occupancy, scene);
-    layout.zones = annotations::label_zones(view, layout, occupancy, scene);
-    if view.followed.is_none() {
-        annotations::label_process_counts(view, layout, occupancy, scene);
+
+    fn regions(&self, viewport: Rect) -> Regions {
+        match (self.cloud(), self.traced_stream()) {
+            (Some(cloud), _) => Regions::for_cloud(cloud, viewport),
+            (None, Some(_)) => Regions::for_stream(self.view, self.overlays.walk.as_ref(), viewport),
+            (None, None) => Regions::whole(viewport),
+        }
+    }
+
+    fn stream_painter(&self, regions: &Regions, layout: &RingLayout) -> Option<StreamPainter<'a>> {
+        let stream = (self.view, self.traced_stream()?, self.overlays.walk.as_ref());
+        Some(StreamPainter::new(stream, self.stream, regions, layout))
+    }
+
+    /// The layout that shows the whole ring in `viewport`.
+    pub(crate) fn layout(&self, viewport: Rect) -> RingLayout {
+        RingLayout::new(self.view, self.regions(viewport).ring)
+    }
+
+    /// Draws the diagram into `viewport`. If a `camera` is given, `viewport` must be the whole canvas.
+    pub(crate) fn paint(&self, viewport: Rect, camera: Option<&Camera>, scene: &mut Scene) -> PaintedRing {
+        scene.ground = Role::Ground;
+        let (layout, regions) = match camera.filter(|camera| !camera.is_home()) {
+            // A magnified ring covers the whole canvas.
+            Some(camera) => (self.layout(viewport).with_camera(camera), Regions::whole(viewport)),
+            None => (self.layout(viewport), self.regions(viewport)),
+        };
+        let mut occupancy = Occupancy::new(&layout, regions.around_ring);
+        self.paint_layers(layout, &regions, &mut occupancy, scene)
+    }
+
+    fn paint_layers(
+        &self,
+        mut layout: RingLayout,
+        regions: &Regions,
+        occupancy: &mut Occupancy,
+        scene: &mut Scene,
+    ) -> PaintedRing {
+        let Self { view, overlays, messages, timing, interaction, .. } = *self;
+        let RingInteraction { pointed, selected, drag, .. } = interaction;
+        let (hovered_ingester, hovered_zone, message) = match pointed {
+            Some(RingTarget::Ingester(index)) => (Some(index), None, interaction.message),
+            Some(RingTarget::Zone(zone)) => (None, Some(zone), interaction.message),
+            Some(RingTarget::Message(id)) => (None, None, Some(id)),
+            _ => (None, None, interaction.message),
+        };
+        let shades = view.shades();
+        let stream = self.stream_painter(regions, &layout);
+        let emphasized_tokens = stream.as_ref().and_then(StreamPainter::emphasized_tokens);
+        zones::paint(view, &layout, hovered_zone, scene);
+        band::paint((view, &shades), &layout, (&interaction, emphasized_tokens.as_deref()), timing, scene);
+        let has_room_for_pings = occupancy.viewport.width() >= MIN_WIDTH_FOR_PINGS;
+        let traffic_focus = traffic::TrafficFocus { ingester: selected, message, has_room_for_pings };
+        layout.heads = traffic::paint(view, &layout, messages, timing, traffic_focus, scene);
+        if let Some((from, to)) = drag {
+            scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
+        }
+        let other_processes = links::paint_other_processes(view, &layout, occupancy, scene);
+        let hubs = if view.followed.is_none() {
+            let push = overlays.push.filter(|_| stream.is_some());
+            hubs::paint(view, (overlays.store, push), &layout, timing, occupancy, scene)
+        } else {
+            hubs::PaintedHubs::default()
+        };
+        // Lines from the band would run through the boxes in the middle.
+        if let Some(stream) = stream.as_ref().filter(|_| hubs.count == 0 && other_processes.is_empty()) {
+            stream.paint_lines(&layout, occupancy, scene);
+        }
+        links::paint(view, &layout, occupancy, scene);
+        discs::paint((view, &shades), &layout, selected, hovered_ingester, scene);
+        if let Some(stream) = &stream {
+            stream.paint(&layout, &shades, occupancy, scene);
+        }
+        if let Some(cloud) = self.cloud() {
+            cloud.paint_on_ring(&layout, &shades, scene);
+            cloud.paint_beside_ring(view, (regions.header, regions.modulo), &shades, scene);
+        }
+        if let Some(followed) = &view.followed {
+            annotations::label_heartbeat_progress(view, followed, &layout, occupancy, scene);
+        }
+        layout.zones = zones::label(view, &layout, occupancy, scene);
+        annotations::label_other_processes(&other_processes, occupancy, scene);
+        let names_replicas = stream.as_ref().is_some_and(|stream| !stream.names_replicas());
+        labels::paint(view, &layout, (selected.or(hovered_ingester), names_replicas), occupancy, scene);
+        let stream_label = stream.and_then(|stream| stream.label(&layout, occupancy, scene));
+        annotations::label_slices(view, &layout, occupancy, scene);
+        PaintedRing { layout, stream_label, store: hubs.store }
     }
 }
 
@@ -163,7 +253,8 @@ impl RingLayout {
             return Some(RingTarget::Ingester(index as u32));
         }
         if let Some(stream) = &view.stream
-            && self.point_at_key(stream.key, self.radius + self.stub).distance(point) <= 6.0 + tolerance
+            && self.point_at_key(stream.key, self.lane_radius()).distance(point)
+                <= self.stop_radius() + 3.0 + tolerance
         {
             return Some(RingTarget::Stream);
         }
@@ -174,13 +265,14 @@ impl RingLayout {
         {
             return Some(RingTarget::Message(id));
         }
-        if let Some((_, zone)) = self.zones.iter().find(|(bounds, _)| bounds.distance(point) <= tolerance) {
-            return Some(RingTarget::Zone(*zone));
+        let zone_label = self.zones.iter().find(|(bounds, _)| bounds.distance(point) <= tolerance);
+        if let Some(zone) = zone_label.map(|(_, zone)| *zone).or_else(|| zones::zone_at(self, point)) {
+            return Some(RingTarget::Zone(zone));
         }
         let distance = point.distance(self.center);
         let is_on_band =
             (self.inner_radius() - 2.0 - tolerance..=self.radius + 2.0 + tolerance).contains(&distance);
-        is_on_band.then(|| RingTarget::Key(key_at_angle(layout::angle_at(self.center, point)) as u32))
+        is_on_band.then(|| RingTarget::Key(self.key_at(point)))
     }
 }
 

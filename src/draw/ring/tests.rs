@@ -48,7 +48,11 @@ fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> R
         zones: ["", "zone-a", "zone-b", "zone-c"].map(Arc::from).to_vec(),
         tokens: tokens.into(),
         stream: Some(TracedStream { labels: "{app=\"api\"}".into(), key, copies: replicas }),
-        others: vec![("distributor".into(), 2), ("querier".into(), 2)],
+        others: if seed.is_multiple_of(2) {
+            vec![("distributor".into(), 2), ("querier".into(), 2)]
+        } else {
+            Vec::new()
+        },
         ..RingView::default()
     }
 }
@@ -56,10 +60,12 @@ fn test_view(count: usize, zone_count: usize, dead_count: usize, seed: u64) -> R
 /// Paints the view, and returns its layout and the occupied areas.
 fn render(view: &RingView, width: f64, height: f64, selected: Option<u32>) -> (RingLayout, Occupancy) {
     let viewport = Rect::new(Point::new(0.0, 0.0), width, height);
-    let mut layout = RingLayout::new(view, viewport);
-    let mut occupancy = Occupancy::new(&layout, viewport);
+    let overlays = Overlays::default();
     let interaction = RingInteraction { selected, ..RingInteraction::default() };
-    paint_layers(view, (&[], TIMING), interaction, &mut layout, &mut occupancy, &mut Scene::default());
+    let painter = RingPainter { timing: TIMING, interaction, ..RingPainter::new(view, &overlays) };
+    let (layout, regions) = (painter.layout(viewport), painter.regions(viewport));
+    let mut occupancy = Occupancy::new(&layout, regions.around_ring);
+    let layout = painter.paint_layers(layout, &regions, &mut occupancy, &mut Scene::default()).layout;
     (layout, occupancy)
 }
 
@@ -90,7 +96,9 @@ fn no_text_overlaps_anything_and_no_line_crosses_an_ingester() {
                         occupancy.lines.iter().flatten().any(|point| text.distance(*point) <= 0.0);
                     assert!(!is_on_line, "{case}: a text lies on a line");
                 }
-                for (line, (owner, _)) in occupancy.lines.iter().zip(&view.stream.as_ref().unwrap().copies) {
+                let has_lines = layout.scale == DetailLevel::Few && view.others.is_empty();
+                let lines = occupancy.lines.iter().filter(|_| has_lines);
+                for (line, (owner, _)) in lines.zip(&view.stream.as_ref().unwrap().copies) {
                     let others =
                         layout.discs.iter().enumerate().filter(|(index, _)| *index != *owner as usize);
                     let mut others = others.map(|(_, disc)| disc);
@@ -212,7 +220,9 @@ fn band_colours(view: &RingView) -> Vec<Role> {
     let mut scene = Scene::default();
     let layout = paint(view, (&[], TIMING), RingInteraction::default(), viewport, None, &mut scene);
     let is_band = |layer: &&Layer| layer.style == Style::Stroke(layout.band) && layer.role != Role::Line;
-    scene.layers().filter(is_band).map(|layer| layer.role).collect()
+    let mut colours: Vec<_> = scene.layers().filter(is_band).map(|layer| layer.role).collect();
+    colours.sort();
+    colours
 }
 
 #[test]
@@ -243,6 +253,45 @@ fn hit_testing_matches_the_layout() {
     let point_on_band = layout.point_at_key(1 << 30, layout.radius - layout.band / 2.0);
     let Some(RingTarget::Key(key)) = layout.hit_test(&view, point_on_band, 0.0) else { panic!("no key") };
     assert!(key.abs_diff(1 << 30) < 1 << 12, "{key}");
+}
+
+#[test]
+fn no_running_ingester_is_grey_and_each_zone_has_its_own_hue() {
+    for count in [3, 6, 7, 12, 30, 100, 1000] {
+        let shades = test_view(count, 1, 0, 1).shades();
+        assert!(shades.iter().all(|shade| matches!(shade.role, Role::Owner { .. })), "{count}");
+        let view = test_view(count, 3, 0, 1);
+        for (ingester, shade) in view.ingesters.iter().zip(view.shades()) {
+            assert_eq!(shade.role, Role::owner(u32::from(ingester.zone) - 1), "{count}");
+        }
+    }
+}
+
+#[test]
+fn the_area_between_two_ingesters_of_a_zone_belongs_to_that_zone() {
+    let view = test_view(12, 3, 0, 1);
+    let (layout, _) = render(&view, 874.0, 660.0, None);
+    let between = |a: usize, b: usize| {
+        let (a, b) = (layout.discs[a], layout.discs[b]);
+        layout.hit_test(&view, Point::new((a.x + b.x) / 2.0, (a.y + b.y) / 2.0), 0.0)
+    };
+    assert_eq!([between(0, 1), between(6, 7)], [Some(RingTarget::Zone(1)), Some(RingTarget::Zone(2))]);
+    assert_eq!(between(3, 4), None);
+}
+
+#[test]
+fn the_count_of_a_followed_heartbeat_is_drawn_at_every_size() {
+    for count in [3, 30, 100, 1000] {
+        let mut view = test_view(count, 3, 0, 1);
+        let heard = (0..count).map(|index| index < 2).collect();
+        let since = Some(Duration::from_millis(800));
+        view.followed = Some(FollowedHeartbeat { of: 0, since, heard, is_over: false, ways: Vec::new() });
+        for (width, height) in SIZES {
+            let (viewport, mut scene) = (Rect::new(Point::default(), width, height), Scene::default());
+            paint(&view, (&[], TIMING), RingInteraction::default(), viewport, None, &mut scene);
+            assert!(scene.labels().any(|(_, text)| text == "of"), "{count} ingesters, {width} by {height}");
+        }
+    }
 }
 
 #[test]

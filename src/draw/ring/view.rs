@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::newcomers::Newcomer;
-use crate::base::text::{common_prefix, format_list};
+use crate::base::text::{common_prefix, format_count, format_list};
 use crate::base::time::WallTime;
-use crate::draw::palette::{OWNER_HUE_COUNT, Role};
 use crate::draw::snapshot::ProcessState;
 use crate::draw::table::natural_cmp;
 use crate::dskit::ring::{InstanceState, Ring, Topology};
@@ -31,7 +30,7 @@ pub struct RingView {
     pub stream: Option<TracedStream>,
     /// The heartbeat whose propagation is shown.
     pub followed: Option<FollowedHeartbeat>,
-    /// The number of non-ingester processes of each kind, such as `distributor`.
+    /// The number of running non-ingester processes of each kind, such as `distributor`.
     pub others: Vec<(Arc<str>, usize)>,
     /// Faulty links between ingesters, from the lower index to the higher one.
     pub links: Vec<FaultyLink>,
@@ -87,7 +86,7 @@ pub struct RingEntry {
 /// A log stream, its key in the hash space, and its replicas.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TracedStream {
-    /// The label string, for display.
+    /// The label string, for display; empty for a bare position on the ring.
     pub labels: Arc<str>,
     /// The ring key.
     pub key: u32,
@@ -208,47 +207,6 @@ impl IngesterView {
 }
 
 impl RingView {
-    /// An ingester's colour, which doesn't change while it is in the ring.
-    pub(in crate::draw) fn colour(&self, index: u32) -> Role {
-        Role::owner(self.colour_index(index))
-    }
-
-    fn colour_index(&self, index: u32) -> u32 {
-        self.colours.get(index as usize).copied().unwrap_or(index)
-    }
-
-    /// The ingesters that are coloured in a cluster too large to give each a colour, with their colours: the
-    /// selected ingester, or else the traced stream's replicas and the newcomers.
-    pub(super) fn highlighted_ingesters(
-        &self,
-        selected: Option<u32>,
-    ) -> impl Iterator<Item = (u32, Role)> + use<> {
-        /// With more newcomers than this, none is coloured, because colours wouldn't single them out.
-        const MAX_COLOURED_NEWCOMERS: usize = 3;
-
-        // While a heartbeat is followed, nothing else has a colour.
-        let selected = selected.filter(|_| self.followed.is_none());
-        let mut highlights: Vec<_> = selected.map(|index| (index, self.colour(index))).into_iter().collect();
-        if selected.is_none() && self.followed.is_none() {
-            let replicas = self.stream.iter().flat_map(|stream| &stream.copies).map(|(index, _)| *index);
-            let newcomers = self.newcomers.iter().map(|newcomer| newcomer.place);
-            let newcomers = newcomers.filter(|_| self.newcomers.len() <= MAX_COLOURED_NEWCOMERS);
-            for index in replicas.chain(newcomers) {
-                let preferred_colour_index = self.colour_index(index);
-                let is_free = |role: &Role| highlights.iter().all(|(_, used)| used != role);
-                // Two ingesters with the same colour can't be told apart, so the second takes the next free
-                // colour.
-                let role = (0..u32::from(OWNER_HUE_COUNT))
-                    .map(|offset| Role::owner(preferred_colour_index + offset))
-                    .find(is_free);
-                if let Some(role) = role.filter(|_| highlights.iter().all(|(other, _)| *other != index)) {
-                    highlights.push((index, role));
-                }
-            }
-        }
-        highlights.into_iter()
-    }
-
     /// How much of the hash space each ingester owns, from 0 to 1.
     pub fn ownership_fractions(&self) -> Vec<f64> {
         let mut fractions = vec![0.0; self.ingesters.len()];
@@ -303,9 +261,12 @@ impl RingView {
                 let name = &self.ingesters[*index as usize].name;
                 if *is_available { name.to_string() } else { format!("{name} (does not take it)") }
             });
+            let subject = match &*stream.labels {
+                "" => format!("a stream at position {}", format_count(stream.key.into())),
+                labels => labels.to_owned(),
+            };
             sentences.push(format!(
-                "Copies of {} go to {}.",
-                stream.labels,
+                "Copies of {subject} go to {}.",
                 replicas.into_iter().collect::<Vec<_>>().join(", ")
             ));
         }

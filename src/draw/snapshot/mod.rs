@@ -40,7 +40,10 @@ impl Snapshot {
     /// Formats a zone: `zone zone-a`, or `no zone`.
     pub fn format_zone(&self, zone: u16) -> String {
         let name = self.zones.get(usize::from(zone)).filter(|name| !name.is_empty());
-        name.map_or_else(|| "no zone".into(), |name| format!("zone {name}"))
+        name.map_or_else(
+            || "no zone".into(),
+            |name| if name.contains("zone") { name.to_string() } else { format!("zone {name}") },
+        )
     }
 }
 

@@ -8,8 +8,10 @@ use litemap::LiteMap;
 
 use super::health_history::HealthHistory;
 use super::log_store::{LogStore, StoredLogLine};
+use super::ownership::{CloudMode, OwnershipHistory};
 use super::request_failures::{ClientRequest, FailureLog};
 use crate::base::time::Instant;
+use crate::draw::ring::{RingView, StreamCloud};
 use crate::draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
@@ -45,6 +47,7 @@ pub struct RunRecord {
     /// The cached smallest and largest fraction of the ring that an instance owns. Cleared when an instance
     /// changes state.
     ownership_spread: Option<(f64, f64)>,
+    ownership: OwnershipHistory,
 }
 
 /// The maximum delay between a command and its effect on a process.
@@ -91,11 +94,17 @@ impl RunRecord {
     /// Takes a sample for the charts, if one is due.
     pub fn sample_if_due(&mut self, simulation: &Simulation) {
         if simulation.now() >= self.series.next_at() && simulation.now() >= self.history.explored {
+            self.ownership.record(simulation, self.ownership_spread.is_none());
             let spread = *self.ownership_spread.get_or_insert_with(|| snapshot::ownership_spread(simulation));
             self.series.push(snapshot::take_sample(simulation, spread));
             self.course.record(simulation);
             self.record_health_changes(simulation);
         }
+    }
+
+    /// Who owns a fixed set of streams at `now`, and which of them the last scaling step moved.
+    pub(crate) fn stream_cloud(&self, now: Instant, view: &RingView, mode: CloudMode) -> Option<StreamCloud> {
+        self.ownership.cloud(now, view, mode)
     }
 
     /// The time and reason of the pod's last process exit up to `now`.
@@ -139,6 +148,7 @@ impl RunRecord {
         self.series.truncate(now);
         self.log.truncate(now);
         self.course.truncate(now);
+        self.ownership.truncate(now);
         self.failure_log.truncate(now);
         self.exits.retain(|(at, ..)| *at <= now);
         self.events_recorded = simulation.world.journal.non_message_count();

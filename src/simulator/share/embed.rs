@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use super::{LinkTooLong, Permalink};
 use crate::base::query;
 use crate::draw::svg::escape_xml;
+use crate::simulator::run::ownership::CloudMode;
 
 /// How a run is embedded. Different sites allow different formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -92,7 +93,7 @@ pub fn figure_attributes(
     // Drop the state that figures don't support: only the simulator shows a second diagram and compares
     // fingerprints.
     let figure_permalink = Permalink {
-        picture: String::new(),
+        picture: CloudMode::from_view_name(&permalink.picture).map_or("", CloudMode::view_name).into(),
         second: None,
         selected: None,
         fingerprint: None,
@@ -102,8 +103,9 @@ pub fn figure_attributes(
         EmbedFormat::File => vec![("state".to_owned(), figure_permalink.to_self_contained_query())],
         _ if figure_permalink.is_built_in() => {
             let link = figure_permalink.to_query_string()?;
+            let attribute_name = |name: &str| if name == "view" { "show" } else { name }.to_owned();
             let pairs =
-                query::decode(&link).map(|(name, value)| (name.to_owned(), value.unwrap_or_default()));
+                query::decode(&link).map(|(name, value)| (attribute_name(name), value.unwrap_or_default()));
             pairs.filter(|(name, value)| name != "seed" || value != "1").collect()
         }
         _ => vec![("state".to_owned(), figure_permalink.to_query_string()?)],

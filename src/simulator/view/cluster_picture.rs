@@ -5,15 +5,17 @@ use std::time::Duration;
 
 use super::islands::{Island, find_islands};
 use super::ring_view::{RequestStatus, RingViewBuilder, StreamSelection};
+use super::traced_stream::StreamHandle;
 use super::{heartbeat_spread, snapshot};
 use crate::base::text::format_list;
 use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring::{
-    self, ButtonPlacer, FlightTiming, Rect, RingCut, RingInteraction, RingLayout, RingTarget, RingView,
+    self, ButtonPlacer, FlightTiming, Overlays, Rect, RingCut, RingInteraction, RingLayout, RingPainter,
+    RingTarget, RingView, StreamCloud, Walk,
 };
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::scene::{Anchor, Layer, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::Desc;
@@ -26,6 +28,9 @@ use crate::simulator::clock::Speed;
 pub struct ClusterDiagram {
     /// The stream whose path is shown.
     pub traced: StreamSelection,
+    pub(crate) stream_handle: StreamHandle,
+    /// Whether a cut in the network is what separates the partitions.
+    is_cut: bool,
     partitions: Vec<PartitionView>,
     /// The number of partitions that aren't shown.
     hidden_count: usize,
@@ -40,6 +45,7 @@ const MAX_PARTITIONS: usize = 6;
 struct PartitionView {
     view_builder: RingViewBuilder,
     view: Arc<RingView>,
+    overlays: Overlays,
     status: Option<RequestStatus>,
     messages: Vec<Message>,
     /// The caption that names the pods whose view this is. Only shown if there are several partitions.
@@ -55,6 +61,16 @@ struct PaintedRing {
     bounds: Rect,
     layout: RingLayout,
     view: Arc<RingView>,
+    stream_label: Option<Rect>,
+    store: Option<Rect>,
+}
+
+/// An element of the diagram that no other diagram has, and that [`Hover`] therefore doesn’t name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DiagramPart {
+    /// The stream’s handle, by which it is dragged.
+    Stream,
+    Store,
 }
 
 /// The pods that a line drawn through the diagram separates from all others.
@@ -79,6 +95,8 @@ impl ClusterDiagram {
     pub fn new(traced: StreamSelection) -> Self {
         Self {
             traced,
+            stream_handle: StreamHandle::default(),
+            is_cut: false,
             partitions: vec![PartitionView::default()],
             hidden_count: 0,
             flight_timing: FlightTiming { now: Instant::START, least: Duration::ZERO },
@@ -133,11 +151,13 @@ impl ClusterDiagram {
         };
         self.hidden_count = islands.len().saturating_sub(MAX_PARTITIONS);
         islands.truncate(MAX_PARTITIONS);
+        self.is_cut = simulation.world.network.is_partitioned();
         let is_partitioned = islands.len() > 1;
         self.partitions.resize_with(islands.len(), PartitionView::default);
         let sender = simulation.world.followed.as_ref().and_then(|heartbeat| simulation.pod(&heartbeat.id));
         for (partition, Island { observer, pods }) in self.partitions.iter_mut().zip(islands) {
             let mut view = RingView::default();
+            partition.view_builder.position = self.stream_handle.position;
             partition.status = match merged_ring {
                 Some(merged_ring) => partition.view_builder.update_from_merged_ring(
                     merged_ring,
@@ -148,7 +168,10 @@ impl ClusterDiagram {
                 ),
                 None => partition.view_builder.update(simulation, observer, &self.traced, &mut view),
             };
+            partition.overlays = partition.view_builder.overlays(simulation, partition.status.as_ref());
             if is_partitioned {
+                // Several walks side by side would distract from how the rings differ.
+                partition.overlays.walk = None;
                 mark_dead_pods(simulation, observer, &mut view);
             }
             // A heartbeat doesn't leave its sender's partition.
@@ -168,7 +191,56 @@ impl ClusterDiagram {
 
     /// A text alternative for the diagram, as a list of sentences.
     pub fn descriptions(&self) -> Vec<String> {
-        self.partitions.iter().flat_map(|partition| partition.view.descriptions()).collect()
+        let describe = |PartitionView { view, overlays, .. }: &PartitionView| {
+            let mut sentences = view.descriptions();
+            sentences.extend(overlays.walk.as_ref().and_then(Walk::describe_skips));
+            sentences.extend(
+                overlays.store.filter(|store| store.is_down).map(|store| format!("{} is down.", store.name)),
+            );
+            sentences
+                .extend(overlays.cloud.iter().flat_map(StreamCloud::titles).map(|title| format!("{title}.")));
+            sentences
+        };
+        self.partitions.iter().flat_map(describe).collect()
+    }
+
+    /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
+    pub(crate) fn walk(&self) -> Option<&Walk> {
+        self.partitions[0].overlays.walk.as_ref()
+    }
+
+    /// Moves the walk’s arrow on by this much real time. Returns whether it is still on its way.
+    pub(crate) fn advance_walk(&mut self, real_time: Duration) -> bool {
+        self.stream_handle.advance_walk(self.partitions[0].overlays.walk.as_ref(), real_time);
+        self.stream_handle.interaction.elapsed.is_some()
+    }
+
+    /// Shows a cloud of streams in place of the traced one, until the next update. It isn’t shown while the
+    /// cluster is split, because then no ingester is a stream’s one owner.
+    pub(crate) fn show_cloud(&mut self, cloud: Option<StreamCloud>) {
+        if let [partition] = self.partitions.as_mut_slice() {
+            partition.overlays.cloud = cloud;
+        }
+    }
+
+    /// Where the box with the stream’s labels was last painted.
+    pub(crate) fn stream_label(&self) -> Option<Rect> {
+        self.partitions[0].painted.as_ref()?.stream_label
+    }
+
+    /// The stream’s handle or the store, if it is within `radius` of `point`.
+    pub(crate) fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
+        let PaintedRing { layout, view, store, .. } = self.painted_at(point)?;
+        let shows_stream = view.followed.is_none() && self.partitions[0].overlays.cloud.is_none();
+        if shows_stream && layout.hit_test(view, point, radius) == Some(RingTarget::Stream) {
+            return Some(DiagramPart::Stream);
+        }
+        store.filter(|store| store.distance(point) <= radius).map(|_| DiagramPart::Store)
+    }
+
+    /// The key that the stream gets if it is dragged from `start` to `point`.
+    pub(crate) fn key_at(&self, start: Point, point: Point) -> Option<u32> {
+        Some(self.painted_at(start)?.layout.key_at(point))
     }
 
     /// The number of separate rings, including those that don't fit into the diagram.
@@ -272,6 +344,7 @@ impl ClusterDiagram {
             let ingester_index = |pod: u32| partition.view.ingester_index(pod);
             let hovered = match interaction.hover {
                 Some(Hover::Message(id)) => Some(RingTarget::Message(id)),
+                Some(Hover::Zone(zone)) => Some(RingTarget::Zone(zone)),
                 _ => interaction.hovered_node().and_then(ingester_index).map(RingTarget::Ingester),
             };
             let ring_interaction = RingInteraction {
@@ -282,16 +355,20 @@ impl ClusterDiagram {
                 ..RingInteraction::default()
             };
             let messages = if interaction.reduced_motion { &[][..] } else { &partition.messages };
-            let layout = ring::paint(
-                &partition.view,
-                (messages, flight_timing),
-                ring_interaction,
-                bounds,
-                None,
-                scene,
-            );
+            let painter = RingPainter {
+                messages,
+                timing: flight_timing,
+                interaction: ring_interaction,
+                stream: self.stream_handle.interaction,
+                ..RingPainter::new(&partition.view, &partition.overlays)
+            };
+            let ring::PaintedRing { layout, stream_label, store } = painter.paint(bounds, None, scene);
             if partition_count > 1 {
-                let position = Point::new(bounds.center().x, bounds.to.y + CAPTION_HEIGHT / 2.0);
+                let position = Point::new(
+                    layout.center.x,
+                    (layout.center.y + layout.radius + layout.stub + 14.0).min(bounds.to.y)
+                        + CAPTION_HEIGHT / 2.0,
+                );
                 let hidden_note = match self.hidden_count {
                     hidden if hidden > 0 && index + 1 == partition_count => {
                         format!(", and {hidden} more like it")
@@ -307,8 +384,45 @@ impl ClusterDiagram {
                 }
                 scene.add_layer(Role::Bad, Style::Stroke(3.0)).line(from, to);
             }
-            partition.painted = Some(PaintedRing { bounds, layout, view: Arc::clone(&partition.view) });
+            partition.painted =
+                Some(PaintedRing { bounds, layout, view: Arc::clone(&partition.view), stream_label, store });
         }
+        if self.is_cut {
+            paint_cuts((columns, rows), partition_count, size, scene);
+        }
+    }
+}
+
+/// Draws the cut in the network as a jagged line between the rings of a grid.
+fn paint_cuts((columns, rows): (usize, usize), ring_count: usize, size: Size, scene: &mut Scene) {
+    const MARGIN: f64 = 20.0;
+
+    let (width, height) = (size.width / columns as f64, size.height / rows as f64);
+    let layer = scene.add_layer(Role::Bad, Style::Stroke(2.0));
+    for row in 0..rows {
+        let (top, rings_in_row) = (row as f64 * height, columns.min(ring_count - row * columns));
+        if row > 0 {
+            draw_zigzag(layer, Point::new(MARGIN, top), Point::new(size.width - MARGIN, top));
+        }
+        let inset = ((height - width * 1.1) / 2.0).max(MARGIN);
+        for column in 1..rings_in_row {
+            let x = (column as f64 + (columns - rings_in_row) as f64 / 2.0) * width;
+            draw_zigzag(layer, Point::new(x, top + inset), Point::new(x, top + height - inset));
+        }
+    }
+}
+
+fn draw_zigzag(layer: &mut Layer, from: Point, to: Point) {
+    const TOOTH_LENGTH: f64 = 12.0;
+    const TOOTH_DEPTH: f64 = 3.5;
+
+    let length = from.distance(to);
+    let (dx, dy) = ((to.x - from.x) / length, (to.y - from.y) / length);
+    layer.move_to(from);
+    for tooth in 1..=(length / TOOTH_LENGTH) as u32 {
+        let (along, across) =
+            (f64::from(tooth) * TOOTH_LENGTH, if tooth % 2 == 0 { TOOTH_DEPTH } else { -TOOTH_DEPTH });
+        layer.line_to(Point::new(from.x + dx * along - dy * across, from.y + dy * along + dx * across));
     }
 }
 

@@ -8,3 +8,4 @@ pub mod islands;
 pub mod ring_view;
 pub(super) mod series;
 pub mod snapshot;
+pub(crate) mod traced_stream;

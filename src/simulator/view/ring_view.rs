@@ -6,21 +6,27 @@ use std::sync::Arc;
 use super::snapshot::{observer_time, process_state, refresh_ring, refresh_ring_from};
 use crate::base::sort;
 use crate::draw::ring::{
-    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, RingEntry, RingView, TracedStream,
+    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
+    Store, TracedStream, Walk,
 };
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::{Desc, Ring};
+use crate::dskit::ring::{Desc, Operation, Ring};
 use crate::loki::service::{self, Availability, RequestPrediction};
+use crate::loki::trace::trace_key;
 use crate::loki::{Labels, token_for, with_service_name};
-use crate::sim::{Pod, Simulation, Target, TracedHeartbeat};
+use crate::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
 use crate::simulator::health::reachability::{CutOffFinder, CutOffProcess, missing_entry_points};
 use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
 
 /// Fills `RingView`s, and caches the data that only changes with the ring's membership.
 #[derive(Debug, Default)]
 pub struct RingViewBuilder {
+    /// The key to trace in place of the stream’s hash.
+    pub(super) position: Option<u32>,
+    /// The traced stream’s walk, as of the last update.
+    walk: Option<Walk>,
     ring: Option<Ring>,
     /// The ingesters' names in the order in which they appear around the diagram.
     names: Vec<Arc<str>>,
@@ -38,6 +44,19 @@ pub struct StreamSelection {
     pub tenant: String,
     /// The labels as pushed; Loki adds a `service_name`.
     pub labels: Labels,
+}
+
+impl StreamSelection {
+    /// The labels to show and the ring key. A bare `position` has no labels.
+    fn labels_and_key(&self, position: Option<u32>) -> (Arc<str>, u32) {
+        match position {
+            Some(key) => ("".into(), key),
+            None => (
+                self.labels.to_string().into(),
+                token_for(&self.tenant, with_service_name(&self.labels).to_string()),
+            ),
+        }
+    }
 }
 
 /// Whether pushes and queries work, as far as the observer knows.
@@ -127,18 +146,26 @@ impl RingViewBuilder {
                 entry,
             });
         }
+        self.walk = None;
         let (stream, status) = match &self.ring {
             Some(ring) => {
                 let instance_responds =
                     |instance: u32| responding[self.positions[instance as usize] as usize];
-                let key = token_for(&traced.tenant, with_service_name(&traced.labels).to_string());
+                let (labels, key) = traced.labels_and_key(self.position);
+                let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
+                self.walk = Some(Walk::new(
+                    ring,
+                    &trace,
+                    |instance| self.positions[instance as usize],
+                    instance_responds,
+                ));
                 let mut push = service::predict_push(ring, key, now, instance_responds);
                 let replicas = push
                     .ingesters
                     .iter()
                     .map(|(instance, accepts)| (self.positions[*instance as usize], *accepts));
                 let stream = (!push.ingesters.is_empty()).then(|| TracedStream {
-                    labels: traced.labels.to_string().into(),
+                    labels,
                     key,
                     copies: replicas.collect(),
                 });
@@ -179,6 +206,25 @@ impl RingViewBuilder {
             places: pod_positions,
         };
         status
+    }
+
+    /// What the diagram shows beyond the view of the last update. `status` is that update’s result.
+    pub(super) fn overlays(&mut self, simulation: &Simulation, status: Option<&RequestStatus>) -> Overlays {
+        let store_name = match simulation.world.options.store {
+            StoreKind::Consul => Some("Consul"),
+            StoreKind::Etcd => Some("etcd"),
+            StoreKind::Memberlist | StoreKind::Inmemory => None,
+        };
+        let sender = non_ingester_kinds(simulation).iter().position(|(target, _)| target.has_distributor());
+        Overlays {
+            walk: self.walk.take(),
+            store: store_name.map(|name| Store { name, is_down: simulation.world.central.is_down() }),
+            push: sender.zip(status).map(|(sender, status)| Push {
+                sender,
+                is_acknowledged: status.push.service != Availability::Fails,
+            }),
+            cloud: None,
+        }
     }
 
     fn update_token_positions(&mut self) {
@@ -316,20 +362,28 @@ pub fn next_heartbeat(pod: &Pod) -> Option<TracedHeartbeat> {
     })
 }
 
-/// The number of running non-ingester pods of each kind.
-fn non_ingester_counts(simulation: &Simulation) -> Vec<(Arc<str>, usize)> {
-    let mut counts = Vec::<(Arc<str>, usize)>::new();
-    let is_non_ingester = |pod: &&Pod| pod.is_up() && !pod.foreign && !pod.target.has_ingester();
+/// The number of running non-ingester pods of each kind that has ever started, queriers first.
+fn non_ingester_kinds(simulation: &Simulation) -> Vec<(Target, usize)> {
+    let mut counts = Vec::<(Target, usize)>::new();
+    let is_non_ingester = |pod: &&Pod| pod.epoch > 0 && !pod.foreign && !pod.target.has_ingester();
     for pod in simulation.pods.iter().filter(is_non_ingester) {
-        let kind = match pod.target {
-            Target::Read => "read pod",
-            Target::Backend => "backend pod",
-            target => target.name(),
-        };
-        match counts.iter_mut().find(|(name, _)| **name == *kind) {
-            Some((_, count)) => *count += 1,
-            None => counts.push((kind.into(), 1)),
+        match counts.iter_mut().find(|(target, _)| *target == pod.target) {
+            Some((_, count)) => *count += usize::from(pod.is_up()),
+            None if pod.target.has_querier() => counts.insert(0, (pod.target, usize::from(pod.is_up()))),
+            None => counts.push((pod.target, usize::from(pod.is_up()))),
         }
     }
     counts
+}
+
+fn non_ingester_counts(simulation: &Simulation) -> Vec<(Arc<str>, usize)> {
+    let name_of = |target| match target {
+        Target::Read => "read pod",
+        Target::Backend => "backend pod",
+        target => target.name(),
+    };
+    non_ingester_kinds(simulation)
+        .into_iter()
+        .map(|(target, count)| (name_of(target).into(), count))
+        .collect()
 }

@@ -4,16 +4,14 @@ mod item;
 mod network;
 mod node;
 mod prompt;
+pub(crate) mod zone;
 
-use item::Risk::{self, Danger, Harmless};
+use item::Risk::{Danger, Harmless};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
 
-use super::partition::partition_command;
-use crate::base::text;
-use crate::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
-use crate::simulator::story::ingester_names::in_zone;
+use crate::sim::{Command, GoDuration, Simulation, StoreKind};
 
 /// The element of the diagram that a menu's actions apply to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -56,7 +54,7 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
             .get(pod as usize)
             .map_or_else(Vec::new, |pod| node::pod_items(pod, observer, simulation)),
         MenuTarget::Link { from, to } => network::link_items(from, to, simulation),
-        MenuTarget::Zone(zone) => zone_items(zone, simulation),
+        MenuTarget::Zone(zone) => zone::zone_items(zone, simulation),
         MenuTarget::Message(message_id) => message_items(message_id, simulation),
         MenuTarget::Dns => vec![dns_item(simulation)],
         MenuTarget::Store => vec![store_item(simulation)],
@@ -105,78 +103,6 @@ fn message_items(message_id: u64, simulation: &Simulation) -> Vec<MenuItem> {
             "You choose how much later it arrives.",
             MenuAction::Ask(MenuPrompt::Later { message: message_id }),
         ),
-    ]
-}
-
-fn zone_items(zone_index: u16, simulation: &Simulation) -> Vec<MenuItem> {
-    let Some(zone_name) = simulation.world.zones.get(usize::from(zone_index)) else { return Vec::new() };
-    let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone_index);
-    let (up, down): (Vec<_>, Vec<_>) = pods().partition(|pod| pod.is_up());
-    let location = match &**zone_name {
-        "" => "without a zone".to_owned(),
-        name => in_zone(name),
-    };
-    let all_down_reason = up.is_empty().then(|| format!("all pods {location} are down"));
-    let kill_all = |is_node_lost| {
-        up.iter()
-            .map(|pod| Command::Kill { pod: pod.name.to_string(), dark: is_node_lost })
-            .collect::<Vec<_>>()
-    };
-    let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
-    let is_only_zone = pods().count() == simulation.pods.len();
-    let format_pod_count = |pods: &[&Pod]| text::plural_without_separators(pods.len(), "pod");
-    let item = |group, key_and_label, description: String, risk: Risk, commands| {
-        MenuItem::new(group, key_and_label, description, risk, MenuAction::Do(commands))
-    };
-    let zone_pods: Vec<_> = pods().map(|pod| pod.index).collect();
-    let partition = if simulation.world.network.is_partitioned() {
-        partition_command(simulation, &zone_pods)
-    } else {
-        Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{zone_name}")]] }
-    };
-    vec![
-        item(
-            MenuGroup::Stop,
-            ('k', "Kill all"),
-            format!("Sends kill -9 to {}.", format_pod_count(&up)),
-            Danger,
-            kill_all(false),
-        )
-        .disabled_if(all_down_reason.clone()),
-        item(
-            MenuGroup::Stop,
-            ('g', "Lose the zone"),
-            match up.len() {
-                1 => "Takes down the node of 1 pod: its address stops answering.".to_owned(),
-                _ => format!(
-                    "Takes down the nodes of {}: their addresses stop answering.",
-                    format_pod_count(&up)
-                ),
-            },
-            Danger,
-            kill_all(true),
-        )
-        .disabled_if(all_down_reason),
-        item(
-            MenuGroup::Stop,
-            ('s', "Start all"),
-            match down.len() {
-                0 => "Starts all stopped pods.".into(),
-                _ => format!("Starts {}.", format_pod_count(&down)),
-            },
-            Harmless,
-            down.iter().map(start).collect::<Vec<_>>(),
-        )
-        .disabled_if(down.is_empty().then(|| format!("all pods {location} are running"))),
-        item(
-            MenuGroup::Network,
-            ('x', "Cut it off"),
-            "Its pods can only reach each other.".into(),
-            Danger,
-            vec![partition],
-        )
-        .disabled_if(is_only_zone.then(|| "there are no other pods".to_owned())),
-        network::heal_network_item('m', simulation),
     ]
 }
 

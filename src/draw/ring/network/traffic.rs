@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
-use super::layout::{DetailLevel, RingLayout};
-use super::occupancy::quadratic_point;
-use super::view::{FollowedHeartbeat, RingView};
 use crate::base::time::Instant;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
+use crate::draw::ring::layout::{DetailLevel, RingLayout};
+use crate::draw::ring::occupancy::quadratic_point;
+use crate::draw::ring::view::{FollowedHeartbeat, RingView};
 use crate::draw::scene::{Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::sim::MessageKind;
@@ -32,7 +32,7 @@ pub struct FlightTiming {
 /// The user's selection and the canvas width, which decide whether probe messages such as pings are drawn,
 /// and which message is highlighted.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct TrafficFocus {
+pub(in crate::draw::ring) struct TrafficFocus {
     pub ingester: Option<u32>,
     pub message: Option<u64>,
     pub has_room_for_pings: bool,
@@ -50,7 +50,7 @@ struct Comet {
 }
 
 /// Draws the messages. Returns their positions and IDs.
-pub(super) fn paint(
+pub(in crate::draw::ring) fn paint(
     view: &RingView,
     layout: &RingLayout,
     messages: &[Message],
@@ -100,7 +100,10 @@ fn paint_followed_heartbeat(
     /// The number of straight segments that approximate a curved line.
     const SEGMENT_COUNT: usize = 12;
 
-    let stroke_width = [3.0, 2.4, 1.8][layout.scale as usize];
+    // With a thousand dots on a phone, bold messages would hide the dots that they reach.
+    let boldness = (layout.radius / 260.0 * (100.0 / layout.discs.len() as f64).sqrt()).clamp(0.3, 1.0);
+    let boldness = if layout.scale == DetailLevel::Dots { boldness } else { 1.0 };
+    let stroke_width = [3.0, 2.4, 1.8 * boldness.max(0.5)][layout.scale as usize];
     // Non-ingester processes are drawn in the centre.
     let position_of = |index: Option<u32>| index.map_or(layout.center, |index| layout.discs[index as usize]);
     let comets = followed
@@ -110,7 +113,7 @@ fn paint_followed_heartbeat(
     let mut comets: Vec<_> = comets.into_iter().collect();
     let trail_layer = scene
         .add_layer(role, Style::Stroke(stroke_width / 2.0))
-        .with_opacity([0.4, 0.35, 0.25][layout.scale as usize]);
+        .with_opacity([0.4, 0.35, 0.25 * boldness][layout.scale as usize]);
     for comet in &comets {
         trail_layer.move_to(comet.from);
         let progress = comet.progress.min(1.0);
@@ -129,11 +132,11 @@ fn paint_followed_heartbeat(
         let radius = layout.disc + layout.rim_margin() + progress * (layout.disc * 0.8 + 4.0);
         scene
             .add_layer(role, Style::Stroke(stroke_width * 0.8))
-            .with_opacity(0.7 * (1.0 - progress))
+            .with_opacity(0.7 * boldness * (1.0 - progress))
             .disc(center, radius);
     }
     comets.retain(|comet| comet.progress <= 1.0 + TAIL_LENGTH);
-    draw_comets(&comets, role, stroke_width, 1.0, scene);
+    draw_comets(&comets, role, stroke_width, boldness, scene);
     highlight_selected(&comets, selected_message, stroke_width, scene)
 }
 

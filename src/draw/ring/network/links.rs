@@ -2,11 +2,11 @@
 
 use std::f64::consts::TAU;
 
-use super::layout::{RingLayout, polar};
-use super::occupancy::{Occupancy, bent_curve};
-use super::view::{LinkFaultKind, OtherProcess, RingView};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
+use crate::draw::ring::layout::{RingLayout, polar};
+use crate::draw::ring::occupancy::{Occupancy, bent_curve};
+use crate::draw::ring::view::{LinkFaultKind, OtherProcess, RingView};
 use crate::draw::scene::{Scene, Style};
 
 /// The radius of the marker for a process that isn't an ingester.
@@ -15,7 +15,12 @@ const MARKER_RADIUS: f64 = 6.0;
 const MAX_OTHER_PROCESSES: usize = 3;
 
 /// Draws each faulty link between ingesters as a dotted line; a cut link is red and has a cross.
-pub(super) fn paint(view: &RingView, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+pub(in crate::draw::ring) fn paint(
+    view: &RingView,
+    layout: &RingLayout,
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) {
     let outer_radius = layout.disc + layout.rim_margin() + 2.0;
     for link in &view.links {
         let ends = [link.from, link.to].map(|index| (layout.discs[index as usize], outer_radius));
@@ -25,7 +30,7 @@ pub(super) fn paint(view: &RingView, layout: &RingLayout, occupancy: &mut Occupa
 
 /// Draws markers in the centre of the ring for the non-ingester processes that have faulty links, along with
 /// those links. Returns the markers' positions.
-pub(super) fn paint_other_processes<'v>(
+pub(in crate::draw::ring) fn paint_other_processes<'v>(
     view: &'v RingView,
     layout: &RingLayout,
     occupancy: &mut Occupancy,

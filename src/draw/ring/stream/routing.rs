@@ -1,13 +1,10 @@
-//! Draws a log stream: its position in the hash space, and the lines to its replicas.
+//! Routes the lines from the band to a stream’s replicas.
 
 use std::f64::consts::{PI, TAU};
 
-use super::layout::{DetailLevel, RingLayout, angle_at, polar};
-use super::occupancy::{Occupancy, SAMPLE_STEP, bent_curve, cubic_curve, quadratic_curve};
-use super::view::TracedStream;
 use crate::draw::geometry::{Point, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Scene, Style};
+use crate::draw::ring::layout::{RingLayout, angle_at, polar};
+use crate::draw::ring::occupancy::{Occupancy, SAMPLE_STEP, bent_curve, cubic_curve, quadratic_curve};
 
 /// The curvatures that are tried for a line to a replica, in order; see `bent_curve`.
 const BENDS: [f64; 17] =
@@ -17,58 +14,13 @@ const BENDS: [f64; 17] =
 /// route.
 const DETOUR_ANGLES: [f64; 12] = [0.3, -0.3, 0.45, -0.45, 0.6, -0.6, 0.8, -0.8, 1.0, -1.0, 1.25, -1.25];
 
-/// From this zoom on, the lines to the replicas are omitted.
-const MAX_ZOOM_FOR_LINES: f64 = 1.5;
-
-/// Draws the stream. Returns the position of its marker outside the ring, where its labels go.
-pub(super) fn paint(
-    stream: &TracedStream,
-    layout: &RingLayout,
-    occupancy: &mut Occupancy,
-    scene: &mut Scene,
-) -> Point {
-    let marker_outer_end = layout.point_at_key(stream.key, layout.radius + layout.stub);
-    let marker_inner_end = layout.point_at_key(stream.key, layout.inner_radius() - 2.0);
-    // When zoomed in, the ingesters are far outside the canvas.
-    let replicas = if layout.zoom < MAX_ZOOM_FOR_LINES { &stream.copies[..] } else { &[] };
-    let sweep_to = |index: u32| start_and_sweep_angle(layout, stream.key, layout.discs[index as usize]).1;
-    for &(index, is_available) in replicas {
-        // If two lines go around in the same direction, the one to the farther ingester passes outside.
-        let sweep_angle = sweep_to(index);
-        let count_replicas_beyond = |min_angle: f64| {
-            replicas.iter().filter(|(other, _)| sweep_to(*other) * sweep_angle.signum() > min_angle).count()
-                as f64
-        };
-        let lane =
-            1.0 - (count_replicas_beyond(sweep_angle.abs()) + 1.0) / (count_replicas_beyond(0.0) + 1.0);
-        let line = route_to_replica(layout, occupancy, stream.key, index as usize, lane);
-        let layer = if is_available {
-            scene.add_layer(Role::Ink, Style::Stroke(1.6))
-        } else {
-            scene.add_layer(Role::Bad, Style::Dashed(1.6))
-        };
-        draw_polyline(layer, &line);
-        occupancy.lines.push(line);
-        // With small discs, a line alone doesn't show which ingester it ends at.
-        if layout.scale != DetailLevel::Few {
-            let role = if is_available { Role::Ink } else { Role::Bad };
-            let disc = layout.discs[index as usize];
-            scene.add_layer(role, Style::Stroke(1.8)).disc(disc, layout.disc + 2.0);
-        }
-    }
-    scene.add_layer(Role::Ink, Style::Stroke(2.6)).line(marker_outer_end, marker_inner_end);
-    scene.add_layer(Role::Ink, Style::Fill).disc(marker_outer_end, 5.0);
-    occupancy.discs.push((marker_outer_end, 6.0));
-    marker_outer_end
-}
-
 /// Routes a line to an ingester without crossing another ingester, which would wrongly suggest that ingesters
 /// forward pushes.
 ///
 /// In order of preference, the line is straight or bent, detours around the nearest ingester, passes between
 /// two ingesters and through the centre, or follows the band. In the last case, `lane` places it between the
 /// ingesters (0) and the band (1).
-fn route_to_replica(
+pub(super) fn route_to_replica(
     layout: &RingLayout,
     occupancy: &Occupancy,
     key: u32,
@@ -166,11 +118,4 @@ fn route_through_center(layout: &RingLayout, key: u32, to: Point) -> Option<Vec<
         to,
     ));
     Some(line)
-}
-
-fn draw_polyline(layer: &mut crate::draw::scene::Layer, line: &[Point]) {
-    if let [first, rest @ ..] = line {
-        layer.move_to(*first);
-        rest.iter().for_each(|point| layer.line_to(*point));
-    }
 }

@@ -1,0 +1,84 @@
+//! The actions for a zone.
+
+use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
+use super::network::heal_network_item;
+use crate::base::text::plural_without_separators;
+use crate::sim::{Command, Pod, Simulation};
+use crate::simulator::actions::partition::partition_command;
+use crate::simulator::story::ingester_names::in_zone;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ZoneAction {
+    Lose,
+    CutOff,
+    Restart,
+    Start,
+}
+
+impl ZoneAction {
+    pub(crate) const fn label(self) -> &'static str {
+        match self {
+            Self::Lose => "Lose the zone",
+            Self::CutOff => "Cut it off",
+            Self::Restart => "Restart it",
+            Self::Start => "Start it",
+        }
+    }
+}
+
+/// The commands for an action on the zone with this index; none if the action isn’t possible now.
+pub(crate) fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulation) -> Vec<Command> {
+    let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
+    let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone);
+    let kill = |pod: &Pod, dark| Command::Kill { pod: pod.name.to_string(), dark };
+    let start = |pod: &Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
+    let running = pods().filter(|pod| pod.is_up());
+    match action {
+        ZoneAction::Lose => running.map(|pod| kill(pod, true)).collect(),
+        ZoneAction::Restart => running.flat_map(|pod| [kill(pod, false), start(pod)]).collect(),
+        ZoneAction::Start => pods().filter(|pod| !pod.is_up()).map(start).collect(),
+        ZoneAction::CutOff if pods().count() == simulation.pods.len() => Vec::new(),
+        ZoneAction::CutOff if simulation.world.network.is_partitioned() || zone_name.is_empty() => {
+            vec![partition_command(simulation, &pods().map(|pod| pod.index).collect::<Vec<_>>())]
+        }
+        ZoneAction::CutOff => {
+            vec![Command::Partition { parts: vec![Vec::new(), vec![format!("zone:{zone_name}")]] }]
+        }
+    }
+}
+
+pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
+    let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
+    let location = if zone_name.is_empty() { "without a zone".to_owned() } else { in_zone(zone_name) };
+    let count = |is_up| {
+        let pods = simulation.pods.iter().filter(|pod| pod.zone_number == zone && pod.is_up() == is_up);
+        plural_without_separators(pods.count(), "pod")
+    };
+    let all_down = format!("all pods {location} are down");
+    let item = |action: ZoneAction| {
+        let (key, description, disabled_reason) = match action {
+            ZoneAction::Lose => (
+                'g',
+                format!("Takes down {} with their nodes, so nothing answers there.", count(true)),
+                all_down.clone(),
+            ),
+            ZoneAction::CutOff => {
+                ('x', "Its pods can only reach each other.".into(), "there are no other pods".into())
+            }
+            ZoneAction::Restart => {
+                ('r', format!("Kills {} at once and starts them again.", count(true)), all_down.clone())
+            }
+            ZoneAction::Start => {
+                ('s', "Starts the pods that are down.".into(), format!("all pods {location} are running"))
+            }
+        };
+        let group = if action == ZoneAction::CutOff { MenuGroup::Network } else { MenuGroup::Stop };
+        let risk = if action == ZoneAction::Start { Risk::Harmless } else { Risk::Danger };
+        let commands = zone_commands(action, zone, simulation);
+        let disabled_reason = commands.is_empty().then_some(disabled_reason);
+        MenuItem::new(group, (key, action.label()), description, risk, MenuAction::Do(commands))
+            .disabled_if(disabled_reason)
+    };
+    let actions = [ZoneAction::Lose, ZoneAction::Restart, ZoneAction::Start, ZoneAction::CutOff];
+    actions.into_iter().map(item).chain([heal_network_item('m', simulation)]).collect()
+}
