@@ -3,7 +3,7 @@
 import { holds } from "./ringside.js";
 
 const moves = !matchMedia("(prefers-reduced-motion: reduce)").matches;
-const ATTRIBUTES = ["state", "scenario", "seed", "t", "observer", "tokens", "stream", "follow", "speed"];
+const ATTRIBUTES = ["state", "scenario", "seed", "t", "observer", "tokens", "stream", "show", "follow", "speed"];
 
 /** Brings a figure to a state of a run. */
 export const show = (figure, scene) => {

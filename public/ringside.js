@@ -74,7 +74,7 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", restyle);
 class RingsideFigure extends HTMLElement {
   static observedAttributes = [
     "scenario", "state", "seed", "t", "tokens", "stream", "observer", "follow", "speed", "play", "controls", "caption", "hint",
-    "goal", "theme", "height",
+    "show", "goal", "theme", "height",
   ];
 
   #still = document.createElement("slot");
@@ -263,5 +263,5 @@ class RingsideFigure extends HTMLElement {
   }
 }
 
-// A page may load two builds, such as that of a package and that of a site. The first one serves it.
+// A page may load two builds. The first one serves it.
 if (!customElements.get("ringside-figure")) customElements.define("ringside-figure", RingsideFigure);

@@ -7,6 +7,7 @@ mod goal;
 mod options;
 mod probe;
 mod status;
+mod stream;
 #[cfg(test)]
 mod tests;
 
@@ -31,6 +32,7 @@ use crate::simulator::narration::narrate;
 use crate::simulator::playback::run_until::StopCondition;
 use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::share::Permalink;
 use crate::simulator::story::stream_to_trace;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
@@ -113,6 +115,7 @@ impl Figure {
     /// Selects the log stream whose path the diagram shows.
     pub fn trace_stream(&mut self, labels: Labels) {
         self.diagram.traced.labels = labels;
+        self.diagram.stream_handle.position = None;
         self.update_diagram();
     }
 
@@ -186,7 +189,7 @@ impl Figure {
     }
 
     /// Applies commands and shows their effect immediately, even while paused.
-    fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+    pub(crate) fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let was_playing = std::mem::replace(&mut self.simulator.clock.playing, false);
         let result = self.simulator.apply_commands(commands);
         if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
@@ -319,7 +322,16 @@ impl Figure {
         let observer = self.options.shared.observer.as_deref();
         let observer = observer.and_then(|name| simulation.pod(name)).map(|pod| pod.index);
         self.diagram.update(simulation, observer, self.simulator.min_flight_time());
+        if let Some(mode) = self.cloud_mode() {
+            let cloud = self.branch().record().stream_cloud(self.now(), self.ring_view(), mode);
+            self.diagram.show_cloud(cloud);
+        }
         self.update_goal_progress();
+    }
+
+    /// The cloud of streams that is shown in place of the traced one, if any.
+    fn cloud_mode(&self) -> Option<CloudMode> {
+        CloudMode::from_view_name(&self.options.shared.picture)
     }
 
     /// Draws the diagram. Each side of a partitioned network is drawn with its own view of the ring.
@@ -336,6 +348,7 @@ impl Figure {
         let permalink = Permalink {
             observer: initial_permalink.observer.clone(),
             stream,
+            picture: self.cloud_mode().map_or("", CloudMode::view_name).into(),
             ..Permalink::from_branch(self.simulator.current())
         };
         permalink.to_query_string().or_else(|_| initial_permalink.to_query_string()).ok()

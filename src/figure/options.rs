@@ -4,13 +4,15 @@ use crate::base::query;
 use crate::base::text::parse_number;
 use crate::loki::{Labels, LabelsError};
 use crate::simulator::clock::Speed;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::share::{LinkError, Permalink};
 use crate::simulator::story::stream_to_trace;
 
 /// A figure's initial state and settings, parsed from the attributes of its element.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FigureOptions {
-    /// The permalink that gives the scenario, the start time, and the pod whose view is shown.
+    /// The permalink that gives the scenario, the start time, the pod whose view is shown, and in `picture`
+    /// the value of `show`.
     pub shared: Permalink,
     /// The log stream whose path is shown.
     pub stream: Labels,
@@ -107,6 +109,11 @@ impl FigureOptions {
         {
             permalink.scenario.options.lifecycler.num_tokens = token_count;
         }
+        if let Some(mode) =
+            parse_attribute("show", &attribute, "streams or modulo", CloudMode::from_view_name)?
+        {
+            permalink.picture = mode.view_name().into();
+        }
         let stream = attribute("stream").or_else(|| permalink.stream.clone());
         let default_stream = stream_to_trace(&permalink.scenario.name);
         let follow = attribute("follow").or_else(|| permalink.follow.clone());
@@ -171,6 +178,7 @@ mod tests {
             ("scenario", "nope", "there is no scenario \"nope\"; there are healthy-3"),
             ("t", "soon", "t: \"soon\" is not allowed"),
             ("speed", "fast", "speed: \"fast\" is not allowed; expected a number from 0.01 to 1000"),
+            ("show", "mesh", "show: \"mesh\" is not allowed; expected streams or modulo"),
             ("stream", "app=api", "stream: "),
         ] {
             let error = parse_options(&[(name, value)]).unwrap_err().to_string();

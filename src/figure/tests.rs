@@ -165,3 +165,44 @@ fn badge_reports_partial_push_failures() {
     assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=20s")), ["pushes work", "queries work"]);
     assert_eq!(badge_texts(&open_figure("scenario=one-way-cut t=1m")), ["some pushes fail", "queries work"]);
 }
+
+#[test]
+fn a_moved_stream_is_a_position_until_labels_are_traced_and_its_link_keeps_the_labels() {
+    let mut figure = six_ingester_figure();
+    let (link, stream) = (figure.permalink_query(), figure.ring_view().stream.clone());
+    figure.step_stream(1);
+    let moved = figure.ring_view().stream.clone().unwrap();
+    assert_eq!((&*moved.labels, Some(moved.key)), ("", figure.stream_position()));
+    assert_eq!(figure.permalink_query(), link);
+    figure.trace_stream(figure.stream_labels().clone());
+    assert_eq!(figure.ring_view().stream, stream);
+}
+
+#[test]
+fn the_walk_ends_by_itself_and_never_starts_with_reduced_motion() {
+    let mut figure = six_ingester_figure();
+    assert!(!figure.advance_walk(Duration::ZERO), "a still shows the finished walk");
+    figure.start_walk();
+    assert!(figure.advance_walk(Duration::from_millis(100)));
+    assert!(!figure.advance_walk(Duration::from_secs(10)));
+    figure.look.reduced_motion = true;
+    figure.start_walk();
+    assert!(!figure.advance_walk(Duration::ZERO));
+}
+
+#[test]
+fn the_cloud_is_the_same_after_seeking_and_in_the_figures_link() {
+    let titles = |figure: &Figure| -> Vec<_> {
+        figure.text_alternative().into_iter().filter(|sentence| sentence.contains("60 streams")).collect()
+    };
+    let mut figure = open_figure("scenario=scale-3-to-6 t=3m show=modulo");
+    let (at, after_scaling) = (figure.now(), titles(&figure));
+    assert!(after_scaling.iter().filter(|title| title.ends_with("move.")).count() == 2, "{after_scaling:?}");
+    assert_eq!(titles(&open_figure(&format!("state={}", figure.permalink_query().unwrap()))), after_scaling);
+    figure.seek(Instant::START + Duration::from_secs(20));
+    figure.finish_pending_work();
+    assert_eq!(titles(&figure), ["A ring: 60 streams.", "hash mod N: 60 streams."]);
+    figure.seek(at);
+    figure.finish_pending_work();
+    assert_eq!(titles(&figure), after_scaling);
+}

@@ -28,6 +28,9 @@ pub(crate) struct FigureCommand {
     /// The log stream to trace.
     #[arg(long, default_value = "{app=\"api\"}")]
     stream: String,
+    /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.
+    #[arg(long, value_parser = ["streams", "modulo"])]
+    show: Option<String>,
     /// Follow this ingester's next heartbeat after `--at`, until `--heard` ingesters have it.
     #[arg(long, value_name = "NAME", requires = "heard")]
     follow: Option<String>,
@@ -51,13 +54,13 @@ pub(crate) struct FigureCommand {
 impl FigureCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         let labels = Labels::parse(&self.stream).map_err(InputError::scenario)?;
-        let Permalink { scenario, at, .. } = load_permalink(&self.scenario)?;
+        let Permalink { scenario, at, picture, .. } = load_permalink(&self.scenario)?;
         let at = match self.at {
             Some(at) => Instant::START + at,
             None if at == Instant::START => at + Duration::from_secs(60),
             None => at,
         };
-        let permalink = Permalink { at, ..Permalink::new(scenario) };
+        let permalink = Permalink { at, picture: self.show.unwrap_or(picture), ..Permalink::new(scenario) };
         let options = FigureOptions {
             stream: labels,
             follow: self.follow,

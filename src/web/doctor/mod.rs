@@ -29,6 +29,7 @@ use ring::canvas::RingFigure;
 use ring::instance_table::InstanceTable;
 use ring::partitions::Partitions;
 use ring::settings_form::SettingsForm;
+use ring::stream::TRACE_FOLD_ID;
 use ring::token_table::TokenTable;
 use ring::trace_panel::TracePanel;
 pub(super) use session::ClusterSession;
@@ -187,20 +188,24 @@ fn FullView() -> impl IntoView {
 #[component]
 fn AdvancedSection(has_ring: Memo<bool>) -> impl IntoView {
     const STORAGE_KEY: &str = "closer";
+    let session = expect_context::<ClusterSession>();
     // Open the section if the URL has a stream or other ring settings, because they are shown here.
-    let has_url_settings = expect_context::<ClusterSession>().settings.with_untracked(|settings| {
+    let has_url_settings = session.settings.with_untracked(|settings| {
         let defaults = RingSettings { sample: settings.sample.clone(), ..RingSettings::default() };
         *settings != RingSettings { zone_awareness: settings.zone_awareness, ..defaults }
     });
     let node = NodeRef::<Details>::new();
+    let is_open = move || node.get_untracked().is_some_and(|node| node.open());
+    let starts_open =
+        has_url_settings || browser::local_storage_get(STORAGE_KEY).is_some_and(|stored| stored == "open");
+    session.is_trace_open.set(starts_open);
     let store_open_state = move |_| {
         // The element toggles only after the click handler has run.
-        let was_open = node.get_untracked().is_some_and(|node| node.open());
-        browser::local_storage_set(STORAGE_KEY, if was_open { "" } else { "open" });
+        browser::local_storage_set(STORAGE_KEY, if is_open() { "" } else { "open" });
     };
     view! {
-            <details class="fold" id="closer" node_ref=node
-                open=has_url_settings || browser::local_storage_get(STORAGE_KEY).is_some_and(|stored| stored == "open")>
+            <details class="fold" id=TRACE_FOLD_ID node_ref=node open=starts_open
+                on:toggle=move |_| session.is_trace_open.set(is_open())>
                 <summary on:click=store_open_state>{move || if has_ring.get() {
     "Trace a stream, and see every instance, token, change and setting"
     } else {

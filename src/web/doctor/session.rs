@@ -139,6 +139,10 @@ pub(crate) struct ClusterSession {
     pub(super) focus: RwSignal<RealRingFocus>,
     /// The traced stream, or an error in its labels.
     pub(super) trace: RwSignal<Option<Result<Arc<StreamTrace>, String>>>,
+    /// The key that the stream was moved to. It takes the place of the hash of its labels.
+    pub(super) stream_position: RwSignal<Option<u32>>,
+    /// Whether the fold with the trace panel is open.
+    pub(super) is_trace_open: RwSignal<bool>,
 }
 
 impl ClusterSession {
@@ -178,6 +182,8 @@ impl ClusterSession {
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),
             trace: RwSignal::new(None),
+            stream_position: RwSignal::new(None),
+            is_trace_open: RwSignal::new(false),
         }
     }
 

@@ -6,6 +6,9 @@ use std::sync::Arc;
 use wasm_bindgen::prelude::*;
 use web_sys::{Document, Element, HtmlCanvasElement, HtmlInputElement, Node};
 
+use super::dom::{create_element, set_text_or_hide};
+use super::label_editor::LabelEditor;
+use super::zone_menu::ZoneMenu;
 use crate::draw::palette;
 use crate::figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
 use crate::loki::service::Availability;
@@ -17,6 +20,9 @@ pub(super) struct FigureElements {
     /// Contains all other elements.
     container: Element,
     pub(super) canvas: HtmlCanvasElement,
+    pub(super) label_editor: LabelEditor,
+    /// `None` in a figure without controls.
+    pub(super) zone_menu: Option<ZoneMenu>,
     /// The author's hint on what users can try.
     hint: Element,
     /// The goal that users should reach, and their progress towards it.
@@ -58,15 +64,6 @@ const STYLE_SHEETS: [&str; 2] =
 pub fn stylesheet() -> String {
     let tokens = STYLE_SHEETS[0].replace(":root", ".figure").replace("[data-theme", ".figure[data-theme");
     tokens + STYLE_SHEETS[1]
-}
-
-fn create_element(document: &Document, tag: &str, class: &str) -> Option<Element> {
-    let element = document.create_element(tag).ok()?;
-    element.set_class_name(class);
-    // Expose the class name without its prefix as a shadow part, so that host pages can style
-    // `::part(button)`.
-    let _ = element.set_attribute("part", &class.replace("figure-", ""));
-    Some(element)
 }
 
 impl FigureElements {
@@ -115,9 +112,10 @@ impl FigureElements {
             init_simulator_link(link, site_url);
             button_row.append_child(link).ok()?;
         }
-        let container = create("div", "figure")?;
         let elements = Self {
-            container,
+            container: create("div", "figure")?,
+            label_editor: LabelEditor::new(&document, &canvas)?,
+            zone_menu: ZoneMenu::new(&document, &canvas).filter(|_| controls != FigureControls::None),
             canvas,
             hint: create("p", "figure-hint")?,
             goal: create("p", "figure-goal")?,
@@ -131,25 +129,28 @@ impl FigureElements {
             site_url: site_url.to_owned(),
             document: document.clone(),
         };
-        let _ = elements.container.set_attribute("hidden", "");
-        let _ = elements.goal.set_attribute("role", "status");
-        set_text_or_hide(&elements.goal, "");
-        let (above_canvas, canvas_element) =
-            ([&elements.hint, &elements.goal, &elements.badges], elements.canvas.as_ref());
-        for child in above_canvas.into_iter().chain([
-            canvas_element,
-            &elements.narration,
-            &button_row,
-            &elements.text_alternative,
-            &elements.caption,
-        ]) {
-            elements.container.append_child(child).ok()?;
-        }
+        elements.assemble(&button_row)?;
         if controls == FigureControls::None {
             button_row.remove();
         }
         root.append_child(&elements.container).ok()?;
         Some(elements)
+    }
+
+    /// Puts the elements into the hidden container, in reading order.
+    fn assemble(&self, button_row: &Element) -> Option<()> {
+        let _ = self.container.set_attribute("hidden", "");
+        let _ = self.goal.set_attribute("role", "status");
+        set_text_or_hide(&self.goal, "");
+        let diagram: [&Element; 2] = [&self.canvas, &self.label_editor.container];
+        let menu = self.zone_menu.as_ref().map(|menu| &*menu.container);
+        let below = [&self.narration, button_row, &self.text_alternative, &self.caption];
+        for child in
+            [&self.hint, &self.goal, &self.badges].into_iter().chain(diagram).chain(menu).chain(below)
+        {
+            self.container.append_child(child).ok()?;
+        }
+        Some(())
     }
 
     pub(super) fn show(&self) {
@@ -271,12 +272,6 @@ impl FigureElements {
     pub(super) fn simulator_link(&self) -> Option<&Element> {
         self.simulator_link.as_ref()
     }
-}
-
-/// Sets an element's text, and hides the element if the text is empty.
-fn set_text_or_hide(element: &Element, text: &str) {
-    element.set_text_content(Some(text));
-    let _ = element.toggle_attribute_with_force("hidden", text.is_empty());
 }
 
 /// The ingester that a toggle button acts on.

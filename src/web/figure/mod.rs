@@ -3,8 +3,11 @@
 //! `public/ringside.js` registers the element, and starts this code once the element comes near the viewport.
 //! A figure pauses while it is off screen.
 
+mod dom;
 mod elements;
 mod input;
+mod label_editor;
+mod zone_menu;
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -21,6 +24,7 @@ use super::browser;
 use super::stopped::RecoveryPoint;
 use super::surface::Surface;
 use crate::base::time::Instant;
+use crate::draw::geometry::Point;
 use crate::draw::palette;
 use crate::figure::{
     Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached, StatusBadge,
@@ -69,6 +73,11 @@ struct FigureState {
     /// The timestamp of the previous animation frame in milliseconds; `None` after a pause.
     last_frame_at: Option<f64>,
     is_visible: bool,
+    /// Whether the figure has been drawn on screen, which sends the walk’s arrow off.
+    has_been_seen: bool,
+    stream_drag: Option<StreamDrag>,
+    /// Whether the last press was on the stream’s handle, so that the click that follows it isn’t one.
+    was_stream_pressed: bool,
     /// Whether the run has reached the time at which the figure starts. Until then, the placeholder stays
     /// visible.
     is_ready: bool,
@@ -89,6 +98,15 @@ struct FigureState {
     /// The callback to call when the current `run_until` search ends.
     on_search_end: Option<js_sys::Function>,
     recovery_point: RecoveryPoint,
+}
+
+/// A press on the stream’s handle that hasn’t been released.
+#[derive(Clone, Copy)]
+struct StreamDrag {
+    pointer_id: i32,
+    start: Point,
+    /// A press that hardly moves leaves the stream its labels.
+    has_moved: bool,
 }
 
 impl Figure {
@@ -121,6 +139,9 @@ impl Figure {
             elements,
             last_frame_at: None,
             is_visible: true,
+            has_been_seen: false,
+            stream_drag: None,
+            was_stream_pressed: false,
             is_ready: false,
             frame_request_id: None,
             frame_callback: None,
@@ -200,7 +221,10 @@ impl Figure {
 
     /// Shows the route of the log stream that has these labels.
     pub fn trace_stream(&self, labels: Labels) {
-        self.update_model(|model| model.trace_stream(labels));
+        self.update_model(|model| {
+            model.trace_stream(labels);
+            model.start_walk();
+        });
     }
 
     /// Evaluates a probe against the run; `None` if the probe names a pod that doesn't exist.
@@ -346,9 +370,7 @@ impl FigureState {
         if !self.model.is_searching() {
             self.finish_search(&Value::Null);
         }
-        if let Some(size) = self.surface.fit_to_element() {
-            self.surface.paint(|scene| self.model.paint(size, scene));
-        }
+        let is_walking = self.paint(elapsed);
         let branch = self.model.branch();
         self.recovery_point.update(branch.steps().len() as u64, branch);
         self.elements.update_clock(&self.model);
@@ -357,11 +379,24 @@ impl FigureState {
         if let Some(message) = search_error {
             self.elements.set_narration(&message);
         }
-        if self.model.is_playing() || self.model.is_busy() {
+        if self.model.is_playing() || self.model.is_busy() || is_walking {
             self.request_frame();
         } else {
             self.last_frame_at = None;
         }
+    }
+
+    /// Paints the diagram, `elapsed` after the previous frame. Returns whether the walk’s arrow is on its way.
+    fn paint(&mut self, elapsed: Duration) -> bool {
+        if self.is_visible && !std::mem::replace(&mut self.has_been_seen, true) {
+            self.model.start_walk();
+        }
+        let is_walking = self.model.advance_walk(elapsed);
+        if let Some(size) = self.surface.fit_to_element() {
+            self.surface.paint(|scene| self.model.paint(size, scene));
+        }
+        self.elements.label_editor.update(&self.model);
+        is_walking
     }
 
     /// Queues events for the new milestones, and finishes the search if it has a result.
@@ -390,7 +425,8 @@ impl FigureState {
         let model = &self.model;
         let narration = model.narration();
         let badges = model.badges();
-        let key = format!("{narration}{}{:?}", model.is_playing(), model.selected_pod_name());
+        let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
+        let key = format!("{narration}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
         if key == self.text_cache_key && badges == self.badges {
             return;
         }

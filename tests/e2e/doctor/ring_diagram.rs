@@ -1,16 +1,18 @@
 //! Tests the ring diagram with a mouse: what the pointer hits must match the library's hit test.
 
-use ringside::base::time::WallTime;
+use ringside::cluster::settings::RingSettings;
 use ringside::draw::camera::Camera;
 use ringside::draw::geometry::{Point, Size};
 use ringside::draw::{RealRingDiagram, RealRingTarget};
 use ringside::dskit::ring::RingConfig;
+use ringside::loki::trace::trace_stream;
+use ringside::loki::{Labels, with_service_name};
 use serde_json::json;
 
 use super::reader::{ClusterPage, from_json, parse_ring, read_capture};
 use crate::server::Site;
 
-const RING_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
+pub(super) const RING_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
 
 /// The radial offset from the outer edge of the ring's coloured band to its middle, in pixels.
 const BAND_MIDDLE_OFFSET: f64 = -12.0;
@@ -54,8 +56,8 @@ fn wheel_drag_and_buttons_move_the_diagram_and_double_click_resets_it() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
     page.paste(&read_capture(RING_CAPTURE));
-    let initial_image = page.canvas_image("#ring-canvas");
     let (diagram, camera) = expected_diagram(&page);
+    let initial_image = page.canvas_image("#ring-canvas");
     let arc = diagram.arc_at(40).unwrap();
     let arc_middle =
         |camera: &Camera| camera.point_at(f64::from(arc.token) - arc.keys as f64 / 2.0, BAND_MIDDLE_OFFSET);
@@ -114,14 +116,20 @@ fn is_zoomed(page: &ClusterPage) -> bool {
     page.eval("return !document.querySelector('#zoom-reset').disabled", &[]) == true
 }
 
-/// The diagram that the web UI is expected to show, and its camera.
-fn expected_diagram(page: &ClusterPage) -> (RealRingDiagram, Camera) {
-    let (_, ring) = parse_ring(&read_capture(RING_CAPTURE), RingConfig::default());
+/// The diagram that the web UI is expected to show with the trace panel open, and its camera.
+pub(super) fn expected_diagram(page: &ClusterPage) -> (RealRingDiagram, Camera) {
+    let (ring_page, ring) = parse_ring(&read_capture(RING_CAPTURE), RingConfig::default());
+    let (now, settings) = (ring_page.now.unwrap(), RingSettings::default());
+    let labels = with_service_name(&Labels::parse(&settings.labels).unwrap());
+    let trace = trace_stream(&ring, &settings.tenant, &labels, now);
+    page.wait_until("the stream", |page| page.count(".cluster-ring.traced") == 1);
+    page.wait_for_paint();
     let (width, height) = from_json::<(f64, f64)>(page.eval(
         "const area = document.querySelector('#ring-canvas').getBoundingClientRect(); return [area.width, area.height]",
         &[],
     ));
-    let diagram = RealRingDiagram::new(ring, WallTime::from_unix_secs(0));
+    let mut diagram = RealRingDiagram::new(ring, now);
+    diagram.set_walk(&settings.labels, trace.key, &trace.write);
     let camera = diagram.home_camera(Size { width, height });
     (diagram, camera)
 }
@@ -141,7 +149,7 @@ fn canvas_to_window(page: &ClusterPage, point: Point) -> Point {
     Point::new(left + point.x, top + point.y)
 }
 
-fn send_mouse_event(page: &ClusterPage, event_type: &str, point: Point) {
+pub(super) fn send_mouse_event(page: &ClusterPage, event_type: &str, point: Point) {
     let Point { x, y } = canvas_to_window(page, point);
     let (button, buttons) = match event_type {
         "mouseMoved" => ("none", 0),

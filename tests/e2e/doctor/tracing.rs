@@ -11,6 +11,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::reader::{ClusterPage, from_json, parse_ring, read_capture};
+use super::ring_diagram::{RING_CAPTURE, expected_diagram, send_mouse_event};
 use crate::server::Site;
 
 #[test]
@@ -55,6 +56,43 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
             }
         }
     }
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn dragging_the_stream_traces_a_position_until_labels_are_typed() {
+    let site = Site::start();
+    let page = ClusterPage::open(&site);
+    page.paste(&read_capture(RING_CAPTURE));
+    page.eval("scrollTo(0, 0)", &[]);
+    let (diagram, camera) = expected_diagram(&page);
+    let key = diagram.traced_key().unwrap();
+    let mut outside_band = (0..10).map(|step| camera.point_at(key.into(), f64::from(step) * 4.0));
+    let handle = outside_band.find(|point| {
+        send_mouse_event(&page, "mouseMoved", *point);
+        page.wait_for_paint();
+        page.count("#ring-canvas.over-handle") == 1
+    });
+    let opposite_key = key.wrapping_add(1 << 31);
+    let opposite = camera.point_at(opposite_key.into(), 10.0);
+    send_mouse_event(&page, "mousePressed", handle.expect("the handle"));
+    send_mouse_event(&page, "mouseDragged", opposite);
+    send_mouse_event(&page, "mouseReleased", opposite);
+    page.wait_for_text("#trace-position", "a position on the ring");
+    let shown_key = || page.texts("#trace-key")[0].parse::<u32>().unwrap();
+    let dropped_key = shown_key();
+    assert!((dropped_key.wrapping_sub(opposite_key) as i32).abs() < 1 << 24, "{dropped_key}");
+    assert_eq!(page.count("#trace-replicas li"), 3);
+
+    page.eval("document.querySelector('#trace-labels').focus()", &[]);
+    page.press("ArrowDown");
+    let topology = diagram.ring().topology();
+    let next_token = (topology.search(dropped_key) + 1) % topology.tokens().len();
+    page.wait_until("the next token", |_| topology.search(shown_key()) == next_token);
+
+    page.set_value("#trace-labels", "{app=\"other\"}");
+    page.wait_for_text("#trace-canonical", "app=\"other\"");
+    assert_eq!(page.count("#trace-position"), 0);
     page.assert_console_is_clean();
 }
 

@@ -1,6 +1,7 @@
 //! Tests the `<ringside-figure>` element, which runs a cluster in any page.
 
 mod embedding;
+mod stream;
 
 use serde_json::{Value, json};
 

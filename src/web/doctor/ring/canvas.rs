@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::readout::RingReadout;
 use crate::draw::camera::Camera;
 use crate::draw::geometry::{Point, Size};
+use crate::draw::ring::{PaintedRing, StreamInteraction};
 use crate::draw::scene::Scene;
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
@@ -25,6 +26,18 @@ pub(crate) struct ViewportState {
     pub(crate) pointers: Vec<(i32, Point)>,
     /// How far the pointer has moved since it was pressed.
     pub(crate) drag_distance: f64,
+    /// Whether the pressed pointer holds the stream’s handle, and so doesn’t pan.
+    pub(crate) is_stream_pressed: bool,
+    /// Where the parts of the diagram were last drawn.
+    pub(crate) painted: Option<PaintedRing>,
+    hovered_stream_part: RwSignal<Option<StreamPart>>,
+}
+
+/// A part of the traced stream that reacts to the pointer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StreamPart {
+    Handle,
+    Labels,
 }
 
 #[derive(Clone, Copy)]
@@ -56,7 +69,9 @@ impl ViewportState {
             }
             camera.refit(&home_camera);
             self.camera = Some(camera);
-            displayed.diagram.paint(&camera, focus, scene);
+            let is_held = self.hovered_stream_part.get_untracked() == Some(StreamPart::Handle);
+            let stream = StreamInteraction { is_held, elapsed: None };
+            self.painted = Some(displayed.diagram.paint_with_stream(&camera, focus, stream, scene));
             if self.is_zoomed.get_untracked() == camera.is_home() {
                 self.is_zoomed.set(!camera.is_home());
             }
@@ -69,6 +84,7 @@ impl ViewportState {
 pub(crate) struct RingCanvas {
     handle: CanvasHandle<ViewportState>,
     pub(crate) session: ClusterSession,
+    pub(crate) hovered_stream_part: RwSignal<Option<StreamPart>>,
 }
 
 impl RingCanvas {
@@ -133,12 +149,26 @@ impl RingCanvas {
 /// The maximum number of instances that the accessible label describes. The instance table lists all of them.
 const MAX_LABEL_DESCRIPTIONS: usize = 12;
 
+fn accessible_label(session: ClusterSession) -> Option<String> {
+    session.trace.track();
+    session.with_ring(|displayed| {
+        let (instance_count, token_count) =
+            (displayed.ring().instances().len(), displayed.ring().topology().tokens().len());
+        let descriptions = displayed.diagram.descriptions();
+        format!(
+            "The ring: {instance_count} instances, {token_count} tokens. {}",
+            descriptions[..descriptions.len().min(MAX_LABEL_DESCRIPTIONS)].join(" ")
+        )
+    })
+}
+
 /// The ring diagram's canvas, its zoom buttons, and the readout that describes the hovered or selected
 /// element.
 #[component]
 pub(crate) fn RingFigure() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let is_zoomed = RwSignal::new(false);
+    let (is_zoomed, hovered_stream_part) = (RwSignal::new(false), RwSignal::new(None));
+    let shows_stream = Memo::new(move |_| session.shows_stream());
     let state = ViewportState {
         session,
         source_id: u32::MAX,
@@ -147,36 +177,35 @@ pub(crate) fn RingFigure() -> impl IntoView {
         is_zoomed,
         pointers: Vec::new(),
         drag_distance: 0.0,
+        is_stream_pressed: false,
+        painted: None,
+        hovered_stream_part,
     };
-    let canvas = RingCanvas { handle: CanvasHandle::new(state, ViewportState::paint), session };
+    let canvas =
+        RingCanvas { handle: CanvasHandle::new(state, ViewportState::paint), session, hovered_stream_part };
     Effect::new(move || {
         session.ring_version.track();
         session.focus.track();
         session.trace.track();
+        shows_stream.track();
+        hovered_stream_part.track();
         canvas.handle.repaint();
     });
     let notice = Memo::new(move |_| session.staleness_notice());
-    let label = Memo::new(move |_| {
-        let label = session.with_ring(|displayed| {
-            let (instance_count, token_count) =
-                (displayed.ring().instances().len(), displayed.ring().topology().tokens().len());
-            let descriptions = displayed.diagram.descriptions();
-            format!(
-                "The ring: {instance_count} instances, {token_count} tokens. {}",
-                descriptions[..descriptions.len().min(MAX_LABEL_DESCRIPTIONS)].join(" ")
-            )
-        });
-        label.unwrap_or_default()
-    });
+    let label = Memo::new(move |_| accessible_label(session).unwrap_or_default());
     view! {
-        <figure class="cluster-ring">
+        <figure class="cluster-ring" class:traced=move || shows_stream.get()>
             <div class="canvas-box">
                 <canvas
                     id="ring-canvas" tabindex="0" role="application" aria-roledescription="picture of the ring"
                     aria-label=label aria-describedby="canvas-help readout"
                     class:zoomed=move || is_zoomed.get()
+                    class:over-handle=move || hovered_stream_part.get() == Some(StreamPart::Handle)
+                    class:over-labels=move || hovered_stream_part.get() == Some(StreamPart::Labels)
                     node_ref=canvas.handle.node
                     on:pointerdown=move |event| canvas.on_pointer_down(&event)
+                    on:touchstart=move |event| canvas.on_touch_start(&event)
+                    on:click=move |event| canvas.on_click(&event)
                     on:pointermove=move |event| canvas.on_pointer_move(&event)
                     on:pointerup=move |event| canvas.on_pointer_up(&event)
                     on:pointercancel=move |event| canvas.on_pointer_cancel(&event)

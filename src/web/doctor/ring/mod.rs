@@ -7,6 +7,7 @@ pub(super) mod partitions;
 mod pointer;
 mod readout;
 pub(super) mod settings_form;
+pub(super) mod stream;
 pub(super) mod token_table;
 pub(super) mod trace_panel;
 
@@ -20,13 +21,10 @@ use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
 use crate::base::time::WallTime;
 use crate::cluster::ring_kind;
-use crate::cluster::settings::RingSettings;
 use crate::draw::RealRingFocus;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{ReplicationStrategy, RingConfig};
-use crate::loki::trace::trace_stream;
-use crate::loki::{Labels, with_service_name};
 
 impl ClusterSession {
     /// Installs the effects that update the displayed ring, for the lifetime of the reactive owner.
@@ -46,15 +44,7 @@ impl ClusterSession {
                 untrack(|| self.rebuild_ring(config, now, ignore_unhealthy, &process_states));
             }
         });
-        let stream = Memo::new(move |_| {
-            self.settings
-                .with(|settings| (settings.tenant.clone(), settings.labels.clone(), settings.service_name))
-        });
-        Effect::new(move || {
-            self.ring_version.track();
-            let (tenant, labels, adds_service_name) = stream.get();
-            untrack(|| self.update_trace(&tenant, &labels, adds_service_name));
-        });
+        self.sync_trace();
     }
 
     /// Reads the displayed ring without tracking; `None` if there is none.
@@ -110,28 +100,6 @@ impl ClusterSession {
             self.focus.set(focus);
         }
         self.ring_version.update(|version| *version += 1);
-    }
-
-    fn update_trace(self, tenant: &str, labels: &str, adds_service_name: bool) {
-        let has_custom_stream = self.settings.with(RingSettings::has_custom_stream);
-        let parsed = Labels::parse(labels).map_err(|error| error.to_string());
-        let trace = self.with_ring_mut(|displayed| {
-            displayed.diagram.clear_traced_stream();
-            let labels = parsed?;
-            let labels_text = labels.to_string();
-            let labels = if adds_service_name { with_service_name(&labels) } else { labels };
-            let trace = trace_stream(displayed.ring(), tenant, &labels, displayed.now);
-            let replicas =
-                trace.write.candidates.iter().map(|candidate| (candidate.instance, candidate.health.is_ok()));
-            if has_custom_stream && !trace.write.candidates.is_empty() {
-                displayed.diagram.set_traced_stream(&labels_text, trace.key, replicas);
-            }
-            Ok(Arc::new(trace))
-        });
-        // Only set the signal if the trace has changed, because re-rendering would close open panels.
-        if self.trace.with(|old| *old != trace) {
-            self.trace.set(trace);
-        }
     }
 
     pub(super) fn select_instance(self, instance: Option<u32>) {

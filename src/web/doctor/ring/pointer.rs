@@ -1,11 +1,13 @@
 //! Pointer, wheel and keyboard handling for the ring diagram.
 
 use leptos::prelude::*;
-use web_sys::{KeyboardEvent, PointerEvent, WheelEvent};
+use web_sys::{Event, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 
-use super::canvas::RingCanvas;
+use super::canvas::{RingCanvas, StreamPart};
+use super::stream::{LABELS_FIELD_ID, TRACE_FOLD_ID};
 use crate::draw::RealRingTarget;
 use crate::draw::geometry::Point;
+use crate::draw::ring::RingTarget;
 use crate::web::browser;
 use crate::web::surface::{capture_pointer, pointer_position};
 
@@ -13,6 +15,10 @@ use crate::web::surface::{capture_pointer, pointer_position};
 const CLICK_TOLERANCE: f64 = 5.0;
 /// The hit-test tolerance for touch, in pixels.
 const TOUCH_TOLERANCE: f64 = 14.0;
+
+fn hit_tolerance(event: &PointerEvent) -> f64 {
+    if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 0.0 }
+}
 
 impl RingCanvas {
     fn hit_test(self, point: Point, tolerance: f64) -> Option<RealRingTarget> {
@@ -26,15 +32,71 @@ impl RingCanvas {
         }
     }
 
+    fn stream_part_at(self, point: Point, tolerance: f64) -> Option<StreamPart> {
+        // An embedded ring has no field for the labels.
+        let has_field = !self.session.page.is_embedded;
+        self.with_state(|state| {
+            let painted = state.painted.as_ref()?;
+            let target = self.session.with_ring_untracked(|displayed| {
+                painted.layout.hit_test(displayed.diagram.painter().view, point, tolerance)
+            });
+            if target? == Some(RingTarget::Stream) {
+                return Some(StreamPart::Handle);
+            }
+            (has_field && painted.stream_label?.distance(point) <= 0.0).then_some(StreamPart::Labels)
+        })?
+    }
+
+    fn set_hovered_stream_part(self, part: Option<StreamPart>) {
+        if self.hovered_stream_part.get_untracked() != part {
+            self.hovered_stream_part.set(part);
+        }
+    }
+
+    fn is_stream_pressed(self) -> bool {
+        self.with_state(|state| state.is_stream_pressed && state.pointers.len() == 1) == Some(true)
+    }
+
+    fn drag_stream(self, point: Point) {
+        if let Some(key) =
+            self.with_state(|state| Some(state.painted.as_ref()?.layout.key_at(point))).flatten()
+        {
+            self.session.stream_position.set(Some(key));
+        }
+    }
+
+    /// Keeps the page from scrolling under a finger on the stream’s handle. This event follows `pointerdown`.
+    pub(crate) fn on_touch_start(self, event: &Event) {
+        if self.is_stream_pressed() {
+            event.prevent_default();
+        }
+    }
+
+    /// Leads from the painted labels to their field. Until the click, a tap would move the focus back to the
+    /// canvas.
+    pub(crate) fn on_click(self, event: &MouseEvent) {
+        let is_click = self.with_state(|state| state.drag_distance < CLICK_TOLERANCE) == Some(true);
+        if is_click
+            && self.stream_part_at(pointer_position(event), 0.0) == Some(StreamPart::Labels)
+            && let Some(fold) = browser::element(TRACE_FOLD_ID)
+        {
+            let _ = fold.set_attribute("open", "");
+            browser::focus(LABELS_FIELD_ID);
+        }
+    }
+
     pub(crate) fn on_pointer_down(self, event: &PointerEvent) {
         if event.button() != 0 {
             return;
         }
         capture_pointer(event);
+        let stream_part = self.stream_part_at(pointer_position(event), hit_tolerance(event));
+        self.set_hovered_stream_part(stream_part);
         self.with_state(|state| {
             state.pointers.retain(|(id, _)| *id != event.pointer_id());
             state.pointers.push((event.pointer_id(), pointer_position(event)));
             state.drag_distance = if state.pointers.len() > 1 { f64::MAX } else { 0.0 };
+            state.is_stream_pressed = state.pointers.len() == 1 && stream_part == Some(StreamPart::Handle);
         });
     }
 
@@ -51,11 +113,14 @@ impl RingCanvas {
         });
         let Some((previous_pointers, drag_distance)) = drag_state.flatten() else {
             if event.pointer_type() != "touch" {
-                self.set_hover(self.hit_test(point, 0.0));
+                let stream_part = self.stream_part_at(point, 0.0);
+                self.set_hovered_stream_part(stream_part);
+                self.set_hover(self.hit_test(point, 0.0).filter(|_| stream_part.is_none()));
             }
             return;
         };
         match &previous_pointers[..] {
+            [_] if drag_distance >= CLICK_TOLERANCE && self.is_stream_pressed() => self.drag_stream(point),
             [(_, from)] if drag_distance >= CLICK_TOLERANCE => {
                 self.set_hover(None);
                 self.move_camera(|camera| camera.pan(point.x - from.x, point.y - from.y));
@@ -81,9 +146,8 @@ impl RingCanvas {
             state.pointers.retain(|(id, _)| *id != event.pointer_id());
             was_down && state.drag_distance < CLICK_TOLERANCE
         });
-        if is_click == Some(true) {
-            let tolerance = if event.pointer_type() == "touch" { TOUCH_TOLERANCE } else { 0.0 };
-            match self.hit_test(pointer_position(event), tolerance) {
+        if is_click == Some(true) && self.hovered_stream_part.get_untracked().is_none() {
+            match self.hit_test(pointer_position(event), hit_tolerance(event)) {
                 Some(RealRingTarget::Instance(instance)) => self.session.select_instance(Some(instance)),
                 Some(RealRingTarget::Token(position)) => self.session.select_token(Some(position)),
                 None => self.session.select_instance(None),
@@ -96,6 +160,7 @@ impl RingCanvas {
     }
 
     pub(crate) fn on_pointer_leave(self) {
+        self.set_hovered_stream_part(None);
         self.set_hover(None);
     }
 

@@ -7,9 +7,11 @@ use leptos::prelude::*;
 
 use super::model::DisplayedRing;
 use super::settings_form::{SettingCheckbox, SettingTextInput};
+use super::stream::LABELS_FIELD_ID;
 use crate::base::text;
 use crate::dskit::ring::{InstanceState, ReplicationStrategy, RingError, SkipReason, WalkStep};
 use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
+use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
 
 /// The number of walk steps that are visible before the list is expanded.
@@ -21,8 +23,19 @@ const MAX_STEP_ROWS: usize = 150;
 pub(crate) fn TracePanel() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let trace = move || session.trace.with(|trace| trace.as_ref()?.as_ref().ok().cloned());
+    let step_stream = move |event: web_sys::KeyboardEvent| {
+        let step = match &*event.key() {
+            "ArrowDown" => 1,
+            "ArrowUp" => -1,
+            _ => return,
+        };
+        if browser::has_focus(LABELS_FIELD_ID) {
+            event.prevent_default();
+            session.step_stream(step);
+        }
+    };
     view! {
-        <section class="panel trace" aria-labelledby="trace-title" id="trace">
+        <section class="panel trace" aria-labelledby="trace-title" id="trace" on:keydown=step_stream>
             <ZoneAwarenessHint />
             <h2 id="trace-title">"Trace a stream"</h2>
             <SettingTextInput
@@ -31,7 +44,7 @@ pub(crate) fn TracePanel() -> impl IntoView {
                 write=|settings, text| settings.tenant = text
             />
             <SettingTextInput
-                id="trace-labels" title="Labels" mode="text" class="mono"
+                id=LABELS_FIELD_ID title="Labels" mode="text" class="mono"
                 read=|settings| settings.labels.clone()
                 write=|settings, text| settings.labels = text
                 error_id="trace-error"
@@ -70,10 +83,18 @@ fn trace_result_view(
         .collect::<Vec<_>>();
     let collapsed = step_views.split_off(step_views.len().min(INITIAL_STEP_ROWS));
     let omitted_count = steps.len().saturating_sub(MAX_STEP_ROWS);
+    let is_position = session.stream_position.get_untracked().is_some();
     view! {
+        {is_position.then(|| view! {
+            <p class="note" id="trace-position">
+                "This is a position on the ring, not the hash of these labels. Type labels to trace a stream again."
+            </p>
+        })}
         <dl class="facts">
-            <dt>"Hashed as"</dt>
-            <dd class="mono" id="trace-canonical">{trace.canonical.clone()}</dd>
+            {(!is_position).then(|| view! {
+                <dt>"Hashed as"</dt>
+                <dd class="mono" id="trace-canonical">{trace.canonical.clone()}</dd>
+            })}
             <dt>"Key"</dt>
             <dd class="mono">
                 <span id="trace-key">{trace.key}</span>" "
