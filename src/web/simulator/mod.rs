@@ -19,10 +19,13 @@ use leptos::ev;
 use leptos::prelude::*;
 use playback::transport::PlaybackBar;
 use session::SimulatorSession;
+use session::pane::PaneKind;
 use share::{MismatchWarning, SharePanel, WrongFileHint};
 use shortcuts::palette::{CommandPalette, HelpSheet};
 use stage::Stage;
 use stage::narration::Narration;
+use stage::notices::ErrorNotice;
+use stage::text_alternative::HoverDescription;
 use stage::verdict_bar::VerdictBar;
 use toolbar::{SidePanel, Toolbar};
 use wasm_bindgen::JsCast;
@@ -63,12 +66,10 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     if page.is_embedded {
         return view! { <EmbeddedFigure /> }.into_any();
     }
-    // With several diagrams, no corner is free for the status badges, narration and buttons that overlay the
-    // stage.
+    // Two rings need the width that the status column has otherwise.
     let is_crowded = Memo::new(move |_| {
         let has_several_diagrams = |state: &mut session::SimulatorState| {
-            let cluster_panes =
-                state.panes.iter().filter(|pane| pane.kind != session::pane::PaneKind::Timeline);
+            let cluster_panes = state.panes.iter().filter(|pane| pane.kind == PaneKind::Cluster);
             cluster_panes.count() > 1 || state.panes.iter().any(session::pane::Pane::is_split)
         };
         session.edit_count.track();
@@ -76,20 +77,21 @@ pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
     });
     view! {
         <h1 class="unseen">"Simulate"</h1>
-        <div class="lab">
+        <div class="lab" class:crowded=move || is_crowded.get()>
             <Toolbar />
             <SidePanel />
             <div class="lab-centre">
-                <ErrorBanner />
-                <MismatchWarning />
-                <div class="lab-view" class:crowded=move || is_crowded.get() || session.side_tab.get().is_some()>
-                    <Stage />
-                    <VerdictBar />
+                <VerdictBar />
+                <Stage />
+                <div class="lab-caption">
+                    <ErrorNotice />
+                    <MismatchWarning />
                     <Narration />
-                    <DrawerButtons />
+                    <HoverDescription kind=PaneKind::Cluster />
                 </div>
-                <DrawerPanel />
+                <DrawerButtons />
             </div>
+            <DrawerPanel />
             <aside class="lab-inspector" aria-label="Inspector">
                 <Inspector />
             </aside>
@@ -113,7 +115,7 @@ fn EmbeddedFigure() -> impl IntoView {
     view! {
         <h1 class="unseen">{title}</h1>
         <div class="lab-figure">
-            <ErrorBanner />
+            <ErrorNotice />
             <MismatchWarning />
             <Stage />
             <VerdictBar />
@@ -123,31 +125,6 @@ fn EmbeddedFigure() -> impl IntoView {
                 <a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a>
             </p>
         </div>
-    }
-}
-
-/// Shows the last error, with a button that applies the suggested fix if there is one.
-#[component]
-fn ErrorBanner() -> impl IntoView {
-    let session = expect_context::<SimulatorSession>();
-    view! {
-        {move || session.error_message.get().map(|message| view! {
-            <div class="problem" role="alert" data-testid="lab-problem">
-                <p>{message}</p>
-                <div class="row">
-                    {session.offered_remedy.get().map(|remedy| {
-                        let label = remedy.words.clone();
-                        view! {
-                            <button type="button" data-testid="offer"
-                                on:click=move |_| session.apply_remedy(remedy.clone())>
-                                {label}
-                            </button>
-                        }
-                    })}
-                    <button type="button" class="quiet" on:click=move |_| session.error_message.set(None)>"Dismiss"</button>
-                </div>
-            </div>
-        })}
     }
 }
 

@@ -3,12 +3,14 @@
 
 mod facts;
 pub(super) mod summary;
+mod walk;
 
 use std::collections::BTreeSet;
 
 use facts::FactList;
 use leptos::prelude::*;
 use summary::NodeSummary;
+use walk::{MovedStreamsButton, WalkList};
 
 use super::menu::items::MenuItems;
 use super::playback::event_list::EventList;
@@ -43,18 +45,20 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
         MenuTarget::Message(message) => format!("Message {message}"),
         MenuTarget::Link { from, to } => format!("{} ↔ {}", snapshot.node_name(from), snapshot.node_name(to)),
         MenuTarget::Zone(zone) => capitalize(&snapshot.format_zone(zone)),
+        MenuTarget::Store => "Ring store".into(),
         _ => "What happens".into(),
     }
 }
 
+/// The collapsible sections of facts about a target.
 #[component]
-pub(super) fn Inspector() -> impl IntoView {
+pub(super) fn Details(#[prop(into)] target: Signal<MenuTarget>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let expanded_titles = RwSignal::new(BTreeSet::new());
     let belief_snapshots = StoredValue::new_local((SnapshotBuilder::default(), Snapshot::default()));
     let last_refresh = StoredValue::new_local((f64::MIN, 0_u64, MenuTarget::default()));
     let sections = Memo::new(move |previous: Option<&Vec<InspectorSection>>| {
-        let (target, edit_count) = (session.selection.get(), session.edit_count.get());
+        let (target, edit_count) = (target.get(), session.edit_count.get());
         session.tick.track();
         let now = browser::performance_now();
         let is_large = session.with(|state| state.snapshot.nodes.len() > LARGE_CLUSTER_NODES) == Some(true);
@@ -82,6 +86,17 @@ pub(super) fn Inspector() -> impl IntoView {
     let titles = Memo::new(move |_| {
         sections.with(|sections| sections.iter().map(|section| section.title.clone()).collect::<Vec<_>>())
     });
+    view! {
+        <For each=move || titles.get() key=Clone::clone children=move |title| {
+            let section_title = title.clone();
+            view! { <DetailsSection expanded_titles title><FactList sections title=section_title.clone() /></DetailsSection> }
+        } />
+    }
+}
+
+#[component]
+pub(super) fn Inspector() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
     let title = Memo::new(move |_| {
         let target = session.selection.get();
         session.with_tracked(|state| target_title(state, target)).unwrap_or_default()
@@ -108,10 +123,9 @@ pub(super) fn Inspector() -> impl IntoView {
                 (None, false) => view! { <MenuItems target=session.selection.get() on_done=Callback::new(|()| ()) /> }.into_any(),
             }}
             <EventList />
-            <For each=move || titles.get() key=Clone::clone children=move |title| {
-                let section_title = title.clone();
-                view! { <DetailsSection expanded_titles title><FactList sections title=section_title.clone() /></DetailsSection> }
-            } />
+            <Show when=move || !is_selection_empty.get() fallback=|| view! { <MovedStreamsButton /><WalkList /> }>
+                <Details target=session.selection />
+            </Show>
         </section>
     }
 }
@@ -146,7 +160,7 @@ fn wrong_beliefs_section(
     let text_row = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
     let rows = match beliefs_snapshot {
         None => {
-            vec![text_row("In a cluster this large, look at the Beliefs picture.".into(), RowTone::Plain)]
+            vec![text_row("In a cluster this large, open “Who believes what”.".into(), RowTone::Plain)]
         }
         Some(snapshot) => match beliefs::describe_wrong_beliefs(snapshot, MAX_WRONG_BELIEFS) {
             lines if lines.is_empty() => vec![text_row("None.".into(), RowTone::Good)],

@@ -78,7 +78,7 @@ pub(crate) fn QuickActions(node: u32, on_done: Callback<()>) -> impl IntoView {
     });
     let show_log = move |_| {
         log_state.show_selected_node();
-        session.drawer_tab.set(Some(DrawerTab::Log));
+        session.open_drawer(DrawerTab::Log);
         on_done.run(());
     };
     let is_observer = move || session.observer.get() == Some(node);

@@ -1,18 +1,17 @@
 //! Renders a target's actions as buttons, each with its shortcut key or the reason why it is disabled.
 
-use std::collections::BTreeSet;
-
 use leptos::ev::KeyboardEvent;
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
+use crate::sim::StoreKind;
 use crate::simulator::actions::menu::{
     MenuAction, MenuGroup, MenuItem, MenuPrompt, MenuTarget, common_disabled_reason, menu_for,
 };
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::widgets::panel::DetailsSection;
+use crate::web::simulator::widgets::panel::focus_first;
 
 /// The menu of actions for a target. `on_done` is called after each action.
 #[component]
@@ -224,38 +223,27 @@ pub(crate) fn FaultPanel() -> impl IntoView {
     let on_done = Callback::new(|()| ());
     let zones = Memo::new(move |_| {
         let zones = session.with_tracked(|state| {
-            let numbered = state.snapshot.zones.iter().zip(0_u16..);
-            numbered
-                .filter(|(zone, _)| !zone.is_empty())
-                .map(|(zone, index)| (index, zone.to_string()))
-                .collect::<Vec<_>>()
+            let named = state.snapshot.zones.iter().zip(0_u16..).filter(|(zone, _)| !zone.is_empty());
+            named.map(|(_, index)| (index, state.snapshot.format_zone(index))).collect::<Vec<_>>()
         });
         zones.unwrap_or_default()
     });
-    let expanded_titles = RwSignal::new(BTreeSet::new());
+    let has_store = Memo::new(move |_| {
+        session.edit_count.track();
+        let store = session.with(|state| state.simulator.simulation().world.options.store);
+        matches!(store, Some(StoreKind::Consul | StoreKind::Etcd))
+    });
     let render_section = move |title: String, target: MenuTarget| {
-        view! { <DetailsSection expanded_titles title><MenuItems target on_done /></DetailsSection> }
+        view! { <section><h3>{title}</h3><MenuItems target on_done /></section> }
     };
     view! {
-        <details class="panel lab-panel" data-testid="faults">
-            <summary><h2>"Faults"</h2></summary>
-            <p class="note">"For a node, link or message, click it in a picture or select it below."</p>
+        <div class="lab-faults" data-testid="faults">
+            <p class="note">"For one ingester, click it in the picture. For a link, drag from one ingester to another."</p>
+            <For each=move || zones.get() key=Clone::clone children=move |(index, name)| render_section(name, MenuTarget::Zone(index)) />
             {render_section("Network".into(), MenuTarget::Network)}
-            {render_section("DNS server".into(), MenuTarget::Dns)}
-            {render_section("Ring store".into(), MenuTarget::Store)}
-            <For each=move || zones.get() key=Clone::clone children=move |(index, name)| {
-                render_section(format!("Zone {name}"), MenuTarget::Zone(index))
-            } />
-        </details>
-    }
-}
-
-/// Focuses the first element in `container` that matches `selector`.
-pub(crate) fn focus_first(container: &web_sys::Element, selector: &str) {
-    if let Ok(Some(element)) = container.query_selector(selector)
-        && let Ok(element) = element.dyn_into::<web_sys::HtmlElement>()
-    {
-        let _ = element.focus();
+            {move || has_store.get().then(|| render_section("Ring store".into(), MenuTarget::Store))}
+            {render_section("DNS".into(), MenuTarget::Dns)}
+        </div>
     }
 }
 

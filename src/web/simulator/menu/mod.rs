@@ -2,12 +2,13 @@
 
 pub(super) mod items;
 
-use items::{MenuItems, focus_first};
+use items::MenuItems;
 use leptos::html::Div;
 use leptos::prelude::*;
 
 use super::inspector::summary::QuickActions;
 use super::session::SimulatorSession;
+use super::widgets::panel::focus_first;
 use crate::draw::geometry::Point;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::web::browser;
@@ -56,11 +57,21 @@ pub(super) fn ContextMenu(menu: RwSignal<Option<OpenMenu>>) -> impl IntoView {
     let origin = move || {
         menu.get().map(|OpenMenu { position, .. }| (position.x + 8.0, position.y + 8.0)).unwrap_or_default()
     };
-    let left = move || format!("min({:.0}px, calc(100% - 26rem))", origin().0);
-    let top = move || format!("min({:.0}px, 12%)", origin().1);
+    let is_short =
+        move || menu.get().is_some_and(|menu| matches!(menu.target, MenuTarget::Zone(_) | MenuTarget::Store));
+    let left = move || {
+        format!("max(0px, min({:.0}px, calc(100% - {}rem)))", origin().0, if is_short() { 15 } else { 26 })
+    };
+    let top = move || {
+        format!(
+            "max(0px, min({:.0}px, {}))",
+            origin().1,
+            if is_short() { "calc(100% - 17rem)" } else { "12%" }
+        )
+    };
     view! {
         <Show when=move || menu.with(Option::is_some)>
-            <div class="lab-menu" node_ref=menu_ref role="group" aria-label="Actions" style:left=left style:top=top
+            <div class="lab-menu" class:short=is_short node_ref=menu_ref role="group" aria-label="Actions" style:left=left style:top=top
                 data-testid="menu"
                 on:keydown=move |event| if event.key() == "Escape" {
                     event.prevent_default(); event.stop_propagation(); close();

@@ -1,5 +1,6 @@
 //! The playback bar: the clock, its controls, and the timeline of the whole run.
 
+use leptos::html::Div;
 use leptos::prelude::*;
 
 use super::run_until::RunUntilMenu;
@@ -9,6 +10,7 @@ use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::shortcuts::UiAction;
 use crate::web::simulator::stage::TimelineStrip;
 use crate::web::simulator::widgets::icon::Icon;
+use crate::web::simulator::widgets::panel::{focus_first, is_focus_leaving};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 struct PlaybackState {
@@ -28,12 +30,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let playback = Memo::new(move |_| {
         session.with_tracked(|state| playback_state(&state.simulator)).unwrap_or_default()
     });
-    let icon_button = move |action: UiAction, icon: Icon, label: &'static str, shortcut: &'static str| {
-        view! {
-            <button type="button" class="icon" aria-label=label title=format!("{label} ({shortcut})")
-                data-testid=format!("do-{shortcut}") on:click=move |_| session.run_action(action)>{icon.render()}</button>
-        }
-    };
+    let is_menu_open = RwSignal::new(false);
     let scrub = move |event: leptos::ev::Event| {
         if let Ok(millis) = event_target_value(&event).parse::<f64>() {
             session.seek_and_pause(Instant::from_nanos((millis.max(0.0) * 1e6) as u64));
@@ -44,25 +41,31 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     };
     let now_text =
         move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(3);
+    // Milliseconds only flicker, unless time moves slowly or step by step.
+    let shows_millis = move || {
+        is_menu_open.get()
+            || session.is_stepping.get()
+            || playback.with(|playback| playback.speed_index < Speed::REAL_TIME.index())
+    };
+    let clock_text = move || {
+        Instant::from_nanos(playback.with(|playback| playback.now_nanos))
+            .format_stopwatch(if shows_millis() { 3 } else { 0 })
+    };
     view! {
         <section class="lab-transport" aria-label="Time">
             <div class="lab-clock">
-                <output class="lab-now" data-testid="now" title="Time since the start: minutes, seconds, milliseconds">
-                    {now_text}
-                </output>
+                <output class="lab-now" aria-live="off" data-testid="clock" title="Time since the start">{clock_text}</output>
+                <span hidden data-testid="now">{now_text}</span>
                 <div class="lab-buttons">
-                    {icon_button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
-                    {icon_button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
                     <button type="button" class="icon play primary" data-testid="play" aria-keyshortcuts="Space"
                         aria-label=move || if session.is_playing.get() { "Pause" } else { "Play" }
                         title="Play or pause (Space)"
                         on:click=move |_| session.run_action(UiAction::TogglePlay)>
                         {move || if session.is_playing.get() { Icon::Pause.render() } else { Icon::Play.render() }}
                     </button>
-                    {icon_button(UiAction::Step, Icon::StepForward, "One event forward", ".")}
-                    {icon_button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
+                    <TimeMenu playback is_open=is_menu_open />
                 </div>
-                <SpeedControls playback />
+                <p class="lab-lag note" data-testid="lag" aria-live="off">{status_text}</p>
             </div>
             // The timeline needs a pointer; this slider does the same for keyboards and screen readers.
             <input type="range" class="unseen" min="0" step="1" aria-label="Instant" data-testid="scrubber"
@@ -73,10 +76,60 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     event.prevent_default(); event.stop_propagation();
                 } />
             <TimelineStrip />
-            <p class="lab-lag note" data-testid="lag" aria-live="off">
-                {move || status_text().unwrap_or_else(|| session.announcement.get())}
-            </p>
         </section>
+    }
+}
+
+/// The button that shows the speed. It opens the other controls for time: single steps, the speed, and the
+/// conditions to run until.
+#[component]
+fn TimeMenu(playback: Memo<PlaybackState>, is_open: RwSignal<bool>) -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let container_ref = NodeRef::<Div>::new();
+    let is_busy = Memo::new(move |_| playback.with(|playback| playback.progress_text.is_some()));
+    let step_button = move |action: UiAction, icon: Icon, label: &'static str, shortcut: &'static str| {
+        view! {
+            <button type="button" title=format!("{label} ({shortcut})") data-testid=format!("do-{shortcut}")
+                on:click=move |_| session.run_action(action)>{icon.render()}{label}</button>
+        }
+    };
+    let set_open = move |should_open: bool| {
+        is_open.set(should_open);
+        // Not every browser focuses a clicked button, and the menu relies on `focusout` to close.
+        container_ref.get_untracked().inspect(|container| focus_first(container, "button"));
+    };
+    view! {
+        <div class="lab-time-menu" node_ref=container_ref
+            on:focusout=move |event| if is_focus_leaving(container_ref, &event) { is_open.try_set(false); }
+            on:keydown=move |event| if event.key() == "Escape" && is_open.get_untracked() {
+                set_open(false); event.stop_propagation();
+            }>
+            <button type="button" class="lab-door" data-testid="until" title="Speed, single steps, run until…"
+                aria-expanded=move || is_open.get().to_string() on:click=move |_| set_open(!is_open.get_untracked())>
+                <span class="unseen">"Speed and steps: "</span>
+                <span data-testid="speed-name">{move || playback.with(|playback| Speed::from_index(playback.speed_index).to_string())}</span>
+            </button>
+            <Show when=move || is_busy.get()>
+                <button type="button" data-testid="until-stop"
+                    on:click=move |_| session.apply_change(|simulator| simulator.stop())>"Stop"</button>
+            </Show>
+            <Show when=move || is_open.get()>
+                <div class="lab-popover" role="group" aria-label="Time" tabindex="-1">
+                    <div class="row spread">
+                        <h2>"Time"</h2>
+                        <button type="button" class="quiet icon lab-shut" aria-label="Close" on:click=move |_| set_open(false)>"×"</button>
+                    </div>
+                    <div class="lab-usual">
+                        {step_button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
+                        {step_button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
+                        {step_button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
+                        {step_button(UiAction::Step, Icon::StepForward, "One event on", ".")}
+                    </div>
+                    <SpeedControls playback />
+                    <RunUntilMenu is_open />
+                </div>
+            </Show>
+        </div>
     }
 }
 
@@ -92,18 +145,16 @@ fn SpeedControls(playback: Memo<PlaybackState>) -> impl IntoView {
     view! {
         <div class="lab-pace">
             <label class="lab-speed">
-                <span class="unseen">"Speed"</span>
+                "Speed"
                 <input type="range" min=Speed::SLOWEST.index() max=Speed::FASTEST.index() step="1"
                     data-testid="speed" aria-valuetext=speed_name
                     prop:value=move || playback.with(|playback| playback.speed_index).to_string() on:input=on_speed_input />
-                <span class="lab-speed-name" data-testid="speed-name">{speed_name}</span>
             </label>
             <label class="check lab-skip" title="10× while nothing happens, 1× for 10 s after each event (i)">
                 <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
                     on:change=move |_| session.run_action(UiAction::ToggleSkipIdle) />
-                "skip idle"
+                "Skip idle time"
             </label>
-            <RunUntilMenu />
         </div>
     }
 }

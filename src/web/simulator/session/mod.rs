@@ -9,8 +9,8 @@ pub(super) mod settings_state;
 use std::time::Duration;
 
 use leptos::prelude::*;
-use open_panels::{DEFAULT_DRAWER_HEIGHT, DrawerTab, SideTab};
-use pane::{Pane, PaneContent, PaneKind};
+use open_panels::{DrawerTab, SideTab};
+use pane::{Pane, PaneContent, PaneKind, StreamChoice};
 
 use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
@@ -19,6 +19,7 @@ use crate::loki::Labels;
 use crate::sim::{Command, MAX_MEGABYTES, Scenario};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::Remedy;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
 use crate::simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
@@ -79,21 +80,28 @@ pub(crate) struct SimulatorSession {
     /// The index of the pod whose view of the cluster is shown; `None` shows the simulation's actual state.
     pub(super) observer: RwSignal<Option<u32>>,
     pub(super) selection: RwSignal<MenuTarget>,
-    /// Whether the beliefs diagram is shown beside the cluster.
-    pub(super) show_beliefs: RwSignal<bool>,
+    /// Which cloud of streams is shown in place of the traced stream.
+    pub(super) cloud_mode: RwSignal<Option<CloudMode>>,
     /// The open tab of the side panel.
     pub(super) side_tab: RwSignal<Option<SideTab>>,
     pub(super) drawer_tab: RwSignal<Option<DrawerTab>>,
-    pub(super) drawer_height: RwSignal<f64>,
     /// The tenant of the log stream that the diagram traces.
     pub(super) traced_tenant: RwSignal<String>,
     /// The labels of the log stream that the diagram traces, as entered by the user.
     pub(super) traced_labels: RwSignal<String>,
+    /// The ring key to which the stream was dragged. It takes the place of the labels.
+    pub(super) stream_position: RwSignal<Option<u32>>,
     pub(super) error_message: RwSignal<Option<String>>,
     /// A remedy that is offered together with `error_message`.
     pub(super) offered_remedy: RwSignal<Option<Remedy>>,
-    /// The latest status message, which is shown in the playback bar and announced by screen readers.
+    /// The latest status message for screen readers.
     pub(super) announcement: RwSignal<String>,
+    /// The latest message that is also shown, with a serial number.
+    pub(super) notice: RwSignal<Option<(u32, String)>>,
+    /// The target and the percentage done of a seek that takes longer than a frame.
+    pub(super) seek_progress: RwSignal<Option<(Instant, u64)>>,
+    /// Whether the user steps from event to event, and so needs the clock’s milliseconds.
+    pub(super) is_stepping: RwSignal<bool>,
     /// Incremented when the hovered element changes.
     pub(super) hover_version: RwSignal<u32>,
     /// Describes what the current drag would do.
@@ -140,15 +148,18 @@ impl SimulatorSession {
             is_playing: RwSignal::new(false),
             observer: RwSignal::new(None),
             selection: RwSignal::default(),
-            show_beliefs: RwSignal::new(false),
+            cloud_mode: RwSignal::new(None),
             side_tab: RwSignal::new(None),
             drawer_tab: RwSignal::new(None),
-            drawer_height: RwSignal::new(DEFAULT_DRAWER_HEIGHT),
             traced_tenant: RwSignal::new("fake".into()),
             traced_labels: RwSignal::new(DEFAULT_STREAM.into()),
+            stream_position: RwSignal::new(None),
             error_message: RwSignal::default(),
             offered_remedy: RwSignal::default(),
             announcement: RwSignal::default(),
+            notice: RwSignal::default(),
+            seek_progress: RwSignal::default(),
+            is_stepping: RwSignal::new(false),
             hover_version: RwSignal::new(0),
             drag_hint: RwSignal::default(),
             is_palette_open: RwSignal::new(false),
@@ -181,6 +192,7 @@ impl SimulatorSession {
             Ok(()) => {
                 self.selection.set(MenuTarget::default());
                 self.observer.set(None);
+                self.stream_position.set(None);
                 self.mark_changed();
                 true
             }
@@ -289,7 +301,8 @@ impl SimulatorSession {
         let description = commands.iter().map(Command::describe).collect::<Vec<_>>().join(", ");
         let succeeded = self.try_apply_change(|simulator| simulator.apply_commands(commands));
         if succeeded {
-            self.announce(description);
+            // The caption and the timeline show the effect.
+            self.announcement.set(description);
         }
         succeeded
     }
@@ -301,9 +314,40 @@ impl SimulatorSession {
         }
     }
 
-    /// Announces text to screen readers.
+    /// Shows a message for a few seconds, and announces it to screen readers.
     pub(super) fn announce(self, text: impl Into<String>) {
-        self.announcement.set(text.into());
+        let text = text.into();
+        self.announcement.set(text.clone());
+        self.notice
+            .update(|notice| *notice = Some((notice.as_ref().map_or(0, |(serial, _)| serial + 1), text)));
+    }
+
+    /// Opens the beliefs diagram, or closes it if it is open.
+    pub(super) fn show_beliefs(self, is_shown: bool) {
+        if is_shown != (self.drawer_tab.get_untracked() == Some(DrawerTab::Beliefs)) {
+            self.drawer_tab.set(is_shown.then_some(DrawerTab::Beliefs));
+        }
+    }
+
+    /// Opens a tab of the drawer in place of any other panel.
+    pub(super) fn open_drawer(self, tab: DrawerTab) {
+        self.side_tab.set(None);
+        self.drawer_tab.set(Some(tab));
+    }
+
+    pub(super) fn show_cloud(self, mode: Option<CloudMode>) {
+        self.cloud_mode.set(mode);
+        self.mark_changed();
+    }
+
+    /// What the cluster diagrams show of the streams.
+    fn stream_choice(self) -> StreamChoice {
+        StreamChoice {
+            tenant: self.traced_tenant.get_untracked(),
+            labels: Labels::parse(&self.traced_labels.get_untracked()).ok(),
+            position: self.stream_position.get_untracked(),
+            cloud_mode: self.cloud_mode.get_untracked(),
+        }
     }
 
     /// Call this after an action, so that the next frame shows it and the panels update.
@@ -349,8 +393,7 @@ impl SimulatorSession {
         // The page may have been unmounted since the frame was requested.
         let Some(observer) = self.observer.try_get_untracked() else { return };
         let selection = self.selection.get_untracked();
-        let labels = Labels::parse(&self.traced_labels.get_untracked()).ok();
-        let tenant = self.traced_tenant.get_untracked();
+        let stream = self.stream_choice();
         let edit_count = self.edit_count.get_untracked();
         let started_at = browser::performance_now();
         let outcome = self.with(|state| {
@@ -383,12 +426,10 @@ impl SimulatorSession {
                     && !(is_normal_playback && state.try_update_messages(started_at))
                 {
                     state.take_snapshots(observer, started_at, !is_active);
-                    state.for_each_pane(|pane, content| pane.update(content, &tenant, labels.as_ref()));
+                    state.for_each_pane(|pane, content| pane.update(content, &stream));
                     state.needs_tick = true;
                 }
-                let was_seeking_remedy = state.panes.iter().any(Pane::is_seeking_remedy);
-                state.for_each_pane(|pane, content| pane.paint(content, selection));
-                state.needs_tick |= was_seeking_remedy && !state.panes.iter().any(Pane::is_seeking_remedy);
+                state.paint_panes(selection, Duration::from_micros((elapsed_millis * 1e3) as u64));
                 if let Some(recovery_point) = &state.recovery_point {
                     recovery_point.update(edit_count, state.simulator.current());
                 }
@@ -405,7 +446,7 @@ impl SimulatorSession {
             if let Some(frame_times) = &state.frame_times {
                 frame_times.push(&(browser::performance_now() - started_at).into());
             }
-            let needs_frame = is_active || state.panes.iter().any(Pane::is_seeking_remedy);
+            let needs_frame = is_active || state.panes.iter().any(Pane::needs_frame);
             let pod_count =
                 (!state.simulator.is_busy()).then(|| state.simulator.simulation().pods.len() as u32);
             (frame, remedy, needs_frame, should_tick, state.simulator.clock.playing, pod_count)
@@ -426,15 +467,19 @@ impl SimulatorSession {
         }
     }
 
-    /// Tells the user if a search has ended, or if the run has reached its memory limit.
+    /// Tells the user how far a seek has come, if a search has ended, or if the run has reached its memory limit.
     fn report_outcome(self, frame: FrameResult, remedy: Option<Remedy>) {
+        let seek_progress = self.with(|state| state.simulator.seek_progress()).flatten();
+        if self.seek_progress.get_untracked() != seek_progress {
+            self.seek_progress.set(seek_progress);
+        }
         if let Some(search_result) = frame.found {
             match search_result {
                 Ok(search_hit) => self.announce(format!("Found: {}", search_hit.why)),
                 Err(message) => {
                     self.error_message.set(Some(message.clone()));
                     self.offered_remedy.set(remedy);
-                    self.announce(message);
+                    self.announcement.set(message);
                 }
             }
         }
@@ -522,6 +567,13 @@ impl SimulatorState {
         }
     }
 
+    /// Paints all panes. `elapsed` is the real time since the last frame.
+    fn paint_panes(&mut self, selection: MenuTarget, elapsed: Duration) {
+        let mut has_moved_controls = false;
+        self.for_each_pane(|pane, content| has_moved_controls |= pane.paint(content, selection, elapsed));
+        self.needs_tick |= has_moved_controls;
+    }
+
     fn for_each_pane(&mut self, mut visit: impl FnMut(&mut Pane, PaneContent<'_>)) {
         let mut panes = std::mem::take(&mut self.panes);
         panes.iter_mut().for_each(|pane| visit(pane, self.pane_content(pane.is_compared)));
@@ -540,6 +592,7 @@ impl SimulatorState {
         PaneContent {
             snapshot,
             history: &branch.record().history,
+            record: branch.record(),
             ring,
             message_window: self.message_window(),
             simulation: branch.simulation(),

@@ -1,30 +1,51 @@
-//! The tabs of the side panel, and of the drawer below the diagram.
+//! The panels that can take the inspector’s place: the toolbar’s, and the wider drawer.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SideTab {
     Scenario,
     Settings,
     Commands,
+    More,
+}
+
+impl SideTab {
+    pub(crate) const fn title(self) -> &'static str {
+        match self {
+            Self::Scenario => "Scenarios",
+            Self::Settings => "Cluster",
+            Self::Commands => "Faults",
+            Self::More => "More",
+        }
+    }
+
+    /// The identifier used in test IDs.
+    pub(crate) const fn key(self) -> &'static str {
+        match self {
+            Self::Scenario => "scenario",
+            Self::Settings => "settings",
+            Self::Commands => "commands",
+            Self::More => "more",
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum DrawerTab {
+    Beliefs,
     Nodes,
     Log,
     Charts,
     Endpoints,
 }
 
-/// The drawer's initial height, in pixels.
-pub(crate) const DEFAULT_DRAWER_HEIGHT: f64 = 304.0;
-
 impl DrawerTab {
-    pub(crate) const ALL: [Self; 4] = [Self::Log, Self::Charts, Self::Nodes, Self::Endpoints];
+    pub(crate) const ALL: [Self; 5] = [Self::Beliefs, Self::Log, Self::Charts, Self::Nodes, Self::Endpoints];
     /// The tabs with a button on the diagram. The others are reached from the open drawer.
-    pub(crate) const PRIMARY: [Self; 2] = [Self::Log, Self::Charts];
+    pub(crate) const PRIMARY: [Self; 3] = [Self::Beliefs, Self::Log, Self::Charts];
 
     pub(crate) const fn label(self) -> &'static str {
         match self {
+            Self::Beliefs => "Who believes what",
             Self::Nodes => "Nodes",
             Self::Log => "Logs",
             Self::Charts => "Charts",
@@ -35,6 +56,7 @@ impl DrawerTab {
     /// The identifier used in test IDs and stored preferences.
     pub(crate) const fn key(self) -> &'static str {
         match self {
+            Self::Beliefs => "beliefs",
             Self::Nodes => "nodes",
             Self::Log => "log",
             Self::Charts => "charts",

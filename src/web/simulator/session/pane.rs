@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::base::time::Instant;
 use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::Point;
+use crate::draw::ring::StreamInteraction;
 use crate::draw::snapshot::{History, Snapshot};
 use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
@@ -12,10 +13,12 @@ use crate::dskit::ring::{Desc, Ring};
 use crate::loki::Labels;
 use crate::loki::service::Availability;
 use crate::sim::{Simulation, TimedCommand};
+use crate::simulator::RunRecord;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
 use crate::simulator::health::verdicts::{push_label, query_label};
 use crate::simulator::narration::event_list::upcoming_events;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
 use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
 use crate::web::browser;
@@ -35,15 +38,6 @@ impl PaneKind {
             Self::Cluster => "Cluster",
             Self::Beliefs => "Beliefs",
             Self::Timeline => "Timeline",
-        }
-    }
-
-    /// The identifier used in test IDs.
-    pub(crate) const fn key(self) -> &'static str {
-        match self {
-            Self::Cluster => "cluster",
-            Self::Beliefs => "beliefs",
-            Self::Timeline => "timeline",
         }
     }
 }
@@ -77,11 +71,21 @@ pub(crate) fn cluster_pane(panes: &[Pane], is_compared: bool) -> Option<&Pane> {
     panes.iter().find(|pane| pane.kind == PaneKind::Cluster && pane.is_compared == is_compared)
 }
 
+/// What a cluster diagram shows of the streams.
+pub(crate) struct StreamChoice {
+    pub(crate) tenant: String,
+    /// `None` if the labels are invalid.
+    pub(crate) labels: Option<Labels>,
+    pub(crate) position: Option<u32>,
+    pub(crate) cloud_mode: Option<CloudMode>,
+}
+
 /// The data that a pane draws: a branch at its current time, as the observer sees it.
 #[derive(Clone, Copy)]
 pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) history: &'a History,
+    pub(crate) record: &'a RunRecord,
     pub(crate) ring: Option<&'a Ring>,
     /// The minimum virtual time for which a message is drawn.
     pub(crate) message_window: Duration,
@@ -128,14 +132,18 @@ impl Pane {
     }
 
     /// Updates the cluster diagram to the current instant.
-    pub(crate) fn update(&mut self, content: PaneContent<'_>, tenant: &str, labels: Option<&Labels>) {
+    pub(crate) fn update(&mut self, content: PaneContent<'_>, stream: &StreamChoice) {
         if self.kind != PaneKind::Cluster {
             return;
         }
-        if let Some(labels) = labels.filter(|labels| **labels != self.cluster_diagram.traced.labels) {
+        if let Some(labels) =
+            stream.labels.as_ref().filter(|labels| **labels != self.cluster_diagram.traced.labels)
+        {
             self.cluster_diagram.traced.labels = labels.clone();
+            self.start_walk();
         }
-        tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
+        stream.tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
+        self.cluster_diagram.stream_handle.position = stream.position;
         let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
         self.cluster_diagram.update_from_merged_ring(
             merged_ring,
@@ -143,6 +151,22 @@ impl Pane {
             snapshot.observer,
             message_window,
         );
+        let view = self.cluster_diagram.view();
+        let cloud =
+            stream.cloud_mode.and_then(|mode| content.record.stream_cloud(simulation.now(), view, mode));
+        self.cluster_diagram.show_cloud(cloud);
+    }
+
+    /// Sends the walk’s arrow off from the stream.
+    pub(crate) fn start_walk(&mut self) {
+        if !self.reduced_motion {
+            self.cluster_diagram.stream_handle.start_walk();
+        }
+    }
+
+    /// Shows the stream as hovered or dragged, with its whole walk.
+    pub(crate) fn hold_stream(&mut self, is_held: bool) {
+        self.cluster_diagram.stream_handle.interaction = StreamInteraction { is_held, elapsed: None };
     }
 
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
@@ -156,8 +180,24 @@ impl Pane {
         }
     }
 
-    /// Paints the diagram as of the last call to `update`.
-    pub(crate) fn paint(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
+    /// Paints the diagram as of the last call to `update`, `elapsed` real time after the last frame. Returns
+    /// whether the controls that lie over the diagram have to move.
+    pub(crate) fn paint(
+        &mut self,
+        content: PaneContent<'_>,
+        selection: MenuTarget,
+        elapsed: Duration,
+    ) -> bool {
+        let controls = |pane: &Self| {
+            (pane.remedy.as_ref().map(|(_, position)| *position), pane.diagram().stream_label())
+        };
+        let before = controls(self);
+        self.cluster_diagram.advance_walk(elapsed);
+        self.paint_diagram(content, selection);
+        controls(self) != before
+    }
+
+    fn paint_diagram(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
         let Some(size) = self.surface.fit_to_element() else { return };
         let PaneContent { snapshot, history, simulation, steps, diverges_at, .. } = content;
         let interaction = Interaction {
@@ -215,8 +255,11 @@ impl Pane {
         }
     }
 
-    pub(crate) fn is_seeking_remedy(&self) -> bool {
-        self.kind == PaneKind::Cluster && !self.is_compared && self.adviser.is_searching()
+    /// Whether the pane has work for another frame, even while the run is paused.
+    pub(crate) fn needs_frame(&self) -> bool {
+        let is_seeking_remedy =
+            self.kind == PaneKind::Cluster && !self.is_compared && self.adviser.is_searching();
+        is_seeking_remedy || self.cluster_diagram.stream_handle.interaction.elapsed.is_some()
     }
 
     /// Whether the pane shows a cluster that has split into several rings.

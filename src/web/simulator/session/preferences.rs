@@ -32,14 +32,10 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
             .with(|state| (state.simulator.clock.speed.index(), state.simulator.clock.skips_idle))
             .unwrap_or((Speed::REAL_TIME.index(), true));
         let speed = if skips_idle { AUTO_SPEED.to_owned() } else { speed_index.to_string() };
-        let (beliefs, height) =
-            (session.show_beliefs.get().to_string(), session.drawer_height.get().to_string());
         session.traced_tenant.with(|tenant| {
             session.traced_labels.with(|labels| {
                 query::encode([
-                    ("beliefs", &*beliefs),
                     ("drawer", session.drawer_tab.get().map_or("", DrawerTab::key)),
-                    ("drawer-height", &*height),
                     ("speed", &*speed),
                     ("tenant", tenant),
                     ("labels", labels),
@@ -60,13 +56,9 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
 
 fn apply_preference(session: SimulatorSession, name: &str, value: &str) {
     match name {
-        "beliefs" => session.show_beliefs.set(value == "true"),
-        "drawer" => session.drawer_tab.set(DrawerTab::from_key(value)),
-        "drawer-height" => {
-            if let Ok(height) = value.parse() {
-                session.drawer_height.set(height);
-            }
-        }
+        // `beliefs` comes from an older format, in which it was no tab of the drawer.
+        "beliefs" if value == "true" => session.drawer_tab.set(Some(DrawerTab::Beliefs)),
+        "drawer" if !value.is_empty() => session.drawer_tab.set(DrawerTab::from_key(value)),
         "speed" => {
             if let Ok(speed_index) = value.parse() {
                 session.initial_playback.set_value((Speed::from_index(speed_index), false));

@@ -11,8 +11,10 @@ pub(super) use panel::SharePanel;
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
+use super::session::open_panels::DrawerTab;
 use crate::sim::experiment::catalog;
 use crate::simulator::actions::menu::MenuTarget;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
 use crate::simulator::story::{opening_time, stream_to_trace};
@@ -127,9 +129,9 @@ fn open_permalink(
     if !session.open(permalink.scenario.clone()) {
         return false;
     }
-    session
-        .show_beliefs
-        .set([Some(&*permalink.picture), permalink.second.as_deref()].contains(&Some(BELIEFS_VIEW_NAME)));
+    let views = [Some(&*permalink.picture), permalink.second.as_deref()];
+    session.show_beliefs(views.contains(&Some(BELIEFS_VIEW_NAME)));
+    session.cloud_mode.set(CloudMode::from_view_name(&permalink.picture));
     session.error_message.set(None);
     session.is_share_open.set(false);
     // A link with a time shows the log stream that its author saw. A link without a time, which autoplays,
@@ -162,9 +164,10 @@ fn restore_view(session: SimulatorSession, permalink: &Permalink) {
 /// A permalink to the current instant and view.
 fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
-    let shows_beliefs = session.show_beliefs.get_untracked();
+    let shows_beliefs = session.drawer_tab.get_untracked() == Some(DrawerTab::Beliefs);
     let labels = session.traced_labels.get_untracked();
     session.with(|state| Permalink {
+        picture: session.cloud_mode.get_untracked().map_or("", CloudMode::view_name).to_owned(),
         second: shows_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
@@ -209,7 +212,7 @@ fn open_file(session: SimulatorSession, restore_context: RestoreContext, file: w
 pub(super) fn ShareButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
-        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share…"</button>
+        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share"</button>
     }
 }
 

@@ -10,6 +10,7 @@ use super::session::open_panels::{DrawerTab, SideTab};
 use crate::sim::Command;
 use crate::simulator::actions::menu::{MenuTarget, pod_serving_ring};
 use crate::simulator::actions::partition::partition_command;
+use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::{Speed, StopCondition};
 
 /// A user action, triggered by a key, a button or the command palette.
@@ -28,6 +29,7 @@ pub(super) enum UiAction {
     ToggleSkipIdle,
     ToggleBeliefs,
     ToggleFollow,
+    ShowCloud(Option<CloudMode>),
     OpenSidePanel(SideTab),
     OpenDrawer(DrawerTab),
     NextObserver,
@@ -93,6 +95,15 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
     shortcut("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
     shortcut("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
+    shortcut("Pictures", "", "One stream and its walk", UiAction::ShowCloud(None)),
+    shortcut(
+        "Pictures",
+        "",
+        "Which streams move when an ingester joins or leaves",
+        UiAction::ShowCloud(Some(CloudMode::Ring)),
+    ),
+    shortcut("Pictures", "", "The ring beside hash mod N", UiAction::ShowCloud(Some(CloudMode::Modulo))),
+    shortcut("Pictures", "", "Legend, and details of the cluster", UiAction::OpenSidePanel(SideTab::More)),
     shortcut("Pictures", "", "Scenarios", UiAction::OpenSidePanel(SideTab::Scenario)),
     shortcut(
         "Pictures",
@@ -117,7 +128,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Selected node", "s", "Start it", UiAction::Start),
     shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
     shortcut("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
-    shortcut("Selected node", "Escape", "Clear the selection", UiAction::Deselect),
+    shortcut("Selected node", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
     shortcut(
         "Run",
         "",
@@ -125,7 +136,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         UiAction::OpenSidePanel(SideTab::Commands),
     ),
     shortcut("Run", "h", "Heal the network", UiAction::Heal),
-    shortcut("Run", "b", "Start a branch here", UiAction::Fork),
+    shortcut("Run", "b", "Start a branch here, to compare two runs", UiAction::Fork),
     shortcut("Run", "u", "Undo", UiAction::Undo),
     shortcut("Run", "", "Share this moment", UiAction::Share),
     shortcut("Help", "?", "Show this help", UiAction::ToggleHelp),
@@ -160,6 +171,7 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<UiAction> {
 
 impl SimulatorSession {
     pub(super) fn run_action(self, action: UiAction) {
+        self.is_stepping.set(matches!(action, UiAction::Step | UiAction::StepBack));
         match action {
             UiAction::TogglePlay => self.apply_change(|simulator| simulator.toggle_playing()),
             UiAction::Step => self.apply_change(|simulator| simulator.step()),
@@ -178,14 +190,15 @@ impl SimulatorSession {
             UiAction::ToggleSkipIdle => {
                 self.apply_change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
             }
-            UiAction::ToggleBeliefs => {
-                self.show_beliefs.update(|is_shown| *is_shown = !*is_shown);
-                self.mark_changed();
+            UiAction::ToggleBeliefs if self.drawer_tab.get_untracked() == Some(DrawerTab::Beliefs) => {
+                self.drawer_tab.set(None)
             }
+            UiAction::ToggleBeliefs => self.open_drawer(DrawerTab::Beliefs),
+            UiAction::ShowCloud(mode) => self.show_cloud(mode),
             UiAction::ToggleFollow if self.unfollow() => {}
             UiAction::ToggleFollow => self.follow(None),
             UiAction::OpenSidePanel(tab) => self.side_tab.set(Some(tab)),
-            UiAction::OpenDrawer(tab) => self.drawer_tab.set(Some(tab)),
+            UiAction::OpenDrawer(tab) => self.open_drawer(tab),
             UiAction::NextObserver => self.cycle_observer(),
             UiAction::ShowTrueState => self.set_observer(None),
             UiAction::Kill => self.run_on_selected(|pod| Command::Kill { pod, dark: false }),
@@ -217,11 +230,20 @@ impl SimulatorSession {
             UiAction::Share => self.is_share_open.set(true),
             UiAction::OpenPalette => self.is_palette_open.set(true),
             UiAction::ToggleHelp => self.is_help_open.update(|open| *open = !*open),
-            UiAction::Deselect if self.unfollow() => {}
-            UiAction::Deselect => {
-                self.is_help_open.set(false);
-                self.select(MenuTarget::default());
-            }
+            UiAction::Deselect => self.dismiss(),
+        }
+    }
+
+    /// Closes the topmost thing that is open.
+    fn dismiss(self) {
+        if self.is_help_open.get_untracked() {
+            self.is_help_open.set(false);
+        } else if self.side_tab.get_untracked().is_some() {
+            self.side_tab.set(None);
+        } else if self.drawer_tab.get_untracked().is_some() {
+            self.drawer_tab.set(None);
+        } else if !self.unfollow() {
+            self.select(MenuTarget::default());
         }
     }
 
@@ -241,7 +263,7 @@ impl SimulatorSession {
     pub(super) fn change_speed(self, change: impl FnOnce(Speed) -> Speed) {
         self.apply_change(|simulator| simulator.set_manual_speed(change(simulator.speed())));
         let speed = self.with(|state| state.simulator.speed().to_string()).unwrap_or_default();
-        self.announce(speed);
+        self.announcement.set(speed);
     }
 
     /// Partitions the network between these pods and all others.
@@ -309,7 +331,7 @@ impl SimulatorSession {
         self.observer.set(observer);
         self.mark_changed();
         let name = observer.and_then(|pod| self.with(|state| state.pod_name(pod))?);
-        self.announce(name.map_or("As it really is".into(), |name| format!("As {name} sees it")));
+        self.announcement.set(name.map_or("As it really is".into(), |name| format!("As {name} sees it")));
     }
 
     fn cycle_observer(self) {
@@ -333,7 +355,7 @@ impl SimulatorSession {
         });
         if let Some(Some((next, description))) = selection {
             self.select(MenuTarget::Node(next));
-            self.announce(description);
+            self.announcement.set(description);
         }
     }
 }

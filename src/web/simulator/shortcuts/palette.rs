@@ -94,6 +94,9 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                         }
                     }).collect_view()}
                 </ul>
+                <Show when=move || results.with(Vec::is_empty)>
+                    <p class="note" role="status">"No command has these words. Try “zone”, “logs” or a time such as 2:30."</p>
+                </Show>
             </div>
         </Show>
     }

@@ -8,7 +8,7 @@ use crate::base::time::Instant;
 use crate::draw::Hover;
 use crate::draw::geometry::Point;
 use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::view::cluster_picture::PartitionGesture;
+use crate::simulator::view::cluster_picture::{DiagramPart, PartitionGesture};
 use crate::web::browser;
 use crate::web::page::PageContext;
 use crate::web::simulator::menu::OpenMenu;
@@ -30,6 +30,7 @@ struct PointerPress {
     distance: f64,
     /// The node on which the press began, if any.
     node: Option<u32>,
+    is_on_stream: bool,
 }
 
 /// The event handlers of one pane's canvas.
@@ -68,16 +69,40 @@ impl PaneInput {
     }
 
     fn hit_test(self, position: Point, tolerance: f64) -> Option<Hover> {
-        self.session.with(|state| {
-            let pane = state.panes.iter().find(|pane| pane.id == self.pane_id)?;
-            pane.hit_test(position, tolerance)
-        })?
+        self.with_pane(|pane| pane.hit_test(position, tolerance))
+    }
+
+    fn with_pane<T>(self, read: impl FnOnce(&Pane) -> Option<T>) -> Option<T> {
+        self.session.with(|state| read(state.panes.iter().find(|pane| pane.id == self.pane_id)?))?
+    }
+
+    fn part_at(self, position: Point, tolerance: f64) -> Option<DiagramPart> {
+        self.with_pane(|pane| pane.diagram().part_at(position, tolerance))
+    }
+
+    /// Highlights what is at `position`, and sets the cursor for it. `None` means that the pointer has left.
+    pub(super) fn hover_at(self, position: Option<Point>) {
+        let part = position.and_then(|position| self.part_at(position, 0.0));
+        let target = position.filter(|_| part.is_none()).and_then(|position| self.hit_test(position, 0.0));
+        self.set_hover(target);
+        let is_on_stream = part == Some(DiagramPart::Stream);
+        if self.with_pane(|pane| Some(pane.diagram().stream_handle.interaction.is_held))
+            == Some(!is_on_stream)
+        {
+            self.update_pane(|pane, _| pane.hold_stream(is_on_stream));
+        }
+        let over = if is_on_stream {
+            "stream"
+        } else if part.is_some() || target.is_some() {
+            "target"
+        } else {
+            ""
+        };
+        self.canvas_ref.get_untracked().inspect(|canvas| drop(canvas.set_attribute("data-over", over)));
     }
 
     fn instant_at(self, x: f64) -> Option<Instant> {
-        self.session.with(|state| {
-            state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.instant_at(x))
-        })?
+        self.with_pane(|pane| Some(pane.instant_at(x)))
     }
 
     fn update_pane(self, change: impl FnOnce(&mut Pane, &SimulatorState)) {
@@ -91,11 +116,8 @@ impl PaneInput {
         self.session.request_frame();
     }
 
-    pub(super) fn set_hover(self, target: Option<Hover>) {
-        let previous = self
-            .session
-            .with(|state| state.panes.iter().find(|pane| pane.id == self.pane_id).map(|pane| pane.hover));
-        if previous.flatten() != Some(target) {
+    fn set_hover(self, target: Option<Hover>) {
+        if self.with_pane(|pane| pane.hover) != target {
             self.update_pane(|pane, _| pane.hover = target);
             self.session.hover_version.update(|count| *count += 1);
         }
@@ -121,6 +143,7 @@ impl PaneInput {
             last_position: position,
             distance: 0.0,
             node,
+            is_on_stream: self.part_at(position, hit_tolerance(event)) == Some(DiagramPart::Stream),
         }));
     }
 
@@ -129,7 +152,7 @@ impl PaneInput {
         let Some(mut active_press) =
             self.press.get_value().filter(|press| press.pointer_id == event.pointer_id())
         else {
-            return self.set_hover(self.hit_test(position, 0.0));
+            return self.hover_at(Some(position));
         };
         let delta =
             Point::new(position.x - active_press.last_position.x, position.y - active_press.last_position.y);
@@ -140,6 +163,14 @@ impl PaneInput {
             return;
         }
         match (self.kind, active_press.node) {
+            _ if active_press.is_on_stream => {
+                self.update_pane(|pane, _| pane.hold_stream(true));
+                if let Some(key) =
+                    self.with_pane(|pane| pane.diagram().key_at(active_press.start_position, position))
+                {
+                    self.session.move_stream(key);
+                }
+            }
             (PaneKind::Cluster, Some(from)) => self.update_pane(|pane, _| pane.drag = Some((from, position))),
             (PaneKind::Cluster, None) => {
                 let mut partition = None;
@@ -166,7 +197,9 @@ impl PaneInput {
             Hover::Node(node) | Hover::Lane { node, .. } => MenuTarget::Node(node),
             Hover::Message(message) => MenuTarget::Message(message),
             Hover::Link { from, to } => MenuTarget::Link { from, to },
-            Hover::Zone(zone) => MenuTarget::Zone(zone),
+            Hover::Zone(zone) => {
+                return self.menu.set(Some(OpenMenu { target: MenuTarget::Zone(zone), position }));
+            }
             Hover::Cell(cell) => {
                 self.session.observer.set(cell.observer);
                 MenuTarget::Node(cell.subject)
@@ -209,6 +242,19 @@ impl PaneInput {
         let Some(active_press) = self.press.try_update_value(Option::take).flatten() else { return };
         let position = pointer_position(event);
         let partition = self.end_drag();
+        if active_press.is_on_stream {
+            // After a drag the walk has been in view all along; a click shows it step by step.
+            return self.update_pane(|pane, _| {
+                pane.hold_stream(false);
+                if active_press.distance <= CLICK_TOLERANCE {
+                    pane.start_walk();
+                }
+            });
+        }
+        if active_press.distance <= CLICK_TOLERANCE && self.part_at(position, 0.0) == Some(DiagramPart::Store)
+        {
+            return self.menu.set(Some(OpenMenu { target: MenuTarget::Store, position }));
+        }
         if active_press.distance > CLICK_TOLERANCE {
             if let Some(partition) = partition {
                 self.session.isolate_pods(&partition.pods);
@@ -272,10 +318,12 @@ impl PaneInput {
         self.end_drag();
     }
 
-    /// Prevents scrolling when a touch starts on an ingester, so that the user can drag a line from it.
+    /// Prevents scrolling when a touch starts on an ingester or the stream, so that the user can drag.
     pub(super) fn on_touch_start(self, event: &TouchEvent) {
-        let is_on_node = self.press.with_value(|press| press.is_some_and(|press| press.node.is_some()));
-        if is_on_node && event.cancelable() {
+        let can_drag = self
+            .press
+            .with_value(|press| press.is_some_and(|press| press.node.is_some() || press.is_on_stream));
+        if can_drag && event.cancelable() {
             event.prevent_default();
         }
     }
@@ -287,7 +335,9 @@ impl PaneInput {
     /// Whether the inspector is visible, as on wide screens. It shows the same actions as the context menu,
     /// which is then not opened.
     fn is_inspector_visible(self) -> bool {
-        !self.is_embedded && browser::matches_media("(min-width: 1181px)")
+        let is_covered = self.session.side_tab.get_untracked().is_some()
+            || self.session.drawer_tab.get_untracked().is_some();
+        !self.is_embedded && !is_covered && browser::matches_media("(min-width: 1181px)")
     }
 }
 

@@ -38,7 +38,7 @@ const CROSS: &str = "M9 9L15 15M15 9L9 15";
 
 type LegendRow = (&'static [SymbolPath], &'static str);
 
-const RING_LEGEND: [LegendRow; 11] = [
+const RING_LEGEND: [LegendRow; 14] = [
     (&[filled(DISC, OWNER_COLOUR)], "Ingester that is running"),
     (&[stroked(DISC, OWNER_COLOUR, SOLID), stroked(CROSS, ERROR_COLOUR, SOLID)], "Ingester that is down"),
     (
@@ -59,8 +59,14 @@ const RING_LEGEND: [LegendRow; 11] = [
         ],
         "Message",
     ),
-    (&[stroked(HORIZONTAL_LINE, TEXT_COLOUR, SOLID)], "Copy of the log stream"),
-    (&[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "4 3")], "Copy that is refused or lost"),
+    (&[filled(BAND, OWNER_COLOUR), stroked(DOT, "var(--surface)", SOLID)], "Token"),
+    (&[stroked(DISC, TEXT_COLOUR, SOLID)], "The log stream; drag it round the ring"),
+    (&[filled(OUTER_CIRCLE, TEXT_COLOUR)], "Copy of the stream, with its number"),
+    (&[filled(OUTER_CIRCLE, ERROR_COLOUR)], "Copy that is refused or lost"),
+    (
+        &[stroked(OUTER_CIRCLE, TRAFFIC_COLOUR, "3 3"), stroked("M9 12H15", TRAFFIC_COLOUR, SOLID)],
+        "Token that the walk skips",
+    ),
     (
         &[stroked(HORIZONTAL_LINE, ERROR_COLOUR, "2 3"), stroked(CROSS, ERROR_COLOUR, SOLID)],
         "Link that is cut",
@@ -96,8 +102,8 @@ fn render_row((paths, label): &LegendRow) -> impl IntoView + use<> {
 pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
     let rows = match kind {
         PaneKind::Cluster | PaneKind::Timeline => view! {
-            <section><h3>"Ring"</h3><ul>{RING_LEGEND.iter().map(render_row).collect_view()}</ul></section>
-            <section><h3>"Timeline"</h3><ul>{TIMELINE_LEGEND.iter().map(render_row).collect_view()}</ul></section>
+            <section><h4>"Ring"</h4><ul>{RING_LEGEND.iter().map(render_row).collect_view()}</ul></section>
+            <section><h4>"Timeline"</h4><ul>{TIMELINE_LEGEND.iter().map(render_row).collect_view()}</ul></section>
         }
         .into_any(),
         PaneKind::Beliefs => {
@@ -123,9 +129,9 @@ pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
         }
     };
     view! {
-        <details class="lab-key">
-            <summary>"Legend"</summary>
-            <div class="lab-key-rows" role="region" aria-label="Legend" tabindex="0">{rows}</div>
+        <details class="lab-part lab-key">
+            <summary><h3>"Legend"</h3></summary>
+            <div class="lab-key-rows">{rows}</div>
         </details>
     }
 }

@@ -3,10 +3,12 @@
 pub(super) mod follow;
 pub(super) mod image_export;
 mod input;
-mod legend;
+pub(super) mod legend;
 pub(super) mod narration;
+pub(super) mod notices;
 mod remedy;
 mod run_title;
+mod stream_field;
 pub(super) mod text_alternative;
 pub(super) mod verdict_bar;
 
@@ -15,15 +17,17 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use input::PaneInput;
 use leptos::html::Canvas;
 use leptos::prelude::*;
+use notices::{ReplayProgress, Toast};
 use remedy::RemedyButton;
 use run_title::RunTitle;
+use stream_field::StreamField;
 
 use super::menu::{ContextMenu, OpenMenu};
 use super::session::pane::{PaneContent, PaneKind};
 use super::session::{SimulatorSession, pane};
 use crate::web::surface::{Surface, watch_size};
 
-/// The cluster diagram and, if there is one, the compared run's diagram or the beliefs diagram beside it.
+/// The cluster diagram and, if there is one, the compared run's diagram beside it.
 #[component]
 pub(super) fn Stage() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -31,34 +35,36 @@ pub(super) fn Stage() -> impl IntoView {
         session.edit_count.track();
         session.with(|state| state.simulator.compared_index()).flatten().is_some()
     });
-    let second_pane = Memo::new(move |_| {
-        if is_comparing.get() {
-            Some((PaneKind::Cluster, true))
-        } else {
-            session.show_beliefs.get().then_some((PaneKind::Beliefs, false))
-        }
-    });
     view! {
         <section class="lab-stage" aria-label="Pictures">
-            <div class="lab-panes" class:two=move || second_pane.get().is_some()>
-                <PaneView kind=PaneKind::Cluster is_compared=false />
-                {move || second_pane.get().map(|(kind, is_compared)| view! { <PaneView kind is_compared /> })}
+            <div class="lab-panes" class:two=move || is_comparing.get()>
+                <ClusterPane is_compared=false />
+                <Show when=move || is_comparing.get()><ClusterPane is_compared=true /></Show>
             </div>
+            <ReplayProgress />
+            <Toast />
         </section>
     }
 }
 
-/// A diagram with its title, hover description and legend.
 #[component]
-fn PaneView(kind: PaneKind, is_compared: bool) -> impl IntoView {
+fn ClusterPane(is_compared: bool) -> impl IntoView {
     view! {
-        <figure class="lab-pane" data-testid=format!("pane-{}{}", kind.key(), if is_compared { "-other" } else { "" })>
-            {(kind == PaneKind::Cluster).then(|| view! { <RunTitle is_compared /> })}
-            <PaneCanvas kind is_compared />
-            <div class="lab-under">
-                <text_alternative::HoverDescription kind />
-                <legend::Legend kind />
-            </div>
+        <figure class="lab-pane" data-testid=if is_compared { "pane-cluster-other" } else { "pane-cluster" }>
+            <RunTitle is_compared />
+            <PaneCanvas kind=PaneKind::Cluster is_compared />
+        </figure>
+    }
+}
+
+/// The matrix of what each node believes of every other.
+#[component]
+pub(super) fn BeliefsPane() -> impl IntoView {
+    view! {
+        <figure class="lab-beliefs" data-testid="pane-beliefs">
+            <PaneCanvas kind=PaneKind::Beliefs is_compared=false />
+            <text_alternative::HoverDescription kind=PaneKind::Beliefs />
+            <legend::Legend kind=PaneKind::Beliefs />
         </figure>
     }
 }
@@ -113,12 +119,12 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
                 on:pointerup=move |event| input.on_pointer_up(&event)
                 on:pointercancel=move |_| input.cancel_press()
                 on:touchstart=move |event| input.on_touch_start(&event)
-                on:pointerleave=move |_| input.set_hover(None)
+                on:pointerleave=move |_| input.hover_at(None)
                 on:wheel=move |event| input.on_wheel(&event)
                 on:keydown=move |event| input.on_key_down(&event)
                 on:dblclick=move |_| input.reset_zoom()
             ></canvas>
-            {(kind == PaneKind::Cluster && !is_compared).then(|| view! { <RemedyButton /> })}
+            {(kind == PaneKind::Cluster && !is_compared).then(|| view! { <StreamField /><RemedyButton /> })}
             <ContextMenu menu />
         </div>
     }

@@ -25,7 +25,8 @@ pub(crate) fn RemedyButton() -> impl IntoView {
         })
     };
     move || {
-        remedy.get().map(|remedy| {
+        // An error that offers a remedy has its own button for it.
+        remedy.get().filter(|_| session.offered_remedy.with(Option::is_none)).map(|remedy| {
             let label = remedy.words.clone();
             let apply = move |_| session.apply_remedy(Remedy::clone(&remedy));
             view! {

@@ -1,10 +1,12 @@
-//! The toolbar above the diagram (scenario, settings, observer), and the side panel that it opens.
+//! The toolbar above the diagram, and the panels that it opens.
 
 mod branches;
+mod more;
 mod scenario_menu;
 
 use branches::BranchSelector;
 use leptos::prelude::*;
+use more::MorePanel;
 use scenario_menu::ScenarioMenu;
 
 use super::menu::items::FaultPanel;
@@ -14,8 +16,8 @@ use super::session::open_panels::SideTab;
 use super::settings::SettingsPanel;
 use super::share::ShareButton;
 use super::shortcuts::UiAction;
+use super::widgets::panel::Panel;
 use crate::base::text::plural;
-use crate::sim::StoreKind;
 use crate::simulator::setup::settings;
 
 #[component]
@@ -27,14 +29,7 @@ pub(super) fn Toolbar() -> impl IntoView {
         session
             .with(|state| {
                 let scenario = state.simulator.current().scenario();
-                let options = &scenario.options;
-                let store = match options.store {
-                    StoreKind::Memberlist => "memberlist",
-                    StoreKind::Consul => "Consul",
-                    StoreKind::Etcd => "etcd",
-                    StoreKind::Inmemory => "inmemory",
-                };
-                let settings_summary = format!(" · RF {} · {store}", options.replication_factor);
+                let settings_summary = String::new();
                 let ingester_group = settings::ingester_layout(&scenario).map(|layout| layout.group);
                 (scenario.title, ingester_group, settings_summary)
             })
@@ -49,85 +44,61 @@ pub(super) fn Toolbar() -> impl IntoView {
         });
         label.unwrap_or_default()
     });
-    // `suffix` is hidden on narrow screens.
-    let panel_button = move |tab: SideTab,
-                             test_id: &'static str,
-                             label: Signal<String>,
-                             suffix: Signal<String>| {
-        view! {
-            <button type="button" class="lab-door" data-testid=format!("side-{test_id}") aria-controls="lab-side"
-                aria-expanded=move || (session.side_tab.get() == Some(tab)).to_string()
-                on:click=move |_| session.side_tab.update(|open_tab| *open_tab = (*open_tab != Some(tab)).then_some(tab))>
-                <span>{label}<span class="lab-rest">{suffix}</span></span><span aria-hidden="true">"▾"</span>
-            </button>
-        }
-    };
-    let tool_button = move |action: UiAction, label: &'static str, shortcut: &'static str| {
-        view! {
-            <button type="button" class="quiet" title=format!("{label} ({shortcut})") on:click=move |_| session.run_action(action)>
-                {label}
-            </button>
-        }
-    };
+    let can_undo = Memo::new(move |_| {
+        session.edit_count.track();
+        session.with(|state| state.simulator.can_undo()) == Some(true)
+    });
+    let observer_name =
+        move || session.observer.get().and_then(|pod| session.with(|state| state.pod_name(pod))?);
     view! {
         <div class="lab-top">
-            {panel_button(
-                SideTab::Scenario,
-                "scenario",
-                Signal::derive(move || summary.with(|summary| format!("Scenario: {}", summary.0))),
-                Signal::default(),
-            )}
-            {panel_button(
-                SideTab::Settings, "settings", size_label.into(),
-                Signal::derive(move || summary.with(|summary| summary.2.clone())),
-            )}
-            {panel_button(
-                SideTab::Commands,
-                "commands",
-                Signal::stored("Faults".to_owned()),
-                Signal::stored(" and commands".to_owned()),
-            )}
+            <PanelButton tab=SideTab::Scenario>
+                "Scenario"<span class="lab-rest">": "{move || summary.with(|summary| summary.0.clone())}</span>
+            </PanelButton>
+            <PanelButton tab=SideTab::Settings>
+                {size_label}<span class="lab-rest">{move || summary.with(|summary| summary.2.clone())}</span>
+            </PanelButton>
+            <PanelButton tab=SideTab::Commands>"Faults"</PanelButton>
             <BranchSelector />
-            <div class="lab-tools">
-                {tool_button(UiAction::Undo, "Undo", "u")} {tool_button(UiAction::OpenPalette, "Find…", "Ctrl or ⌘ + K")}
-            </div>
+            <span class="lab-gap"></span>
+            {move || observer_name().map(|name| view! {
+                <button type="button" class="lab-observer" data-testid="true-state" title="See the cluster as it really is (O)"
+                    on:click=move |_| session.set_observer(None)>"As "{name}" sees it"<span aria-hidden="true">"×"</span></button>
+            })}
+            <Show when=move || can_undo.get()>
+                <button type="button" class="quiet lab-undo" data-testid="undo" title="Undo (u)"
+                    on:click=move |_| session.run_action(UiAction::Undo)>"Undo"</button>
+            </Show>
             <ShareButton />
-            <ObserverMenu />
+            <PanelButton tab=SideTab::More>"More"</PanelButton>
         </div>
     }
 }
 
-/// A dropdown that selects the pod whose view of the ring is shown.
 #[component]
-fn ObserverMenu() -> impl IntoView {
+fn PanelButton(tab: SideTab, children: Children) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let node_names = session.node_names();
-    let select_observer =
-        move |event: leptos::ev::Event| session.set_observer(event_target_value(&event).parse().ok());
     view! {
-        <label class="lab-observer" title="A pod knows only its own copy of the ring">"view "
-            <select data-testid="observer" on:change=select_observer
-                prop:value=move || session.observer.get().map_or(String::new(), |pod| pod.to_string())>
-                <option value="">"as it really is"</option>
-                {move || node_names.get().into_iter().zip(0_u32..).map(|(name, pod)| view! {
-                    <option value=pod.to_string() selected=move || session.observer.get() == Some(pod)>
-                        "as "{name}" sees it"
-                    </option>
-                }).collect_view()}
-            </select>
-        </label>
+        <button type="button" class="lab-door" data-testid=format!("side-{}", tab.key()) aria-controls="lab-side"
+            aria-expanded=move || (session.side_tab.get() == Some(tab)).to_string()
+            on:click=move |_| session.side_tab.update(|open_tab| *open_tab = (*open_tab != Some(tab)).then_some(tab))>
+            <span>{children()}</span>
+        </button>
     }
 }
 
 #[component]
 pub(super) fn SidePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
+    let title = move || session.side_tab.get().map_or("", SideTab::title);
     view! {
-        <aside class="lab-side" id="lab-side" aria-label="Cluster and faults" class:gone=move || session.side_tab.get().is_none()>
+        <Panel id="lab-side" label=Signal::derive(title) is_open=Signal::derive(move || session.side_tab.get().is_some())
+            on_close=Callback::new(move |()| session.side_tab.set(None)) header=move || view! { <h2>{title}</h2> }>
             <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAliveTab>
             <KeepAliveTab tab=SideTab::Settings><SettingsPanel /></KeepAliveTab>
             <KeepAliveTab tab=SideTab::Commands><FaultPanel /><CommandList /></KeepAliveTab>
-        </aside>
+            <Show when=move || session.side_tab.get() == Some(SideTab::More)><div class="lab-tab"><MorePanel /></div></Show>
+        </Panel>
     }
 }
 
@@ -141,7 +112,7 @@ fn KeepAliveTab(tab: SideTab, children: ChildrenFn) -> impl IntoView {
     });
     let children = StoredValue::new(children);
     view! {
-        <div class:gone=move || session.side_tab.get() != Some(tab)>
+        <div class="lab-tab" class:gone=move || session.side_tab.get() != Some(tab)>
             <Show when=move || was_open.get()>{children.with_value(|children| children())}</Show>
         </div>
     }

@@ -1,40 +1,47 @@
-//! The side panel tab that selects a built-in scenario and a seed, and describes the scenario.
+//! The panel that lists the built-in scenarios in the gallery’s groups, and sets the seed.
+
+use std::collections::BTreeSet;
 
 use leptos::prelude::*;
 
 use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 use crate::web::simulator::session::SimulatorSession;
+use crate::web::simulator::widgets::panel::DetailsSection;
 use crate::web::text::render_prose;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct ScenarioInfo {
-    name: String,
-    title: String,
-    description: String,
-    /// Hints about what to look out for while the scenario runs.
-    watch_hints: Vec<String>,
-    seed: u64,
-}
-
-/// The scenario and seed selectors, with the scenario's description.
 #[component]
 pub(crate) fn ScenarioMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let info = Memo::new(move |_| {
+    let current = Memo::new(move |_| {
         session.edit_count.track();
-        session.with(|state| {
-            let Scenario { name, title, about: description, watch: watch_hints, seed, .. } =
-                state.simulator.current().scenario();
-            ScenarioInfo { name, title, description, watch_hints, seed }
-        })
+        let scenario = session.with(|state| state.simulator.current().scenario());
+        scenario.map(|Scenario { name, watch, seed, .. }| (name, watch, seed)).unwrap_or_default()
     });
-    let info_text = move |get_text: fn(&ScenarioInfo) -> String| {
-        info.with(|info| info.as_ref().map(get_text).unwrap_or_default())
-    };
-    let select_scenario = move |event: leptos::ev::Event| {
-        if let Some(scenario) = catalog::find(&event_target_value(&event)) {
-            session.open_and_play(scenario);
+    let is_current = move |name: &str| current.with(|(current_name, ..)| current_name == name);
+    let groups: Vec<_> = catalog::groups().collect();
+    let own_group = groups
+        .iter()
+        .find(|(_, scenarios)| scenarios.iter().any(|scenario| untrack(|| is_current(&scenario.name))));
+    let expanded_titles = RwSignal::new(
+        own_group
+            .or(groups.first())
+            .map(|(heading, _)| (*heading).to_owned())
+            .into_iter()
+            .collect::<BTreeSet<_>>(),
+    );
+    let render_scenario = move |scenario: Scenario| {
+        let (name, title) = (scenario.name.clone(), scenario.title.clone());
+        let open = move |_| {
+            if session.open_and_play(scenario.clone()) {
+                session.side_tab.set(None);
+            }
+        };
+        view! {
+            <li>
+                <button type="button" class="quiet" data-testid=format!("scenario-{name}")
+                    aria-current=move || is_current(&name).to_string() on:click=open>{title}</button>
+            </li>
         }
     };
     let restart_with_seed = move |event: leptos::ev::Event| {
@@ -50,37 +57,25 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
         });
     };
     view! {
-        <section class="panel lab-scenario">
-            <label>"Scenario"
-                <select data-testid="scenario" on:change=select_scenario prop:value=move || info_text(|info| info.name.clone())>
-                    {catalog::groups().map(|(heading, scenarios)| view! {
-                        <optgroup label=heading>
-                            {scenarios.into_iter().map(|scenario| {
-                                let name = scenario.name.clone();
-                                view! {
-                                    <option value=scenario.name
-                                        selected=move || info_text(|info| info.name.clone()) == name>
-                                        {scenario.title}
-                                    </option>
-                                }
-                            }).collect_view()}
-                        </optgroup>
-                    }).collect_view()}
-                </select>
-            </label>
-            <p class="note"><a href="learn/scenarios.html">"All scenarios, by question"</a></p>
+        <div class="lab-scenario">
+            <div>
+                {groups.into_iter().map(|(heading, scenarios)| view! {
+                    <DetailsSection expanded_titles title=heading.to_owned()>
+                        <ul class="lab-choices">{scenarios.iter().cloned().map(render_scenario).collect_view()}</ul>
+                    </DetailsSection>
+                }).collect_view()}
+            </div>
+            <p><a href="learn/scenarios.html">"All scenarios, with pictures"</a></p>
+            <Show when=move || current.with(|(_, watch_hints, _)| !watch_hints.is_empty())>
+                <h3>"What to watch in this one"</h3>
+                <ul class="lab-watch">
+                    {move || current.get().1.into_iter().map(|line| view! { <li>{render_prose(&line)}</li> }).collect_view()}
+                </ul>
+            </Show>
             <label>"Seed"
-                <input type="text" inputmode="numeric" data-testid="seed" prop:value=move || info_text(|info| info.seed.to_string())
+                <input type="text" inputmode="numeric" data-testid="seed" prop:value=move || current.with(|(.., seed)| seed.to_string())
                     on:change=restart_with_seed />
             </label>
-            <details open>
-                <summary>"What it shows"</summary>
-                <p data-testid="about">{move || render_prose(&info_text(|info| info.description.clone()))}</p>
-                <ul class="lab-watch">
-                    {move || info.with(|info| info.as_ref().map(|info| info.watch_hints.clone()).unwrap_or_default())
-                        .into_iter().map(|line| view! { <li>{render_prose(&line)}</li> }).collect_view()}
-                </ul>
-            </details>
-        </section>
+        </div>
     }
 }

@@ -1,11 +1,64 @@
-//! A collapsible section for panels, and a focus helper for popups.
+//! The frame of a panel, a collapsible section for panels, and helpers for the focus.
 
 use std::collections::BTreeSet;
 
 use leptos::ev::FocusEvent;
-use leptos::html::Div;
+use leptos::html::{Aside, Div};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+
+use crate::web::browser;
+
+/// A panel beside the diagram, or a sheet at the bottom of a narrow screen. It takes the focus when it opens
+/// and gives it back when it closes; Escape and a button close it.
+#[component]
+pub(crate) fn Panel(
+    id: &'static str,
+    label: Signal<&'static str>,
+    is_open: Signal<bool>,
+    on_close: Callback<()>,
+    /// What stands beside the button that closes the panel.
+    #[prop(into)]
+    header: ViewFn,
+    children: Children,
+) -> impl IntoView {
+    let panel_ref = NodeRef::<Aside>::new();
+    let opener = StoredValue::new_local(None::<web_sys::HtmlElement>);
+    let is_open = Memo::new(move |_| is_open.get());
+    Effect::watch(
+        move || is_open.get(),
+        move |is_open, _, _| {
+            let Some(panel) = panel_ref.get_untracked() else { return };
+            let focused = browser::window().and_then(|window| window.document()?.active_element());
+            if *is_open {
+                opener.set_value(focused.and_then(|element| element.dyn_into().ok()));
+                request_animation_frame(move || drop(panel.focus()));
+            } else if focused
+                .is_none_or(|element| element.tag_name() == "BODY" || panel.contains(Some(&element)))
+            {
+                opener.get_value().inspect(|opener| drop(opener.focus()));
+            }
+        },
+        false,
+    );
+    let close_on_escape = move |event: leptos::ev::KeyboardEvent| {
+        if event.key() == "Escape" && !event.default_prevented() {
+            event.prevent_default();
+            on_close.run(());
+        }
+    };
+    view! {
+        <aside class=format!("lab-panel {id}") id=id node_ref=panel_ref aria-label=label tabindex="-1"
+            hidden=move || !is_open.get() on:keydown=close_on_escape>
+            <header>
+                {header.run()}
+                <button type="button" class="quiet icon lab-shut" aria-label="Close" title="Close (Esc)"
+                    data-testid=format!("{}-close", id.trim_start_matches("lab-")) on:click=move |_| on_close.run(())>"×"</button>
+            </header>
+            {children()}
+        </aside>
+    }
+}
 
 /// A collapsible section. `expanded_titles` holds the titles of the open sections, so that their state
 /// survives re-rendering.
@@ -41,4 +94,13 @@ pub(crate) fn DetailsSection(
 pub(crate) fn is_focus_leaving(container: NodeRef<Div>, event: &FocusEvent) -> bool {
     let new_focus = event.related_target().and_then(|new_focus| new_focus.dyn_into::<web_sys::Node>().ok());
     !container.get_untracked().is_some_and(|element| element.contains(new_focus.as_ref()))
+}
+
+/// Focuses the first element in `container` that matches `selector`.
+pub(crate) fn focus_first(container: &web_sys::Element, selector: &str) {
+    if let Ok(Some(element)) = container.query_selector(selector)
+        && let Ok(element) = element.dyn_into::<web_sys::HtmlElement>()
+    {
+        let _ = element.focus();
+    }
 }
