@@ -37,6 +37,17 @@ pub(super) fn has_focus(id: &str) -> bool {
     active.is_some_and(|active| active.id() == id)
 }
 
+/// Scrolls just far enough to show the focused element with its `scroll-margin`.
+pub(super) fn reveal_focused_element() {
+    let scroll = || {
+        let element = window()?.document()?.active_element()?;
+        let scroll_into_view = js_sys::Reflect::get(&element, &"scrollIntoView".into()).ok()?;
+        let options = js_sys::JSON::parse(r#"{"block": "nearest"}"#).ok()?;
+        scroll_into_view.dyn_into::<js_sys::Function>().ok()?.call1(&element, &options).ok()
+    };
+    let _: Option<JsValue> = scroll();
+}
+
 /// Scrolls an element into view if it begins above the viewport.
 pub(super) fn scroll_up_to(id: &str) {
     let is_above = |element: &Element| element.get_bounding_client_rect().top() < 0.0;
@@ -254,5 +265,18 @@ pub(super) fn local_storage_get(key: &str) -> Option<String> {
 pub(super) fn local_storage_set(key: &str, value: &str) {
     if let Some(storage) = window().and_then(|window| window.local_storage().ok()).flatten() {
         let _ = storage.set_item(key, value);
+    }
+}
+
+pub(super) fn session_storage_get(key: &str) -> Option<String> {
+    window()?.session_storage().ok()??.get_item(key).ok()?
+}
+
+/// Replaces or removes an entry. If the storage is full, the entry is removed rather than left outdated.
+pub(super) fn session_storage_set(key: &str, value: Option<&str>) {
+    if let Some(storage) = window().and_then(|window| window.session_storage().ok()).flatten()
+        && value.is_none_or(|value| storage.set_item(key, value).is_err())
+    {
+        let _ = storage.remove_item(key);
     }
 }

@@ -1,7 +1,9 @@
-//! The setup of a run: its settings, their form as Loki YAML, clusters built from a real ring, and the demo
-//! cluster.
+//! The setup of a run: its settings, their form as Loki YAML, clusters built from a real ring or from a
+//! few numbers, and the demo cluster.
 
 pub mod demo;
 pub mod from_ring;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) mod own_cluster;
 pub mod settings;
 pub mod yaml;

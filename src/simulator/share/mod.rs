@@ -13,6 +13,8 @@ mod minimal;
 mod packed;
 mod snippets;
 pub(crate) mod standalone;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) mod stored;
 
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
 pub use file::MAX_FILE_BYTES;

@@ -9,7 +9,7 @@ use crate::server::Site;
 
 /// A script that breaks the canvas. The resulting exception aborts the WASM module mid-call, and a figure
 /// panics on the next call.
-const BREAK_CANVAS_SCRIPT: &str = "window.drawn = CanvasRenderingContext2D.prototype.stroke;
+pub(super) const BREAK_CANVAS_SCRIPT: &str = "window.drawn = CanvasRenderingContext2D.prototype.stroke;
     CanvasRenderingContext2D.prototype.stroke = CanvasRenderingContext2D.prototype.drawImage";
 
 #[test]

@@ -74,14 +74,27 @@ fn setting_that_applies_live_becomes_a_command() {
 }
 
 #[test]
+fn a_restart_begins_with_the_number_of_ingesters_that_is_shown() {
+    let site = Site::start();
+    let page = open_settings(&site);
+    set_field(&page, "groups.0.count", "12");
+    set_field(&page, "zones", "3");
+    page.click("[data-testid=restart]");
+    page.click("[data-testid=side-commands]");
+    page.wait_for_text("[data-testid=commands-summary]", "0 done, 1 to come");
+    page.wait_for_text("[data-testid=side-settings]", "12 ingesters");
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn settings_are_searchable_and_shown_as_loki_yaml() {
     let site = Site::start();
     let page = open_settings(&site);
     page.fill("[data-testid=settings-search]", "pull_push_interval");
     page.wait_for_text(&field_selector("memberlist.pull_push_interval"), "memberlist.pull_push_interval");
-    assert!(!page.text("[data-testid=cluster]").contains("Replication factor"));
+    assert_eq!(page.text(&field_selector("replication_factor")), "");
     page.fill("[data-testid=settings-search]", " ");
-    page.wait_for_text("[data-testid=cluster]", "Replication factor");
+    page.wait_for_text(&field_selector("replication_factor"), "Replication factor");
     set_field(&page, "lifecycler.num_tokens", "64");
     page.click("[data-testid=fold-Yaml]");
     page.wait_for_text("[data-testid=yaml]", "num_tokens: 64  # default: 128");

@@ -54,15 +54,19 @@ impl SettingsDraft {
     /// in its steady state (`settled`), unless the user set `settled` explicitly.
     pub fn scenario_for_new_run(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         let edited = self.apply(base)?;
-        let sets_settled =
-            |edit: &SettingEdit| matches!(edit, SettingEdit::Set { path, .. } if path == "settled");
-        if self.0.iter().any(sets_settled) || edited.options.groups == base.options.groups {
-            return Ok(edited);
-        }
-        let mut settled = edited.clone();
-        settled.options.settled = true;
-        // Some clusters never reach a steady state, and can't start in one.
-        Ok(if settled.check().is_ok() { settled } else { edited })
+        let keeps_start = self.sets_settled() || edited.options.groups == base.options.groups;
+        Ok(if keeps_start { edited } else { settled_if_possible(edited) })
+    }
+
+    /// `base` with the pending edits that don't concern its groups of pods.
+    #[cfg_attr(not(feature = "web"), allow(dead_code))]
+    pub(crate) fn apply_cluster_wide(mut self, base: &Scenario) -> Result<Scenario, ScenarioError> {
+        self.0.retain(|edit| matches!(edit, SettingEdit::Set { path, .. } if group_index(path).is_none()));
+        self.apply(base)
+    }
+
+    pub(super) fn sets_settled(&self) -> bool {
+        self.0.iter().any(|edit| matches!(edit, SettingEdit::Set { path, .. } if path == "settled"))
     }
 
     /// Adds an edit to the draft. `running` is the scenario of the running cluster. On an error, the draft is
@@ -152,6 +156,13 @@ impl SettingEdit {
             Self::RemoveGroup { number: index, .. } => remove_group(scenario, *index),
         }
     }
+}
+
+/// The scenario starting in its steady state. Some clusters never reach one, and are returned unchanged.
+pub(crate) fn settled_if_possible(scenario: Scenario) -> Scenario {
+    let mut settled = scenario.clone();
+    settled.options.settled = true;
+    if settled.check().is_ok() { settled } else { scenario }
 }
 
 /// The scenario with the settings that are in effect at `at`, including the changes made by the commands that

@@ -3,6 +3,9 @@
 use super::Setting;
 use crate::sim::{OptionsError, PodGroup, Scenario, ScenarioError, Target};
 
+/// Zones are named after the letters of the alphabet.
+pub(crate) const MAX_ZONES: usize = 26;
+
 impl Setting {
     /// Whether the setting may be empty, in which case the cluster-wide value applies.
     pub(super) fn is_optional(&self) -> bool {
@@ -47,15 +50,15 @@ pub fn with_ingesters(scenario: &Scenario, ingester_count: usize) -> Result<Scen
 /// The scenario with its ingesters in `zone_count` zones, called `zone-a` and so on; a single zone has no
 /// name. Nothing changes unless there is a single ingester group.
 pub fn with_zones(scenario: &Scenario, zone_count: usize) -> Result<Scenario, ScenarioError> {
-    const MAX_ZONES: usize = 26;
-
     if !(1..=MAX_ZONES).contains(&zone_count) {
         return Err(invalid_option("zones", zone_count.to_string(), format!("1 to {MAX_ZONES}")));
     }
-    let names = ('a'..='z').take(zone_count).map(|letter| format!("zone-{letter}"));
-    with_ingester_group(scenario, |group| {
-        group.zones = if zone_count == 1 { Vec::new() } else { names.collect() }
-    })
+    with_ingester_group(scenario, |group| group.zones = zone_names(zone_count))
+}
+
+pub(crate) fn zone_names(zone_count: usize) -> Vec<String> {
+    let named_count = if zone_count == 1 { 0 } else { zone_count };
+    ('a'..='z').take(named_count).map(|letter| format!("zone-{letter}")).collect()
 }
 
 /// The scenario with one more group: three pods of this target, named after the target.

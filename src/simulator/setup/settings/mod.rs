@@ -6,14 +6,17 @@
 
 mod draft;
 mod groups;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+mod restart;
 mod table;
 mod text;
 
 use std::iter;
 
+pub(crate) use draft::settled_if_possible;
 pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
-pub(crate) use groups::group_index;
 pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
+pub(crate) use groups::{MAX_ZONES, group_index, zone_names};
 use serde_json::Value;
 pub(crate) use text::{millionths_as_percent, parse_percent};
 
@@ -183,6 +186,21 @@ impl SettingValues {
 
     pub fn is_default(&self, path: &str) -> bool {
         find(path).is_some_and(|setting| self.text(path) == setting.default)
+    }
+
+    /// `scenario` with these values at `paths`. They are validated together, because some depend on each other.
+    pub(crate) fn copy_into<'p>(
+        &self,
+        scenario: &Scenario,
+        paths: impl Iterator<Item = &'p str>,
+    ) -> Result<Scenario, ScenarioError> {
+        let mut values = scenario.to_value();
+        for pointer in paths.map(json_pointer) {
+            if let (Some(source), Some(target)) = (self.0.pointer(&pointer), values.pointer_mut(&pointer)) {
+                target.clone_from(source);
+            }
+        }
+        Scenario::from_value(&values)
     }
 
     /// The settings that differ from their defaults.

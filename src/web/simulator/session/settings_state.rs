@@ -9,10 +9,12 @@ use super::SimulatorSession;
 use crate::base::time::Instant;
 use crate::sim::Scenario;
 use crate::simulator::actions::script;
+use crate::simulator::setup::own_cluster::ClusterShape;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
+use crate::web::handover::{CarriedCluster, Origin};
 
 /// The settings of the running cluster, and the settings with the draft applied.
 pub(crate) struct ClusterSettings {
@@ -132,6 +134,29 @@ impl SettingsPanelContext {
         } else {
             Err(self.session.error_message.get_untracked().unwrap_or_default())
         }
+    }
+
+    /// Starts a new run that begins with the settings that the panel shows. Returns whether that worked.
+    pub(crate) fn restart(self) -> bool {
+        let draft = self.draft.get_untracked();
+        self.session.try_apply_change(|simulator| {
+            let previous = simulator.current().scenario();
+            let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
+            let shape = ClusterShape::of(&scenario);
+            simulator.restart(scenario)?;
+            if shape != ClusterShape::of(&previous) {
+                CarriedCluster { shape, origin: Origin::Simulate }.store();
+            }
+            Ok(())
+        })
+    }
+
+    /// Runs the draft's changes beside the current run. Returns whether that worked.
+    pub(crate) fn compare(self) -> bool {
+        let draft = self.draft.get_untracked();
+        self.session.try_apply_change(|simulator| {
+            simulator.compare_with(draft.apply(&simulator.current().scenario())?)
+        })
     }
 
     /// Whether a setting matches the search and the "only changed" filter.

@@ -9,9 +9,6 @@ use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::SettingEdit;
 use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
-/// Ingester counts that have a button; any other count can be typed.
-const PRESET_SIZES: [&str; 5] = ["3", "6", "10", "30", "100"];
-
 /// Fields for the number of ingesters and the number of zones, shown if there is a single ingester group.
 #[component]
 pub(crate) fn IngesterFields() -> impl IntoView {
@@ -40,8 +37,7 @@ pub(crate) fn IngesterFields() -> impl IntoView {
     let is_hidden = move || panel.is_filtering();
     view! {
         {move || ingester_group.get().zip(count_setting).map(|(group, setting)| view! {
-            <SettingField path=format!("groups.{group}.count") setting label="Ingesters" />
-            <PresetSizeButtons path=format!("groups.{group}.count") />
+            <SettingField path=format!("groups.{group}.count") setting label="Scale the ingesters to" />
             <div class="lab-field" class:gone=is_hidden data-testid="field-zones">
                 <button type="button" class="lab-what" aria-expanded=move || is_help_open.get().to_string()
                     on:click=move |_| is_help_open.update(|is_open| *is_open = !*is_open)>
@@ -59,26 +55,6 @@ pub(crate) fn IngesterFields() -> impl IntoView {
                 </div>
             </div>
         })}
-    }
-}
-
-#[component]
-fn PresetSizeButtons(path: String) -> impl IntoView {
-    let panel = expect_context::<SettingsPanelContext>();
-    let path = StoredValue::new(path);
-    let count =
-        Memo::new(move |_| panel.with(|cluster| path.with_value(|path| cluster.edited_values.text(path))));
-    let error_message = RwSignal::new(None::<String>);
-    view! {
-        <div class="segments lab-sizes" role="group" aria-label="Usual numbers of ingesters"
-            class:gone=move || panel.is_filtering()>
-            {PRESET_SIZES.map(|size| view! {
-                <button type="button" class="segment" data-testid=format!("size-{size}")
-                    aria-pressed=move || count.with(|count| count == size).to_string()
-                    on:click=move |_| error_message.set(path.with_value(|path| panel.set(path, size)).err())>{size}</button>
-            })}
-        </div>
-        <p class="error" role="alert">{move || error_message.get()}</p>
     }
 }
 

@@ -1,20 +1,23 @@
-//! The settings panel. It marks the settings that differ from their defaults, and lists the changes that only
-//! take effect after a restart.
+//! The settings panel. Below the form for a new cluster, it marks the settings that differ from their
+//! defaults, and lists the changes that only take effect after a restart.
 
 mod field;
 mod fold;
 mod groups;
+mod own_cluster;
 mod yaml;
 
 use field::SettingField;
 use fold::Collapsible;
 use groups::{GroupList, IngesterFields};
 use leptos::prelude::*;
+use own_cluster::OwnClusterForm;
 use yaml::LokiYamlSection;
 
 use super::session::settings_state::SettingsPanelContext;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::{SettingSection, SettingsDraft};
+use crate::web::browser;
 
 /// The settings shown at the top of the panel, below the ingester count and the zone count.
 const TOP_SETTINGS: [&str; 4] =
@@ -36,9 +39,9 @@ pub(super) fn SettingsPanel() -> impl IntoView {
     });
     let sections = SettingSection::ALL.into_iter().skip(1);
     view! {
-        <section class="panel lab-cluster" aria-labelledby="lab-cluster-title" data-testid="cluster">
-            <h2 id="lab-cluster-title">"Cluster"</h2>
-            <PendingChanges />
+        <section class="panel lab-cluster" aria-label="Cluster settings" data-testid="cluster">
+            <OwnClusterForm />
+            <h3 class="lab-cluster-more">"Change the running cluster"</h3>
             <div class="field">
                 <label for="lab-cluster-search">"Find a setting"</label>
                 <input id="lab-cluster-search" type="search" autocomplete="off" spellcheck="false" data-testid="settings-search"
@@ -63,6 +66,7 @@ pub(super) fn SettingsPanel() -> impl IntoView {
             <GroupList />
             {sections.map(|section| view! { <SectionView section /> }).collect_view()}
             <LokiYamlSection />
+            <PendingChanges />
         </section>
     }
 }
@@ -101,24 +105,22 @@ fn PendingChanges() -> impl IntoView {
     let descriptions =
         Memo::new(move |_| panel.with(|cluster| panel.draft.with(|draft| draft.describe(&cluster.running))));
     let draft_error = move || panel.with(|cluster| cluster.draft_error.clone());
-    let start_new_run = move |should_compare: bool| {
-        let draft = panel.draft.get_untracked();
-        let succeeded = panel.session.try_apply_change(|simulator| {
-            let current_scenario = simulator.current().scenario();
-            if should_compare {
-                simulator.compare_with(draft.apply(&current_scenario)?)
-            } else {
-                simulator.restart(draft.scenario_for_new_run(&current_scenario)?)
-            }
-        });
-        if succeeded {
-            panel.session.announce(if should_compare {
-                "The cluster runs with and without the change."
-            } else {
-                "Restarted with the change. The previous run is kept."
-            });
+    let compare = move |_| {
+        if panel.compare() {
+            panel.session.announce("The cluster runs with and without the change.");
         }
     };
+    let restart = move |_| {
+        if panel.restart() {
+            panel.session.announce("Restarted with the change. The previous run is kept.");
+        }
+    };
+    // The notice floats at the bottom of the panel, where it may cover the field that has just been changed.
+    Effect::new(move || {
+        if descriptions.with(|descriptions| !descriptions.is_empty()) {
+            request_animation_frame(browser::reveal_focused_element);
+        }
+    });
     view! {
         <Show when=move || descriptions.with(|descriptions| !descriptions.is_empty())>
             <div class="lab-waiting" role="status" data-testid="waiting">
@@ -128,8 +130,8 @@ fn PendingChanges() -> impl IntoView {
                 <div class="row">
                     <button type="button" class="primary" data-testid="compare-change"
                         title="Two rings side by side, on one clock"
-                        on:click=move |_| start_new_run(true)>"Compare with and without"</button>
-                    <button type="button" data-testid="restart" on:click=move |_| start_new_run(false)>"Restart with it"</button>
+                        on:click=compare>"Compare with and without"</button>
+                    <button type="button" data-testid="restart" on:click=restart>"Restart with it"</button>
                     <button type="button" class="quiet" data-testid="drop-changes"
                         on:click=move |_| panel.draft.set(SettingsDraft::default())>"Discard"</button>
                 </div>

@@ -11,9 +11,9 @@ pub(super) fn CopyField(
     id: &'static str,
     #[prop(into)] text: Signal<String>,
     rows: u32,
-    /// Whether the Copy button gets the initial focus.
+    /// Whether copying is the dialog's main action, which gets the initial focus.
     #[prop(optional)]
-    has_initial_focus: bool,
+    is_primary: bool,
 ) -> impl IntoView {
     let copy_succeeded = RwSignal::new(None::<bool>);
     let textarea_ref = NodeRef::<leptos::html::Textarea>::new();
@@ -46,7 +46,9 @@ pub(super) fn CopyField(
             <label for=id>{label}</label>
             <textarea id=id readonly spellcheck="false" rows=rows node_ref=textarea_ref data-testid=id
                 prop:value=move || text.get() on:focus=move |_| select_text()></textarea>
-            <button type="button" autofocus=has_initial_focus data-testid=format!("{id}-copy") on:click=copy>"Copy"</button>
+            <button type="button" class:primary=is_primary autofocus=is_primary data-testid=format!("{id}-copy") on:click=copy>
+                {if is_primary { format!("Copy {}", label.to_lowercase()) } else { "Copy".to_owned() }}
+            </button>
             <p class="note" role="status">{status_text}</p>
         </div>
     }

@@ -196,8 +196,13 @@ fn keep_caption_in_view(preview_ref: NodeRef<leptos::html::Div>, effective_optio
 fn offered_goals(session: SimulatorSession) -> Memo<Vec<(&'static str, &'static str)>> {
     Memo::new(move |_| {
         session.edit_count.track();
-        let statuses = session.with_tracked(|state| cluster_pane(&state.panes, false)?.request_statuses());
-        let Some([(push, _), (query, _)]) = statuses.flatten() else { return Vec::new() };
+        let statuses = session.with_tracked(|state| {
+            cluster_pane(&state.panes, false)?
+                .diagram()
+                .worst_outcomes()
+                .map(|(push, query)| (push.service, query.service))
+        });
+        let Some((push, query)) = statuses.flatten() else { return Vec::new() };
         vec![
             match query {
                 Availability::Fails => ("queries work", "Queries work again"),
@@ -536,7 +541,7 @@ fn SaveHtmlButton(
         });
     };
     view! {
-        <button type="button" class="primary" data-testid="share-html" disabled=is_busy on:click=save>
+        <button type="button" data-testid="share-html" disabled=is_busy on:click=save>
             "Save "{file_stem}".html"
         </button>
         <p role="status" class:bad=move || status.with(|status| matches!(status, Some(Err(_))))>

@@ -1,9 +1,11 @@
-//! Restores a run from a shared link or a saved file. The `panel` module creates those links and files.
+//! Restores a run from a shared link, a saved file or the tab's storage. The `panel` module creates those
+//! links and files.
 
 mod copy_field;
 mod editor;
 mod panel;
 mod standalone_html;
+mod tab_storage;
 
 use leptos::ev;
 use leptos::prelude::*;
@@ -11,14 +13,18 @@ pub(super) use panel::SharePanel;
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
+use super::session::open_panels::SideTab;
+use crate::base::query;
 use crate::sim::experiment::catalog;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::setup::from_ring::ScenarioAt;
+use crate::simulator::setup::own_cluster::{ClusterShape, cluster_label};
+use crate::simulator::share::stored::StoredRun;
 use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
 use crate::simulator::story::{opening_time, stream_to_trace};
 use crate::web::browser;
-use crate::web::handover::PendingScenario;
-use crate::web::page::{drag_has_files, listen_on_window};
+use crate::web::handover::{CarriedCluster, PendingScenario};
+use crate::web::page::{PageContext, drag_has_files, listen_on_window};
 
 /// The scenario that is opened if the URL names none. It is the same cluster as on the home page.
 const DEFAULT_SCENARIO: &str = "six-ingesters";
@@ -33,6 +39,8 @@ enum RestoreStatus {
     Seeking { permalink: Box<Permalink>, autoplay: bool },
     /// The run has reached the shared time, but its fingerprint differs from the one in the link or file.
     Mismatch { expected: u64, actual: u64 },
+    /// The cluster was started with the numbers from What if.
+    CarriedOver(ClusterShape),
 }
 
 /// Given the text of a file that isn't a saved run, returns a hint about which other page can open it, if
@@ -44,28 +52,26 @@ pub(super) type WrongFileHint = fn(&str) -> Option<String>;
 pub(super) struct RestoreContext {
     /// The status of the last opened link or file.
     status: RwSignal<Option<RestoreStatus>>,
+    /// The query string of the link that was opened last.
+    opened_link: StoredValue<String>,
     wrong_file_hint: WrongFileHint,
 }
 
-/// Opens the scenario in the URL, immediately and whenever the hash changes. A scenario handed over by
-/// another page takes precedence at first. With neither, opens a healthy cluster that is already running.
+/// Opens the first run, and then the link in the URL whenever the hash changes.
 pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFileHint) {
-    let restore_context = RestoreContext { status: RwSignal::new(None), wrong_file_hint };
+    let restore_context =
+        RestoreContext { status: RwSignal::new(None), opened_link: StoredValue::default(), wrong_file_hint };
     provide_context(restore_context);
-    let pending = expect_context::<PendingScenario>().take();
-    let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
-        let permalink = Permalink { at, ..Permalink::new(scenario) };
-        open_permalink(session, restore_context, permalink, false)
-    });
-    if !opened_pending
-        && !open_link(session, restore_context)
-        && let Some(scenario) = catalog::find(DEFAULT_SCENARIO)
-    {
-        session.open_and_play(scenario);
+    let uses_storage = !expect_context::<PageContext>().is_embedded;
+    open_first_run(session, restore_context, uses_storage);
+    open_requested_panel(session);
+    if uses_storage {
+        tab_storage::store_on_leaving(move || capture_run(session, restore_context));
     }
     listen_on_window(ev::hashchange, move |_| {
         if browser::hash().trim_start_matches('/').starts_with("simulate?") {
             open_link(session, restore_context);
+            open_requested_panel(session);
         }
     });
     Effect::new(move || {
@@ -95,10 +101,91 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
     });
 }
 
+/// Opens the first of these that exists: a scenario from My cluster, the link in the URL, the run that this
+/// tab had, the cluster from What if, and a healthy cluster.
+fn open_first_run(session: SimulatorSession, restore_context: RestoreContext, uses_storage: bool) {
+    let stored = uses_storage.then(tab_storage::take).flatten();
+    let pending = expect_context::<PendingScenario>().take();
+    let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
+        let permalink = Permalink { at, ..Permalink::new(scenario) };
+        open_permalink(session, restore_context, permalink, false)
+    });
+    // After a reload the link is still in the address, but the stored run has what the user did since.
+    let continues_link =
+        tab_storage::is_link_revisited() && stored.as_ref().is_some_and(|run| run.link == url_query());
+    if opened_pending || !continues_link && open_link(session, restore_context) {
+        return;
+    }
+    let link_error = session.error_message.get_untracked();
+    let opened_stored = stored.is_some_and(|StoredRun { permalink, is_playing, link }| {
+        restore_context.opened_link.set_value(link);
+        open_permalink(session, restore_context, permalink, is_playing)
+    });
+    session.error_message.set(link_error);
+    let carried = uses_storage.then(CarriedCluster::take_new).flatten();
+    let startable = carried.filter(|shape| !opened_stored && shape.is_valid());
+    if startable
+        .and_then(|shape| shape.scenario().ok())
+        .is_some_and(|scenario| session.open_and_play(scenario))
+    {
+        return restore_context.status.set(startable.map(RestoreStatus::CarriedOver));
+    }
+    if !opened_stored && let Some(scenario) = catalog::find(DEFAULT_SCENARIO) {
+        session.open_and_play(scenario);
+    }
+    // New numbers never replace the user's run, and may need a correction, so the form offers them.
+    if carried.is_some() {
+        session.side_tab.set(Some(SideTab::Settings));
+    }
+}
+
+/// Opens the cluster's settings if the URL has `panel=cluster`.
+fn open_requested_panel(session: SimulatorSession) {
+    if query::decode(&url_query()).any(|(name, value)| name == "panel" && value.as_deref() == Some("cluster"))
+    {
+        session.side_tab.set(Some(SideTab::Settings));
+    }
+}
+
+fn url_query() -> String {
+    browser::hash().split_once('?').map_or_else(String::new, |(_, query)| query.to_owned())
+}
+
+/// The current run for the tab's storage. A run that is still replaying is stored with its destination.
+fn capture_run(session: SimulatorSession, restore_context: RestoreContext) -> Option<StoredRun> {
+    let (permalink, is_playing, seek_target) = session.with(|state| {
+        let simulator = &state.simulator;
+        let seek_target = simulator.seek_progress().map(|(to, _)| to);
+        let at = seek_target.unwrap_or(simulator.now());
+        (
+            Permalink { at, ..Permalink::new(simulator.current().scenario()) },
+            simulator.clock.playing,
+            seek_target,
+        )
+    })?;
+    let mut permalink = with_current_view(session, permalink)?;
+    permalink.stream = Some(session.traced_labels.get_untracked());
+    if let Some(RestoreStatus::Seeking { permalink: destination, .. }) =
+        restore_context.status.get_untracked()
+        && seek_target == Some(destination.at)
+    {
+        (permalink.selected, permalink.observer) = (destination.selected, destination.observer);
+    }
+    Some(StoredRun { permalink, is_playing, link: restore_context.opened_link.get_value() })
+}
+
 /// Opens the link in the URL. Returns whether there was a valid one.
 fn open_link(session: SimulatorSession, restore_context: RestoreContext) -> bool {
-    let hash = browser::hash();
-    let query = hash.split_once('?').map_or("", |(_, query)| query);
+    let query = url_query();
+    let is_open = open_query(session, restore_context, &query);
+    if is_open {
+        restore_context.opened_link.set_value(query);
+        tab_storage::mark_link_as_opened();
+    }
+    is_open
+}
+
+fn open_query(session: SimulatorSession, restore_context: RestoreContext, query: &str) -> bool {
     match Permalink::from_query_string(query) {
         Ok(Some(permalink)) if Permalink::has_instant(query) => {
             open_permalink(session, restore_context, permalink, false)
@@ -161,6 +248,11 @@ fn restore_view(session: SimulatorSession, permalink: &Permalink) {
 
 /// A permalink to the current instant and view.
 fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
+    with_current_view(session, session.with(|state| Permalink::from_branch(state.simulator.current()))?)
+}
+
+/// Adds the diagrams, the observer, the selection and the stream to a permalink.
+fn with_current_view(session: SimulatorSession, permalink: Permalink) -> Option<Permalink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
     let shows_beliefs = session.show_beliefs.get_untracked();
     let labels = session.traced_labels.get_untracked();
@@ -170,7 +262,7 @@ fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)
             .filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
-        ..Permalink::from_branch(state.simulator.current())
+        ..permalink
     })
 }
 
@@ -213,12 +305,20 @@ pub(super) fn ShareButton() -> impl IntoView {
     }
 }
 
-/// Warns that the restored run differs from the shared one.
+/// Warns that the restored run differs from the shared one, or says that its cluster comes from What if.
 #[component]
 pub(super) fn MismatchWarning() -> impl IntoView {
     let restore_context = expect_context::<RestoreContext>();
+    let session = expect_context::<SimulatorSession>();
+    let is_mismatch = move || matches!(restore_context.status.get(), Some(RestoreStatus::Mismatch { .. }));
     let text = move || match restore_context.status.get()? {
         RestoreStatus::Seeking { .. } => None,
+        RestoreStatus::CarriedOver(shape) => {
+            session.edit_count.track();
+            let scenario = session.with(|state| state.simulator.current().scenario())?;
+            (ClusterShape::of(&scenario) == shape)
+                .then(|| format!("This is your cluster from What if: {}.", cluster_label(&scenario)))
+        }
         RestoreStatus::Mismatch { expected, actual } => Some(format!(
             "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
              one that made it (fingerprint {actual:016x}, expected {expected:016x})."
@@ -227,7 +327,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
     view! {
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
-                <p class="bad">{text}</p>
+                <p class:bad=is_mismatch>{text}</p>
                 <button type="button" class="quiet" on:click=move |_| restore_context.status.set(None)>"Dismiss"</button>
             </div>
         })}

@@ -35,7 +35,7 @@ impl ShareContent {
         let title = if scenario.title.is_empty() { &scenario.name } else { &scenario.title };
         let observer_note = observer.as_ref().map_or_else(String::new, |name| format!(", as {name} sees it"));
         let commands = plural_without_separators(scenario.steps.len(), "command");
-        format!("{title}, at {}{observer_note}. Seed {}, {commands}.", at.format_stopwatch(3), scenario.seed)
+        format!("“{title}” at {}{observer_note}. Seed {}, {commands}.", at.format_stopwatch(0), scenario.seed)
     }
 }
 
@@ -131,7 +131,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
                     let reason = move || link.get().and_then(Result::err).map(|error| error.to_string());
                     view! { <p class="warn" role="alert" data-testid="share-too-long">{reason}</p> }
                 }>
-                    <CopyField label="Link" id="share-link" text=url rows=1 has_initial_focus=true />
+                    <CopyField label="Link" id="share-link" text=url rows=1 is_primary=true />
                 </Show>
                 <EmbedEditor draft permalink_memo can_export_image />
                 <ShareFooter permalink_memo query is_too_long />

@@ -1,0 +1,292 @@
+//! "My own cluster": a running cluster from the few numbers that a user knows by heart.
+
+use serde_json::json;
+
+use super::settings::{self, MAX_ZONES, SettingValues};
+use crate::base::query;
+use crate::base::text::{format_count, plural};
+use crate::sim::experiment::catalog;
+use crate::sim::{Scenario, ScenarioError, StoreKind};
+
+const SCENARIO_NAME: &str = "my-own-cluster";
+const MAX_INGESTERS: usize = 1_000;
+const MAX_REPLICATION_FACTOR: usize = 100;
+/// A larger cluster gets separate distributors and queriers. Every pod that serves requests sorts all tokens
+/// of the ring, which is too slow and too large if a thousand pods do it.
+const MAX_SINGLE_BINARY_PODS: usize = 100;
+
+/// The numbers that describe a cluster, both in Simulate and in What if.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ClusterShape {
+    pub(crate) ingesters: usize,
+    /// 1 for a cluster without zones.
+    pub(crate) zones: usize,
+    pub(crate) replication_factor: usize,
+    pub(crate) is_zone_aware: bool,
+}
+
+/// The error message for each number that isn't valid.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct ShapeErrors {
+    pub(crate) ingesters: Option<String>,
+    pub(crate) zones: Option<String>,
+    pub(crate) replication_factor: Option<String>,
+}
+
+impl ClusterShape {
+    pub(crate) const PRESETS: [Self; 6] = [
+        Self::new(3, 1),
+        Self::new(6, 1),
+        Self::new(12, 3),
+        Self::new(30, 3),
+        Self::new(100, 1),
+        Self::new(1_000, 1),
+    ];
+
+    /// A cluster with Loki's defaults: replication factor 3, and no zone awareness.
+    pub(crate) const fn new(ingesters: usize, zones: usize) -> Self {
+        Self { ingesters, zones, replication_factor: 3, is_zone_aware: false }
+    }
+
+    /// Parses the numbers that a user typed. A replication factor above the number of ingesters is valid,
+    /// because Loki accepts it and it is a common mistake to try out.
+    pub(crate) fn parse(ingesters: &str, zones: &str, replication_factor: &str) -> Result<Self, ShapeErrors> {
+        let ingesters = parse_count(ingesters, MAX_INGESTERS);
+        let zones = parse_count(zones, MAX_ZONES).and_then(|zones| match ingesters {
+            Ok(ingesters) if zones > ingesters => Err(format!(
+                "Each zone needs an ingester. Enter at most {}.",
+                plural(ingesters as u64, "zone")
+            )),
+            _ => Ok(zones),
+        });
+        match (ingesters, zones, parse_count(replication_factor, MAX_REPLICATION_FACTOR)) {
+            (Ok(ingesters), Ok(zones), Ok(replication_factor)) => {
+                Ok(Self { replication_factor, ..Self::new(ingesters, zones) })
+            }
+            (ingesters, zones, replication_factor) => Err(ShapeErrors {
+                ingesters: ingesters.err(),
+                zones: zones.err(),
+                replication_factor: replication_factor.err(),
+            }),
+        }
+    }
+
+    /// Whether [`Self::parse`] accepts these numbers.
+    pub(crate) fn is_valid(self) -> bool {
+        let [ingesters, zones, replication_factor] = self.texts();
+        Self::parse(&ingesters, &zones, &replication_factor).is_ok()
+    }
+
+    /// The ingesters, the zones and the replication factor as text.
+    pub(crate) fn texts(self) -> [String; 3] {
+        [self.ingesters, self.zones, self.replication_factor].map(|number| number.to_string())
+    }
+
+    /// The shape at the start of `scenario`.
+    pub(crate) fn of(scenario: &Scenario) -> Self {
+        let options = &scenario.options;
+        let groups = || options.groups.iter().filter(|group| !group.foreign && group.target.has_ingester());
+        let mut zones: Vec<_> = groups().flat_map(|group| group.zones.iter().take(group.count)).collect();
+        zones.sort_unstable();
+        zones.dedup();
+        Self {
+            ingesters: groups().map(|group| group.count).sum(),
+            zones: zones.len().max(1),
+            replication_factor: options.replication_factor,
+            is_zone_aware: options.zone_awareness_enabled,
+        }
+    }
+
+    /// The query string that What if's pages read and write.
+    pub(crate) fn to_query_string(self) -> String {
+        let [ingesters, zones, replication_factor] = self.texts();
+        query::encode([
+            ("ingesters", &*ingesters),
+            ("zones", &*zones),
+            ("replication_factor", &*replication_factor),
+            ("zone_awareness", if self.is_zone_aware { "on" } else { "off" }),
+        ])
+    }
+
+    /// Only `ingesters` is required, because some questions have no other number.
+    pub(crate) fn from_query_string(text: &str) -> Option<Self> {
+        let value = |name: &str| query::decode(text).find(|(key, _)| *key == name)?.1;
+        let number_or =
+            |name: &str, default: usize| value(name).map_or(Some(default), |text| text.parse().ok());
+        let defaults = Self::new(value("ingesters")?.parse().ok()?, 1);
+        Some(Self {
+            zones: number_or("zones", defaults.zones)?,
+            replication_factor: number_or("replication_factor", defaults.replication_factor)?,
+            is_zone_aware: value("zone_awareness").as_deref() == Some("on"),
+            ..defaults
+        })
+    }
+
+    /// `12 in 3 zones`, or only the number of ingesters.
+    pub(crate) fn short_label(self) -> String {
+        let ingesters = format_count(self.ingesters as u64);
+        if self.zones > 1 { format!("{ingesters} in {} zones", self.zones) } else { ingesters }
+    }
+
+    /// This cluster with all pods ready and clients running, and with nothing scripted.
+    pub(crate) fn scenario(self) -> Result<Scenario, ScenarioError> {
+        let zones = settings::zone_names(self.zones);
+        let groups = if self.ingesters > MAX_SINGLE_BINARY_PODS {
+            json!([
+                { "name": "ingester", "count": self.ingesters, "target": "ingester", "zones": zones },
+                { "name": "distributor", "count": 2, "target": "distributor", "zones": zones },
+                { "name": "querier", "count": 2, "target": "querier", "zones": zones },
+            ])
+        } else {
+            json!([{ "name": "ingester", "count": self.ingesters, "zones": zones }])
+        };
+        Scenario::from_value(&json!({
+            "name": SCENARIO_NAME,
+            "title": "My own cluster",
+            "about": "The cluster is running, and clients push and query. A pod that you kill stays down until you start it.",
+            "until": "10m",
+            "options": {
+                "groups": groups,
+                "replication_factor": self.replication_factor,
+                "zone_awareness_enabled": self.is_zone_aware,
+                "settled": true,
+                "deployment": { "restart_backoff": "0s" },
+                "workload": { "pushes_per_second": 5, "queries_per_second": 2 },
+            },
+        }))
+    }
+
+    /// Like [`Self::scenario`], but keeps the settings that the user changed. `opened` is the scenario that
+    /// is running, and `edited` is the same with the changes that wait for a restart.
+    pub(crate) fn scenario_after(
+        self,
+        opened: &Scenario,
+        edited: &Scenario,
+    ) -> Result<Scenario, ScenarioError> {
+        let mut scenario = self.scenario()?;
+        // A built-in scenario's own settings belong to its story, such as 8 tokens or a wrong join list.
+        let unedited = match opened.name.as_str() {
+            SCENARIO_NAME => scenario.clone(),
+            name => catalog::find(name).unwrap_or_else(|| opened.clone()),
+        };
+        let edited = SettingValues::from_scenario(edited);
+        let changes = edited.changed_since(&SettingValues::from_scenario(&unedited));
+        let paths = changes.iter().map(|change| change.path.as_str()).filter(|path| {
+            settings::group_index(path).is_none()
+                && !matches!(*path, "replication_factor" | "zone_awareness_enabled" | "settled")
+        });
+        // The user's settings may describe a cluster that never settles.
+        scenario.options.settled = false;
+        Ok(settings::settled_if_possible(edited.copy_into(&scenario, paths)?))
+    }
+}
+
+/// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
+pub(crate) fn cluster_label(scenario: &Scenario) -> String {
+    let shape = ClusterShape::of(scenario);
+    let has_zones = shape.zones > 1;
+    let store = match scenario.options.store {
+        StoreKind::Memberlist => None,
+        StoreKind::Consul => Some("Consul"),
+        StoreKind::Etcd => Some("etcd"),
+        StoreKind::Inmemory => Some("inmemory"),
+    };
+    let parts = [
+        Some(plural(shape.ingesters as u64, "ingester")),
+        has_zones.then(|| format!("{} zones", shape.zones)),
+        Some(format!("RF {}", shape.replication_factor)),
+        (has_zones && !shape.is_zone_aware).then(|| "zone awareness off".to_owned()),
+        store.map(str::to_owned),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+}
+
+fn parse_count(text: &str, max: usize) -> Result<usize, String> {
+    // The largest preset is shown as 1,000, so that spelling has to work.
+    let text = text.trim();
+    let count = if text == format_count(max as u64) { Some(max) } else { text.parse().ok() };
+    count
+        .filter(|count| (1..=max).contains(count))
+        .ok_or_else(|| format!("Enter a whole number from 1 to {}.", format_count(max as u64)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+    use crate::base::time::Instant;
+    use crate::sim::{GoDuration, Simulation, TimedCommand};
+    use crate::simulator::story::opening_time;
+
+    const TWELVE: ClusterShape = ClusterShape { is_zone_aware: true, ..ClusterShape::new(12, 3) };
+
+    #[test]
+    fn every_preset_starts_settled_with_exactly_its_numbers() {
+        let previous = catalog::find("six-ingesters").unwrap();
+        for shape in ClusterShape::PRESETS.into_iter().chain([TWELVE, ClusterShape::new(1_000, 26)]) {
+            let scenario = shape.scenario_after(&previous, &previous).unwrap();
+            assert_eq!(scenario, shape.scenario().unwrap(), "nothing of the previous scenario is left");
+            assert_eq!(ClusterShape::of(&scenario), shape);
+            assert_eq!(opening_time(&scenario), Instant::START);
+            assert!(scenario.options.settled && scenario.steps.is_empty());
+            assert_eq!(scenario.options.lifecycler.num_tokens, 128);
+        }
+    }
+
+    #[test]
+    fn requests_work_from_the_start_and_survive_a_lost_zone_only_with_zone_awareness() {
+        for is_zone_aware in [true, false] {
+            let mut scenario = ClusterShape { is_zone_aware, ..TWELVE }.scenario().unwrap();
+            let command = crate::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
+            scenario.steps.push(TimedCommand { at: GoDuration::secs(3), command, note: String::new() });
+            let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+            simulation.run_until(Instant::START + Duration::from_secs(2));
+            let before = simulation.world.ledger.tally;
+            assert!(before.pushes_ok > 0 && before.queries_ok > 0, "{before:?}");
+            assert_eq!(before.pushes_failed + before.queries_failed, 0);
+            simulation.run_until(Instant::START + Duration::from_secs(8));
+            assert_eq!(simulation.world.ledger.tally.queries_failed == 0, is_zone_aware);
+        }
+    }
+
+    #[test]
+    fn settings_that_the_user_changed_are_kept_from_one_cluster_to_the_next() {
+        let opened = catalog::find("six-ingesters").unwrap();
+        let edited = settings::set(&opened, "lifecycler.num_tokens", "64").unwrap();
+        let first = TWELVE.scenario_after(&opened, &edited).unwrap();
+        let second = ClusterShape::new(3, 1).scenario_after(&first, &first).unwrap();
+        assert_eq!([&first, &second].map(|scenario| scenario.options.lifecycler.num_tokens), [64, 64]);
+        assert_eq!(ClusterShape::of(&second), ClusterShape::new(3, 1));
+    }
+
+    #[test]
+    fn each_bad_number_gets_its_own_error() {
+        assert_eq!(ClusterShape::parse(" 1,000", "3", "3"), Ok(ClusterShape::new(1_000, 3)));
+        let errors = ClusterShape::parse("1,5", "3", "0").unwrap_err();
+        assert_eq!(errors.ingesters.unwrap(), "Enter a whole number from 1 to 1,000.");
+        assert_eq!((errors.zones.is_some(), errors.replication_factor.is_some()), (false, true));
+        let zones_error = ClusterShape::parse("2", "3", "3").unwrap_err().zones.unwrap();
+        assert_eq!(zones_error, "Each zone needs an ingester. Enter at most 2 zones.");
+        assert!(TWELVE.is_valid() && !ClusterShape::new(2, 3).is_valid());
+    }
+
+    #[test]
+    fn the_label_names_only_what_is_unusual() {
+        let label = |shape: ClusterShape| cluster_label(&shape.scenario().unwrap());
+        assert_eq!(label(ClusterShape::new(6, 1)), "6 ingesters · RF 3");
+        assert_eq!(label(TWELVE), "12 ingesters · 3 zones · RF 3");
+        assert_eq!(label(ClusterShape::new(12, 3)), "12 ingesters · 3 zones · RF 3 · zone awareness off");
+        assert!(cluster_label(&catalog::find("consul-outage").unwrap()).ends_with(" · Consul"));
+        assert_eq!(TWELVE.short_label(), "12 in 3 zones");
+    }
+
+    #[test]
+    fn a_shape_round_trips_through_its_query_string() {
+        assert_eq!(ClusterShape::from_query_string(&TWELVE.to_query_string()), Some(TWELVE));
+        assert_eq!(ClusterShape::from_query_string("ingesters=9"), Some(ClusterShape::new(9, 1)));
+        for broken in ["", "zones=3", "ingesters=many", "ingesters=9&zones=-1"] {
+            assert_eq!(ClusterShape::from_query_string(broken), None, "{broken}");
+        }
+    }
+}

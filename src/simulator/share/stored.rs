@@ -1,0 +1,55 @@
+//! The run that a browser tab keeps while the user is on another page, or reloads this one.
+
+use super::Permalink;
+use crate::base::query;
+
+/// Browsers allow about 5 MB for everything that a site stores in a tab.
+const MAX_STORED_BYTES: usize = 2_000_000;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct StoredRun {
+    pub(crate) permalink: Permalink,
+    pub(crate) is_playing: bool,
+    /// The query string of the link that was opened last; empty if there was none.
+    pub(crate) link: String,
+}
+
+impl StoredRun {
+    /// A line of parameters, followed by the run in the format of a saved file. `None` if that is too long.
+    pub(crate) fn to_text(&self) -> Option<String> {
+        let header = query::encode([("link", &*self.link), ("playing", &*self.is_playing.to_string())]);
+        Some(format!("{header}\n{}", self.permalink.to_file())).filter(|text| text.len() <= MAX_STORED_BYTES)
+    }
+
+    /// `None` if the text is damaged or too long.
+    pub(crate) fn from_text(text: &str) -> Option<Self> {
+        let (header, file) = text.split_once('\n').filter(|_| text.len() <= MAX_STORED_BYTES)?;
+        let value = |name: &str| query::decode(header).find(|(key, _)| *key == name)?.1;
+        Some(Self {
+            permalink: Permalink::from_file(file).ok()?,
+            is_playing: value("playing")?.parse().ok()?,
+            link: value("link")?,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::experiment::catalog;
+
+    #[test]
+    fn a_stored_run_comes_back_whole_or_not_at_all() {
+        let scenario = catalog::find("second-ghost").unwrap();
+        let permalink = Permalink { selected: Some("loki-1".into()), ..Permalink::new(scenario) };
+        let mut run = StoredRun { permalink, is_playing: true, link: "scenario=second-ghost&t=1m\n".into() };
+        let text = run.to_text().unwrap();
+        assert_eq!(StoredRun::from_text(&text).as_ref(), Some(&run));
+        let padded = text.clone() + &" ".repeat(MAX_STORED_BYTES);
+        for broken in ["", "\n", &text[..text.len() / 2], &text[5..], &padded] {
+            assert_eq!(StoredRun::from_text(broken), None);
+        }
+        run.permalink.scenario.about = "x".repeat(MAX_STORED_BYTES);
+        assert_eq!(run.to_text(), None);
+    }
+}

@@ -1,0 +1,89 @@
+//! Tests the form "My own cluster", and how its numbers travel between Simulate and What if.
+
+use super::controls::SimulatorPage;
+use super::sharing::field_value;
+use crate::page::{Page, Screen};
+use crate::server::Site;
+
+const CLUSTER_BUTTON: &str = "[data-testid=side-settings]";
+
+#[track_caller]
+fn start_twelve_in_three_zones(page: &Page, start_button: &str) {
+    page.click("[data-testid=own-preset-12]");
+    page.click(&format!("[data-testid={start_button}]"));
+    page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
+}
+
+#[test]
+fn the_home_page_leads_to_the_form_and_two_clicks_start_that_cluster() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.click("#open-laboratory");
+    page.wait_for_text("[data-testid=own-start]", "Start this cluster");
+    start_twelve_in_three_zones(&page, "own-start");
+    page.wait_for_text("[data-testid=side-scenario]", "My own cluster");
+    page.wait_for_text("[data-testid=verdict-0]", "pushes work");
+    assert!(!page.text(CLUSTER_BUTTON).contains("zone awareness off"));
+    page.wait_until("the panel is closed", |page| {
+        page.eval("return !document.querySelector('[data-testid=own-cluster]')?.checkVisibility()", &[])
+            == true
+    });
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_bad_number_is_explained_at_its_field_and_starts_nothing() {
+    let site = Site::start();
+    let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
+    page.fill("[data-testid=own-ingesters]", "5000");
+    page.wait_for_text("#own-ingesters-error", "from 1 to 1,000");
+    page.click("[data-testid=own-start]");
+    assert_eq!(page.eval("return document.activeElement.id", &[]), "own-ingesters");
+    page.wait_for_text(CLUSTER_BUTTON, "6 ingesters");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn what_if_takes_the_cluster_unless_its_address_has_settings() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?panel=cluster");
+    start_twelve_in_three_zones(&page, "own-start-unaware");
+    page.navigate("whatif/lose-a-zone.html");
+    page.wait_for_text("#carried", "from Simulate: 12 ingesters, 3 zones without zone awareness");
+    page.wait_for_text("#detail", "Without zone awareness");
+    page.navigate("whatif/lose-ingesters.html?lost=1");
+    page.wait_for_text("#headline", "Lose 1 of 10 ingesters");
+    assert_eq!(page.text("#carried"), "");
+}
+
+#[test]
+fn a_question_says_which_numbers_it_cannot_take() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?panel=cluster");
+    page.fill("[data-testid=own-ingesters]", "40");
+    page.click("[data-testid=own-start]");
+    page.wait_for_text(CLUSTER_BUTTON, "40 ingesters");
+    page.navigate("whatif/store.html");
+    page.wait_for_text("#carried", "can’t take 40 ingesters (it uses 3)");
+}
+
+#[test]
+fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("whatif/lose-a-zone.html");
+    page.click("#knobs .more summary");
+    page.fill("#knobs [name=zone_sizes]", "4");
+    assert_eq!(field_value(&page, "#knobs [name=ingesters]"), "12");
+    page.click("#nav-simulate");
+    page.wait_for_text("[data-testid=arrival]", "from What if: 12 ingesters · 3 zones · RF 3.");
+
+    page.navigate("whatif/lose-a-zone.html");
+    page.fill("#knobs [name=ingesters]", "15");
+    page.click("#nav-simulate");
+    page.wait_for_text("[data-testid=own-carried]", "from What if");
+    assert_eq!(field_value(&page, "[data-testid=own-ingesters]"), "15");
+    page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
+}
