@@ -182,6 +182,101 @@ element("chart").addEventListener("keydown", (event) => {
 /** The field that a button with a number fills. */
 const numberOf = (size) => size.closest(".sizes").querySelector("input");
 
+// Simulate and What if hand a cluster to each other within a tab (src/web/handover.rs).
+const CLUSTER_KEY = "ringside-cluster";
+const CLUSTER_SETTINGS = ["ingesters", "zones", "replication_factor", "zone_awareness"];
+/** @returns {URLSearchParams} The tab's cluster. It is empty in a frame, and if storage is blocked. */
+const storedCluster = () => {
+  try {
+    return new URLSearchParams(isEmbedded ? "" : (sessionStorage.getItem(CLUSTER_KEY) ?? ""));
+  } catch {
+    return new URLSearchParams();
+  }
+};
+/** Stores the numbers that this question has, and keeps the others. */
+const storeCluster = () => {
+  if (isEmbedded || !CLUSTER_SETTINGS.every((key) => form.elements[key]?.validity?.valid ?? true)) return;
+  const cluster = storedCluster();
+  const { ingesters, zones, replication_factor, zone_awareness } = settings();
+  if (!ingesters || zones === "" || replication_factor === "") return;
+  cluster.set("ingesters", ingesters);
+  if (replication_factor) cluster.set("replication_factor", replication_factor);
+  // Most questions count zones only with zone awareness, so "none" also fits a cluster with zones that has it off.
+  if (Number(zones) > 1) {
+    cluster.set("zones", zones);
+    cluster.set("zone_awareness", zone_awareness ?? "on");
+  } else if (zones && cluster.get("zone_awareness") === "on") {
+    cluster.set("zones", "1");
+    cluster.set("zone_awareness", "off");
+  }
+  cluster.set("from", "what-if");
+  cluster.set("new", "1");
+  try {
+    sessionStorage.setItem(CLUSTER_KEY, cluster);
+  } catch {
+    // Without storage, each page has its own numbers.
+  }
+};
+/**
+ * Sets a field if it allows the value.
+ * @param {string} key
+ * @param {string} value
+ * @returns {boolean} Whether the question has the value.
+ */
+const take = (key, value) => {
+  const field = form.elements[key];
+  const isAllowed = field instanceof RadioNodeList ? [...field].some((one) => one.value === value) : field && Number(value) >= field.min && Number(value) <= field.max;
+  if (isAllowed) field.value = value;
+  return Boolean(isAllowed);
+};
+/** Fills in the tab's cluster, and says which of its numbers this question can't take. */
+const carryCluster = () => {
+  const cluster = storedCluster();
+  const [ingesters, zones = "1", factor = "3"] = ["ingesters", "zones", "replication_factor"].map((key) => cluster.get(key)?.match(/^\d{1,6}$/)?.[0]);
+  if (!ingesters || !form.elements.ingesters) return;
+  const isAware = Number(zones) > 1 && cluster.get("zone_awareness") === "on";
+  const zoneWords = Number(zones) > 1 ? `${zones} zones with${isAware ? "" : "out"} zone awareness` : "no zones";
+  const taken = [];
+  const refused = [];
+  const report = (isTaken, text, instead) => (isTaken ? taken.push(text) : refused.push(`${text} (${instead})`));
+  const instead = (key, otherwise) => (form.elements[key] ? `it uses ${form.elements[key].value.replace(/^0$/, "none")}` : otherwise);
+  report(take("ingesters", ingesters), `${ingesters} ingester${ingesters === "1" ? "" : "s"}`, instead("ingesters"));
+  if (form.elements.zone_awareness) {
+    const fits = take("zones", zones) && take("zone_awareness", isAware ? "on" : "off");
+    report(fits, Number(zones) > 1 ? zoneWords : "a cluster without zones", `it uses ${form.elements.zones.value} zones`);
+  } else if (form.elements.zones || Number(zones) > 1) {
+    report(take("zones", isAware ? zones : "0"), zoneWords, instead("zones", "it has no setting for zones"));
+  }
+  report(take("replication_factor", factor) || factor === "3", `replication factor ${factor}`, instead("replication_factor", "it uses 3"));
+  const source = cluster.get("from") === "what-if" ? "your last question" : "Simulate";
+  const sentences = [taken.length ? `Your cluster from ${source}: ${taken.join(", ")}.` : "", refused.length ? `This question can\u2019t take ${refused.join(" or ")}.` : ""];
+  Object.assign(element("carried"), { textContent: sentences.join(" ").trim(), hidden: false });
+};
+/**
+ * Keeps the number of ingesters and the zones' sizes in agreement.
+ * @param {string} edited The name of the setting that the reader changed.
+ */
+const matchZoneSizes = (edited) => {
+  const { ingesters, zones, zone_sizes: sizes } = form.elements;
+  if (!sizes?.value) return;
+  if (edited === "ingesters" || edited === "zones") sizes.value = "";
+  if (edited !== "zone_sizes" || !/^\s*\d+\s*(,\s*\d+\s*)*$/.test(sizes.value) || Number(zones.value) < 2) return;
+  const counts = sizes.value.split(",").map(Number);
+  if (counts.length === 1) ingesters.value = counts[0] * zones.value;
+  else if (counts.length === Number(zones.value)) ingesters.value = counts.reduce((sum, count) => sum + count);
+};
+/** @param {string} [key] The name of the setting that the reader changed. */
+const edit = (key) => {
+  unfit.delete(key);
+  ignored = "";
+  matchZoneSizes(key);
+  if ([...CLUSTER_SETTINGS, "zone_sizes"].includes(key)) {
+    element("carried").hidden = true;
+    storeCluster();
+  }
+  change();
+};
+
 const change = () => {
   for (const slider of form.querySelectorAll("[type=range]")) slider.previousElementSibling.value = slider.value;
   for (const size of form.querySelectorAll(".sizes button")) size.setAttribute("aria-pressed", size.value === numberOf(size).value);
@@ -197,17 +292,14 @@ const change = () => {
   });
 };
 form.addEventListener("input", ({ target }) => {
-  unfit.delete(target.name);
-  ignored = "";
   // Another setting varies, so the old values make no sense.
-  if (target.name.startsWith("vary")) form.elements[target.name.replace("vary", "values")].value = target.selectedOptions[0].dataset.values ?? "";
-  change();
+  if (target.name?.startsWith("vary")) form.elements[target.name.replace("vary", "values")].value = target.selectedOptions[0].dataset.values ?? "";
+  edit(target.name);
 });
 form.addEventListener("click", ({ target }) => {
   if (!target.matches(".sizes button")) return;
   numberOf(target).value = target.value;
-  unfit.delete(numberOf(target).name);
-  change();
+  edit(numberOf(target).name);
 });
 form.addEventListener("submit", (event) => event.preventDefault());
 
@@ -256,6 +348,7 @@ element("keep").addEventListener("click", () => {
   element("kept").replaceChildren(caption, chart().cloneNode(true));
   element("kept").hidden = false;
   element("progress").textContent = "Change a setting to compare.";
+  element("kept").scrollIntoView({ block: "nearest", behavior: matchMedia("(prefers-reduced-motion: reduce)").matches ? "auto" : "smooth" });
 });
 
 /** The chart with the colours that it has on this page. */
@@ -305,6 +398,8 @@ for (const [key, value] of given) {
   else if (field instanceof RadioNodeList) offer(field, value);
   else unfit.set(key, value);
 }
+// What a link leaves out has its default, so only an address without settings takes the tab's cluster.
+if ([...given].length === 0) carryCluster();
 // The page opens with the answer to the usual settings.
 if (ignored || unfit.size || JSON.stringify(settings()) !== JSON.stringify(shown.settings)) change();
 // Readers of an answer often want another one, so the program loads when the page is idle; in a frame, when a reader comes near.

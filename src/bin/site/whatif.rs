@@ -98,6 +98,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
             h1 id="headline" aria-live="polite" { (answer.headline) }
             p class="lead" id="detail" { (answer.detail) }
             (settings_form(query))
+            p class="note" id="carried" hidden {}
             p class="error" role="alert" id="refused" {}
             div id="chart" tabindex="0" role="group" aria-describedby="group"
                 aria-label="Chart: arrow keys go from group to group"
@@ -202,12 +203,17 @@ fn is_advanced(parameter: &Parameter) -> bool {
 /// The maximum number of steps on a slider. A larger range gets a number field, because its steps would be
 /// too small to hit.
 const MAX_SLIDER_STEPS: usize = 20;
-/// Each of these ingester counts gets a button. Other counts can be typed in.
-const INGESTER_PRESETS: [usize; 5] = [3, 6, 10, 30, 100];
+/// Unless a question suggests others, each of these ingester counts gets a button. Other counts can be typed in.
+const INGESTER_PRESETS: [&str; 5] = ["3", "6", "10", "30", "100"];
+/// The numbers that describe a reader's own cluster. They can always be typed in.
+const CLUSTER_NUMBERS: [&str; 4] = ["ingesters", "nodes", "zones", "replication_factor"];
 
 fn parameter_field(parameter: &Parameter, value: &str) -> Markup {
     let Parameter { name, label, offered, .. } = *parameter;
     match parameter.choice {
+        AllowedValues::Number(min, max) if !offered.is_empty() && CLUSTER_NUMBERS.contains(&name) => {
+            number_field(parameter, min, max, value)
+        }
         _ if !offered.is_empty() => radio_buttons(parameter, offered, value),
         AllowedValues::OneOf(choices) => radio_buttons(parameter, choices, value),
         AllowedValues::Number(min, max) if max - min > MAX_SLIDER_STEPS => {
@@ -231,7 +237,7 @@ fn radio_buttons(parameter: &Parameter, choices: &[&str], value: &str) -> Markup
                 @for &choice in choices {
                     label {
                         input type="radio" name=(parameter.name) value=(choice) checked[choice == value];
-                        span { @if parameter.name == "zones" && choice == "0" { "none" } @else { (choice.replace('_', " ")) } }
+                        span { (choice_label(parameter, choice)) }
                     }
                 }
             }
@@ -239,17 +245,27 @@ fn radio_buttons(parameter: &Parameter, choices: &[&str], value: &str) -> Markup
     }
 }
 
+fn choice_label(parameter: &Parameter, choice: &str) -> String {
+    if parameter.name == "zones" && choice == "0" { "none".to_owned() } else { choice.replace('_', " ") }
+}
+
 fn number_field(parameter: &Parameter, min: usize, max: usize, value: &str) -> Markup {
-    let Parameter { name, label, .. } = *parameter;
-    let presets = INGESTER_PRESETS.iter().filter(|count| name == "ingesters" && (min..=max).contains(*count));
+    let Parameter { name, label, offered, .. } = *parameter;
+    let presets = if offered.is_empty() && name == "ingesters" { &INGESTER_PRESETS } else { offered };
+    let is_allowed = |preset: &&&str| preset.parse().is_ok_and(|number| (min..=max).contains(&number));
     html! {
         fieldset class="sizes" {
             legend { (label) }
-            div class="segments" {
-                @for preset in presets.map(ToString::to_string) {
-                    button type="button" value=(preset) aria-pressed=(preset == value) { (preset) }
+            div class="row" {
+                @if !presets.is_empty() {
+                    div class="segments" {
+                        @for &preset in presets.iter().filter(is_allowed) {
+                            button type="button" value=(preset) aria-pressed=(preset == value) { (choice_label(parameter, preset)) }
+                        }
+                    }
+                    span class="note" { "or" }
                 }
-                input type="number" name=(name) min=(min) max=(max) value=(value) aria-label=(label);
+                input type="number" name=(name) min=(min) max=(max) value=(value) aria-label=(label) title={ (min) " to " (max) };
             }
         }
     }

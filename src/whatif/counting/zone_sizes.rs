@@ -6,7 +6,8 @@ use crate::whatif::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
 /// The parameter for the number of zones that replicas are spread over.
 pub(crate) const ZONES: Parameter =
     Parameter::new("zones", "zones", AllowedValues::Number(0, 7), "0").with_suggestions(&["0", "2", "3"]);
-/// The parameter for the number of ingesters in each zone; an empty value means zones of equal size.
+/// The parameter for the number of ingesters in each zone; one number applies to every zone, and an empty
+/// value means zones of equal size.
 pub(crate) const ZONE_SIZES: Parameter =
     Parameter::new("zone_sizes", "ingesters in each zone", AllowedValues::Text { offers: Vec::new }, "");
 
@@ -28,6 +29,7 @@ pub(crate) fn parse_zone_sizes(query: &WhatIfQuery) -> Result<Vec<usize>, Whatif
     let size =
         |size: &str| size.trim().parse::<usize>().ok().filter(|size| (1..=ingester_count).contains(size));
     let sizes = text.split(',').map(size).collect::<Option<Vec<_>>>();
+    let sizes = sizes.map(|sizes| if sizes.len() == 1 { sizes.repeat(zone_count) } else { sizes });
     let expected = match (&query.ring, zone_count) {
         (Some(_), _) => "nothing, because the ring of the page has its own zones".to_owned(),
         (None, 0 | 1) => format!("sizes only if there are zones, and `zones` is {zone_count}"),

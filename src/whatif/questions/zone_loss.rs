@@ -20,8 +20,8 @@ pub(crate) static LOSE_A_ZONE: Question = Question {
     name: "lose-a-zone",
     title: "a zone goes down?",
     knobs: &[
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 60), "9")
-            .with_suggestions(&["3", "6", "9", "30"]),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 100), "9")
+            .with_suggestions(&["3", "6", "9", "12", "30"]),
         Parameter::new("zone_awareness", "zone awareness", AllowedValues::OneOf(&["on", "off"]), "on"),
         Parameter::new(ZONES.name, "zones", AllowedValues::Number(2, 7), "3").with_suggestions(&["2", "3"]),
         Parameter::new("more", "plus pods lost in other zones", AllowedValues::Number(0, 2), "0")
@@ -93,10 +93,9 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         is_zone_aware,
         streams_per_push: stream_count,
     };
-    let lost_targets = std::iter::once("zone:zone-0".to_owned())
-        .chain((1..=extra_lost_pods).map(|pod| format!("loki-{pod}")));
+    let lost_targets = lost_targets(&sizes, extra_lost_pods);
     // The simulator spreads ingesters evenly over zones, so it can't reproduce custom zone sizes.
-    let can_simulate = query.text_value(ZONE_SIZES.name).is_empty();
+    let can_simulate = sizes == zone_sizes::even_zone_sizes(ingester_count, cluster.zone_count);
     WhatIfAnswer {
         headline,
         detail,
@@ -110,10 +109,15 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: FAILURE_SHARE_METRICS,
         grid: None,
         unit: ChartUnit::Share,
-        link: can_simulate
-            .then(|| cluster.loss_link("A zone goes down", &lost_targets.into_iter().collect::<Vec<_>>()))
-            .flatten(),
+        link: can_simulate.then(|| cluster.loss_link("A zone goes down", &lost_targets)).flatten(),
     }
+}
+
+/// What the linked simulation kills: the first zone, and `extra_pods` pods of other zones.
+fn lost_targets(sizes: &[usize], extra_pods: usize) -> Vec<String> {
+    let other_pods = zone_sizes::assign_zones(sizes).into_iter().enumerate().filter(|(_, zone)| *zone != 0);
+    let extra_targets = other_pods.take(extra_pods).map(|(pod, _)| format!("loki-{pod}"));
+    std::iter::once("zone:zone-0".to_owned()).chain(extra_targets).collect()
 }
 
 /// Evaluates the loss of the first zone plus `requested_extra_pods` pods in other zones. Returns the chart’s

@@ -68,3 +68,25 @@ fn two_zone_ring_needs_both_zones_for_pushes_and_one_for_queries() {
         "{failed_pushes:?}"
     );
 }
+
+#[test]
+fn one_zone_size_applies_to_every_zone() {
+    let answer =
+        |sizes| query_with("lose-a-zone", &[("ingesters", "12"), ("zone_sizes", sizes)]).answer().unwrap();
+    assert_eq!(answer("4"), answer(""));
+    assert!(
+        query_with("lose-a-zone", &[("zone_sizes", "4")]).jobs().is_err(),
+        "3 zones of 4 aren't 9 ingesters"
+    );
+}
+
+#[test]
+fn the_linked_run_loses_its_extra_pods_outside_the_lost_zone() {
+    let link = query_with("lose-a-zone", &[("zones", "2"), ("more", "2")]).answer().unwrap().link.unwrap();
+    let scenario = Permalink::from_query_string(&link).unwrap().unwrap().scenario;
+    let killed = scenario.steps.iter().filter_map(|step| match &step.command {
+        crate::sim::Command::Kill { pod, .. } => Some(pod.as_str()),
+        _ => None,
+    });
+    assert_eq!(killed.collect::<Vec<_>>(), ["zone:zone-0", "loki-1", "loki-3"]);
+}
