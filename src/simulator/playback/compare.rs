@@ -1,4 +1,4 @@
-//! Starts a comparison of two runs on one clock, and derives their titles from how they differ.
+//! Starts a comparison of two runs on one clock, and derives the names of runs from how they differ.
 
 use std::sync::Arc;
 
@@ -11,6 +11,8 @@ use crate::simulator::setup::settings::{SettingChange, SettingKind, SettingValue
 
 /// The maximum number of differences that a title lists. Any others are summarized as "and N more".
 const MAX_NAMED_DIFFERENCES: usize = 2;
+/// The label of a run that the others are described against.
+const ORIGINAL: &str = "Original";
 
 impl Simulator {
     /// Runs a changed scenario next to the current run, up to the same instant.
@@ -25,7 +27,7 @@ impl Simulator {
 }
 
 /// A title for each of two runs, based on their differences: `Zone awareness on` and `Zone awareness off`.
-/// Identical runs are titled with their names.
+/// Of two identical runs, one is the original and the other its copy.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
     let [scenario_a, scenario_b] = [a, b].map(Branch::scenario);
     let [mut differences_a, mut differences_b] = [Vec::new(), Vec::new()];
@@ -40,11 +42,53 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
         if differences.len() == 1 { "Without it" } else { "Without them" }.to_owned()
     };
     match (&differences_a[..], &differences_b[..]) {
-        ([], []) => [a, b].map(|run| run.name.to_string()),
+        ([], []) => {
+            let is_a_copy = a.left.as_ref().is_some_and(|(parent, _)| *parent == b.name);
+            if is_a_copy {
+                [copy_label(a), ORIGINAL.to_owned()]
+            } else {
+                [ORIGINAL.to_owned(), copy_label(b)]
+            }
+        }
         (differences, []) => [format!("With {}", summarize(differences)), baseline_title(differences)],
         ([], differences) => [baseline_title(differences), format!("With {}", summarize(differences))],
         (only_a, only_b) => [only_a, only_b].map(|differences| capitalize(&summarize(differences))),
     }
+}
+
+/// A distinct label for each run, which says how it differs from the oldest one.
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) fn run_labels(runs: &[Branch]) -> Vec<String> {
+    let scenarios: Vec<_> = runs.iter().map(Branch::scenario).collect();
+    let Some(oldest) = scenarios.first() else { return Vec::new() };
+    let mut oldest_settings = Vec::new();
+    let mut labels = vec![String::new()];
+    for (index, (run, scenario)) in runs.iter().zip(&scenarios).enumerate().skip(1) {
+        let mut differences = Vec::new();
+        for change in setting_changes(scenario, oldest) {
+            differences.push(describe_setting(scenario, &change, &change.value));
+            let before = describe_setting(oldest, &change, &change.before);
+            if !oldest_settings.contains(&before) {
+                oldest_settings.push(before);
+            }
+        }
+        let (added, removed) = differing_steps(&scenario.steps, &oldest.steps);
+        differences.extend(added.iter().map(describe_step));
+        if added.is_empty() {
+            differences.extend(removed.iter().map(|step| format!("without {}", describe_step(step))));
+        }
+        let is_copy = differences.is_empty() || scenarios[..index].contains(scenario);
+        let label = if is_copy { copy_label(run) } else { capitalize(&summarize(&differences)) };
+        labels.push(if labels.contains(&label) { format!("{label} ({})", index + 1) } else { label });
+    }
+    labels[0] = if oldest_settings.is_empty() { ORIGINAL.to_owned() } else { summarize(&oldest_settings) };
+    labels
+}
+
+fn copy_label(run: &Branch) -> String {
+    run.left
+        .as_ref()
+        .map_or_else(|| "Copy".to_owned(), |(_, at)| format!("Copy from {}", at.format_stopwatch(0)))
 }
 
 /// The settings that differ between `a` and `b`, including those that only `b` has.
@@ -144,8 +188,23 @@ mod tests {
         let mut simulator = at_thirty_seconds("healthy-3");
         simulator.fork();
         simulator.compare(Some(0));
-        assert_eq!(current_titles(&simulator), ["run 2", "run 1"], "nothing differs yet");
+        assert_eq!(current_titles(&simulator), ["Copy from 0:30", "Original"], "nothing differs yet");
         simulator.apply_commands(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
         assert_eq!(current_titles(&simulator), ["With kill -9 loki-1 at 0:30", "Without it"]);
+    }
+
+    #[test]
+    fn runs_are_labelled_by_how_they_differ_from_the_oldest() {
+        let mut simulator = at_thirty_seconds("healthy-3");
+        let original = simulator.current().scenario();
+        simulator.fork();
+        simulator.fork();
+        assert_eq!(run_labels(simulator.branches()), ["Original", "Copy from 0:30", "Copy from 0:30 (3)"]);
+        simulator.apply_commands(vec![Command::Kill { pod: "loki-1".into(), dark: false }]).unwrap();
+        simulator.restart(settings::set(&original, "replication_factor", "1").unwrap()).unwrap();
+        assert_eq!(
+            run_labels(simulator.branches()),
+            ["Replication factor 3", "Copy from 0:30", "Kill -9 loki-1 at 0:30", "Replication factor 1"]
+        );
     }
 }

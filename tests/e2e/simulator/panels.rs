@@ -44,18 +44,18 @@ fn three_clicks_compare_an_outage_with_and_without_a_setting() {
 }
 
 #[test]
-fn log_shows_at_least_eight_lines_including_the_current_one() {
+fn log_shows_the_current_line_and_fills_its_box_with_whole_lines() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?scenario=healthy-3&t=1m", Screen::DESKTOP);
     page.wait_until("it is there", |page| page.cursor_secs() >= 60.0);
-    page.scrub_to(10.0);
     page.click("[data-testid=open-log]");
-    let position_script = "const lines = document.querySelector('[data-testid=log-lines]').getBoundingClientRect();
-        const line = document.querySelector('.lab-log-row.present')?.getBoundingClientRect();
-        return line ? [lines.height / line.height, (line.top + line.bottom - lines.top - lines.bottom) / 2 / line.height] : [0, 99]";
-    page.wait_until("the present line is in sight", |page| {
-        let [visible_lines, lines_from_center]: [f64; 2] = from_json(page.eval(position_script, &[]));
-        visible_lines >= 8.0 && lines_from_center.abs() <= visible_lines / 2.0
-    });
+    let layout_script = "const list = document.querySelector('[data-testid=log-lines]');
+        const [box, present, last] = [list, list.querySelector('.present'), list.lastElementChild].map(one => one?.getBoundingClientRect());
+        return !!present && present.top >= box.top && present.bottom <= box.bottom + 1
+            && last.bottom >= box.bottom - 4 && list.scrollWidth <= list.clientWidth";
+    for seconds in [60.0, 10.0] {
+        page.scrub_to(seconds);
+        page.wait_until("the present line is in a full box", |page| page.eval(layout_script, &[]) == true);
+    }
     page.assert_console_is_clean();
 }

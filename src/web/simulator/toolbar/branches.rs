@@ -2,8 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::base::time::Instant;
-use crate::simulator::Branch;
+use crate::simulator::playback::compare::run_labels;
 use crate::web::simulator::session::SimulatorSession;
 
 /// The state that the run selectors show.
@@ -20,8 +19,8 @@ pub(crate) fn BranchSelector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let runs = Memo::new(move |_| {
         session.edit_count.track();
-        let runs = session.with_tracked(|state| RunChoices {
-            labels: state.simulator.branches().iter().map(branch_label).collect(),
+        let runs = session.with(|state| RunChoices {
+            labels: run_labels(state.simulator.branches()),
             current_index: state.simulator.current_index(),
             compared_index: state.simulator.compared_index(),
         });
@@ -37,7 +36,14 @@ pub(crate) fn BranchSelector() -> impl IntoView {
         let index = selected_index(event);
         session.apply_change(|simulator| simulator.compare(index));
     };
+    let label_of =
+        move |pick: fn(&RunChoices) -> Option<usize>| runs.with(|runs| runs.labels.get(pick(runs)?).cloned());
+    let compared_label = move || label_of(|runs| runs.compared_index);
+    let discard_label = move || compared_label().map(|label| format!("Discard the other run, “{label}”"));
     let discard_compared = move |_| {
+        if let Some(label) = untrack(compared_label) {
+            session.announce(format!("Discarded the run “{label}”. Undo brings it back."));
+        }
         session.apply_change(|simulator| {
             if let Some(index) = simulator.compared_index() {
                 simulator.delete_branch(index);
@@ -59,33 +65,22 @@ pub(crate) fn BranchSelector() -> impl IntoView {
     let option_value = |index: Option<usize>| index.map_or(String::new(), |index| index.to_string());
     view! {
         <Show when=move || runs.with(|runs| runs.labels.len() > 1)>
-            <div class="lab-branches">
-                <label>"run "
-                    <select data-testid="run" on:change=on_run_change prop:value=move || runs.with(|runs| option_value(Some(runs.current_index)))>
-                        {move || render_options(None, Some(runs.with(|runs| runs.current_index)))}
-                    </select>
-                </label>
-                <label>"compare with "
-                    <select data-testid="compare" on:change=on_compared_change prop:value=move || runs.with(|runs| option_value(runs.compared_index))>
-                        <option value="">"nothing"</option>
-                        {move || render_options(Some(runs.with(|runs| runs.current_index)), runs.with(|runs| runs.compared_index))}
-                    </select>
-                </label>
+            <div class="lab-runs">
+                <select data-testid="run" aria-label="Run" title=move || label_of(|runs| Some(runs.current_index))
+                    on:change=on_run_change prop:value=move || runs.with(|runs| option_value(Some(runs.current_index)))>
+                    {move || render_options(None, Some(runs.with(|runs| runs.current_index)))}
+                </select>
+                <Show when=move || runs.with(|runs| runs.compared_index.is_some())><span aria-hidden="true">"vs"</span></Show>
+                <select data-testid="compare" aria-label="Compare with" title=compared_label
+                    on:change=on_compared_change prop:value=move || runs.with(|runs| option_value(runs.compared_index))>
+                    <option value="">{move || if compared_label().is_some() { "Stop comparing" } else { "Compare with…" }}</option>
+                    {move || render_options(Some(runs.with(|runs| runs.current_index)), runs.with(|runs| runs.compared_index))}
+                </select>
                 <Show when=move || runs.with(|runs| runs.compared_index.is_some())>
                     <button type="button" class="quiet" data-testid="discard" on:click=discard_compared
-                        title="Deletes the other run">"Discard it"</button>
+                        title=discard_label aria-label=discard_label>"Discard the other"</button>
                 </Show>
             </div>
         </Show>
-    }
-}
-
-/// The name of a run, with its parent run and the time at which it was branched.
-fn branch_label(branch: &Branch) -> String {
-    match &branch.left {
-        Some((parent, at)) if *at > Instant::START => {
-            format!("{}, branched from {parent} at {}", branch.name, at.format_stopwatch(3))
-        }
-        _ => branch.name.to_string(),
     }
 }

@@ -20,7 +20,7 @@ pub(super) struct ChartFrame {
     /// The current playback time, drawn as a vertical line.
     pub(super) cursor: Instant,
     pub(super) fault_times: Vec<Instant>,
-    /// The names of the current run and of the compared run. The second is empty without a comparison.
+    /// The titles of the current run and of the compared run, for an export's legend. Empty otherwise.
     pub(super) run_names: [String; 2],
 }
 

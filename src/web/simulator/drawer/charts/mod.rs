@@ -10,6 +10,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{HtmlCanvasElement, IntersectionObserver, IntersectionObserverEntry, PointerEvent};
 
 use crate::base::time::Instant;
+use crate::simulator::playback::compare::titles;
 use crate::simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
 use crate::simulator::{Branch, Series};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -24,9 +25,9 @@ pub(crate) fn Charts() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // The instant under the pointer in any chart.
     let hovered_at = RwSignal::new(None::<Instant>);
-    let compared_name = Memo::new(move |_| {
+    let run_titles = Memo::new(move |_| {
         session.edit_count.track();
-        session.with(|state| state.simulator.compared().map(|branch| branch.name.to_string())).flatten()
+        session.with(|state| compared_titles(state)).flatten()
     });
     let export_series = move |extension: &'static str| {
         let file = session.with(|state| {
@@ -50,19 +51,21 @@ pub(crate) fn Charts() -> impl IntoView {
     };
     view! {
         <section class="lab-charts" aria-label="Charts" data-testid="charts">
-            <div class="row lab-charts-head">
+            {move || run_titles.get().map(|[current, compared]| view! {
+                <p class="note">{format!("Solid: {current}. Dashed: {compared}.")}</p>
+            })}
+            <div class="lab-charts-grid">
+                {ChartSubject::ALL.into_iter().map(|subject| view! {
+                    <ChartView subject hovered_at run_titles />
+                }).collect_view()}
+            </div>
+            <div class="row lab-charts-foot">
                 <p class="note">
                     "One sample every " {sample_interval} " of virtual time. Click or drag in a chart to go there; \
                                                    ← and → move by one sample."
-                    {move || compared_name.get().map(|name| format!(" Dashed: {name}."))}
                 </p>
                 <button type="button" data-testid="charts-csv" on:click=move |_| export_series("csv")>"Save CSV"</button>
                 <button type="button" data-testid="charts-json" on:click=move |_| export_series("json")>"Save JSON"</button>
-            </div>
-            <div class="lab-charts-grid">
-                {ChartSubject::ALL.into_iter().map(|subject| view! {
-                    <ChartView subject hovered_at compared_name />
-                }).collect_view()}
             </div>
         </section>
     }
@@ -72,12 +75,12 @@ pub(crate) fn Charts() -> impl IntoView {
 fn ChartView(
     subject: ChartSubject,
     hovered_at: RwSignal<Option<Instant>>,
-    compared_name: Memo<Option<String>>,
+    run_titles: Memo<Option<[String; 2]>>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let canvas_ref = NodeRef::<Canvas>::new();
     let is_visible = RwSignal::new(false);
-    paint_while_visible(session, subject, canvas_ref, is_visible, compared_name);
+    paint_while_visible(session, subject, canvas_ref, is_visible, run_titles);
     let end_time = move || session.with(|state| simulated_until(state)).unwrap_or(Instant::START);
     let instant_at = move |event: &PointerEvent| {
         let width = canvas_ref.get_untracked().map_or(0.0, |canvas| f64::from(canvas.client_width()));
@@ -139,7 +142,7 @@ fn ChartView(
                     on:pointerleave=move |_| hovered_at.set(None)></canvas>
                 {crosshair}
             </div>
-            <ReadoutTable subject is_visible hovered_at compared_name />
+            <ReadoutTable subject is_visible hovered_at run_titles />
         </figure>
     }
 }
@@ -150,7 +153,7 @@ fn paint_while_visible(
     subject: ChartSubject,
     canvas_ref: NodeRef<Canvas>,
     is_visible: RwSignal<bool>,
-    compared_name: Memo<Option<String>>,
+    run_titles: Memo<Option<[String; 2]>>,
 ) {
     let resize_count = RwSignal::new(0_u32);
     let painter = StoredValue::new_local(None::<ChartPainter>);
@@ -162,7 +165,7 @@ fn paint_while_visible(
     Effect::new(move || {
         session.is_dark.track();
         resize_count.track();
-        compared_name.track();
+        run_titles.track();
         if !is_visible.get() {
             return;
         }
@@ -185,7 +188,7 @@ fn ReadoutTable(
     subject: ChartSubject,
     is_visible: RwSignal<bool>,
     hovered_at: RwSignal<Option<Instant>>,
-    compared_name: Memo<Option<String>>,
+    run_titles: Memo<Option<[String; 2]>>,
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // The values under the pointer, or else at the playback cursor.
@@ -209,20 +212,15 @@ fn ReadoutTable(
                     {name}
                 </th>
                 <td>{cell(false, line_index)}</td>
-                {move || compared_name.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line_index)}</td> })}
+                {move || run_titles.get().map(|_| view! { <td class="lab-chart-other">{cell(true, line_index)}</td> })}
             </tr>
         }
     });
     view! {
         <table>
             <caption>{move || readout.with(|readout| readout.caption.clone())}</caption>
-            {move || compared_name.get().map(|name| view! {
-                <thead>
-                    <tr>
-                        <td></td><th scope="col">{move || readout.with(|readout| readout.run_name.clone())}</th>
-                        <th scope="col">{name}</th>
-                    </tr>
-                </thead>
+            {move || run_titles.get().map(|[current, compared]| view! {
+                <thead><tr><td></td><th scope="col">{current}</th><th scope="col">{compared}</th></tr></thead>
             })}
             <tbody>{rows.collect_view()}</tbody>
         </table>
@@ -233,7 +231,6 @@ fn ReadoutTable(
 #[derive(Debug, Clone, PartialEq, Default)]
 struct ChartReadout {
     caption: String,
-    run_name: String,
     /// The formatted value of each line, for the current and for the compared run.
     values: [Vec<String>; 2],
 }
@@ -247,7 +244,6 @@ fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Opti
     let current = state.simulator.current();
     ChartReadout {
         caption: format!("at {}", at.format_stopwatch(3)),
-        run_name: current.name.to_string(),
         values: [
             format_values(&current.record().series),
             state
@@ -274,9 +270,12 @@ fn chart_frame(state: &SimulatorState, subject: ChartSubject, width: f64) -> Cha
         ),
         cursor: state.now(),
         fault_times: faults.map(|milestone| milestone.at).collect(),
-        run_names: [Some(current), compared]
-            .map(|branch| branch.map_or(String::new(), |branch| branch.name.to_string())),
+        run_names: Default::default(),
     }
+}
+
+fn compared_titles(state: &SimulatorState) -> Option<[String; 2]> {
+    Some(titles(state.simulator.current(), state.simulator.compared()?))
 }
 
 /// The latest time that has been simulated in the current or the compared run.
@@ -328,7 +327,8 @@ fn save_chart_image(session: SimulatorSession, subject: ChartSubject) {
     let (width, height, pixel_ratio) = EXPORT_SIZE;
     let Some(canvas) = browser::new_canvas(width, height, pixel_ratio) else { return };
     let name = session.with(|state| {
-        let frame = chart_frame(state, subject, width);
+        let run_names = compared_titles(state).unwrap_or_default();
+        let frame = ChartFrame { run_names, ..chart_frame(state, subject, width) };
         ChartPainter::new(&surface::theme_colours()).paint(
             canvas.clone(),
             &frame,

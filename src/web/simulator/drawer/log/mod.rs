@@ -1,4 +1,4 @@
-//! The log panel, for all nodes or one. The list is virtualized: only visible lines are in the DOM.
+//! The log panel, for all nodes or one. Only the lines near the visible ones are in the DOM.
 
 mod details;
 mod row;
@@ -10,11 +10,10 @@ use details::LogLineDetails;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use row::{LogRow, LogRowData};
-use scroller::{LogScroller, TOUCH_LINE_HEIGHT};
+use scroller::LogScroller;
 
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
-use crate::draw::table::RowWindow;
 use crate::simulator::run::log_store::{LogFilter, LogView, StoredLogLine};
 use crate::web::browser;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -38,7 +37,7 @@ pub(crate) struct LogPanelState {
     min_level: RwSignal<Option<Level>>,
     pod_filter: RwSignal<PodFilter>,
     search_text: RwSignal<String>,
-    /// Whether the list scrolls to keep the line at the simulation's current time in the middle.
+    /// Whether the list scrolls to keep the line at the simulation's current time in view.
     auto_scroll: RwSignal<bool>,
     /// The selected line, with its sequence number.
     selected_line: RwSignal<Option<(u64, StoredLogLine)>>,
@@ -108,16 +107,13 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     let extent = Memo::new(move |_| log_extent(session, &filter.get()));
     let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching_count));
     let scroller = LogScroller::new();
-    let LogScroller { list_ref, viewport, line_height, .. } = scroller;
-    let row_window = Memo::new(move |_| {
-        let (top, viewport_height) = viewport.get();
-        RowWindow::for_scroll(matching_count.get(), top, viewport_height, line_height)
-    });
+    let list_ref = scroller.list_ref;
+    let row_window = Memo::new(move |_| scroller.window(matching_count.get()));
     let rows = Memo::new(move |_| {
         let (row_window, filter) = (row_window.get(), filter.get());
         let rows = session.with_tracked(|state| {
             let view = filtered_log(state, &filter);
-            (row_window.first..row_window.end)
+            row_window
                 .filter_map(|row| {
                     let (sequence_number, line) = (view.sequence_number(row)?, view.line(row)?);
                     Some(LogRowData { sequence_number, search_text: filter.text.clone(), line: line.clone() })
@@ -130,10 +126,10 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     Effect::new(move || {
         let extent = extent.get();
         if list_ref.get().is_some() && auto_scroll.get() {
-            scroller.scroll_to_row(scroller.centred_top_row(extent));
+            scroller.follow(extent);
         }
     });
-    let on_scroll = move |_| scroller.on_scroll(extent, auto_scroll);
+    let on_scroll = move |_| scroller.on_scroll(extent.get_untracked(), auto_scroll);
     let list = LogList { session, state, filter, extent, scroller };
     let now = Memo::new(move |_| extent.with(|extent| extent.now));
     let current_line = Memo::new(move |_| extent.with(|extent| extent.current_line));
@@ -146,20 +142,14 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
         <div class="lab-log" data-testid="log">
             <LogToolbar state node_names filter extent />
             <div class="lab-log-body">
-                <div class="lab-log-lines mono" class:fingers=line_height == TOUCH_LINE_HEIGHT node_ref=list_ref tabindex="0"
+                <div class="lab-log-lines mono" node_ref=list_ref tabindex="0"
                     role="listbox" aria-label="Log lines; press Enter to go to the time of the selected one"
                     aria-activedescendant=selected_id
                     on:scroll=on_scroll on:keydown=move |event| list.on_key_down(&event) data-testid="log-lines">
-                    <div class="lab-log-space" role="presentation"
-                        style:height=move || format!("{}px", matching_count.get() as f64 * line_height + viewport.get().1 / 2.0)>
-                        <div role="presentation"
-                            style:transform=move || format!("translateY({}px)", row_window.get().first as f64 * line_height)>
-                            <For each=move || rows.get() key=LogRowData::key children=move |row| view! {
-                                <LogRow row node_names now current_line is_single_pod selected_line
-                                    on_click=Callback::new(move |(sequence_number, line)| list.go_to_line(sequence_number, line)) />
-                            } />
-                        </div>
-                    </div>
+                    <For each=move || rows.get() key=LogRowData::key children=move |row| view! {
+                        <LogRow row node_names now current_line is_single_pod selected_line
+                            on_click=Callback::new(move |(sequence_number, line)| list.go_to_line(sequence_number, line)) />
+                    } />
                 </div>
                 <Show when=move || matching_count.get() == 0>
                     <p class="note">{move || if extent.with(|extent| extent.total_count) == 0 {
@@ -213,7 +203,7 @@ impl LogList {
         });
         let Some(Some((row, sequence_number, line))) = target else { return };
         self.select(sequence_number, line);
-        self.scroller.reveal_row(row as f64);
+        self.scroller.reveal(row, sequence_number);
     }
 
     fn on_key_down(self, event: &KeyboardEvent) {
@@ -228,7 +218,7 @@ impl LogList {
             "End" => self.state.auto_scroll.set(true),
             "Home" => {
                 self.state.auto_scroll.set(false);
-                self.scroller.scroll_to_row(0.0);
+                self.scroller.scroll_to_top();
             }
             "PageUp" | "PageDown" => {
                 // Let the browser scroll the list, and keep the global shortcut from seeking.
@@ -242,7 +232,7 @@ impl LogList {
     }
 }
 
-/// The filters in one row, with buttons to copy and save.
+/// The filters, with buttons to copy and save.
 #[component]
 fn LogToolbar(
     state: LogPanelState,
@@ -288,7 +278,7 @@ fn LogToolbar(
     };
     let download = move |_| browser::download("ringside.log", &export_text(usize::MAX), "text/plain");
     view! {
-        <div class="lab-bar">
+        <div class="lab-log-bar">
             <input type="search" data-testid="log-search" aria-label="Text in a line" placeholder="Search"
                 prop:value=move || search_text.get() on:input=move |event| search(event_target_value(&event)) />
             <select data-testid="log-level" aria-label="Level" on:change=on_level_change
@@ -309,7 +299,7 @@ fn LogToolbar(
                     <option value=index.to_string() selected=move || pod_filter.get() == PodFilter::Pod(index)>{name}</option>
                 }).collect_view()}
             </select>
-            <button type="button" class="chip" data-testid="log-follow" title="Keeps the present line in the middle"
+            <button type="button" class="chip" data-testid="log-follow" title="Keeps the present line in view"
                 aria-pressed=move || auto_scroll.get().to_string()
                 on:click=move |_| auto_scroll.update(|auto_scroll| *auto_scroll = !*auto_scroll)>"Follow"</button>
             <button type="button" data-testid="log-copy" on:click=copy>"Copy"</button>

@@ -1,82 +1,136 @@
 //! The scroll position of the log's list of lines.
+//!
+//! Lines wrap, so their heights are unknown until they are rendered. The list therefore holds a window of
+//! consecutive lines, which slides when the user scrolls close to one of its ends.
+
+use std::ops::Range;
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use web_sys::Element;
 
 use super::LogExtent;
-use crate::web::browser;
 
-/// The height of a log line in pixels. Both heights must match the style sheet.
-const LINE_HEIGHT: f64 = 26.0;
-/// The height of a log line on a touch screen, in pixels.
-pub(super) const TOUCH_LINE_HEIGHT: f64 = 40.0;
+/// The number of lines in the DOM.
+const WINDOW_ROWS: usize = 120;
+/// How far the window slides at a time. Less than half of it, so that its middle line stays in the DOM.
+const SLIDE_ROWS: usize = 40;
+/// The window slides when one of its ends is this close to the visible area, in pixels.
+const SLIDE_MARGIN: i32 = 200;
 
 #[derive(Clone, Copy)]
 pub(super) struct LogScroller {
     pub(super) list_ref: NodeRef<Div>,
-    /// The scroll offset and the height of the list's visible area, in pixels.
-    pub(super) viewport: RwSignal<(f64, f64)>,
-    pub(super) line_height: f64,
+    first_row: RwSignal<usize>,
     /// The last scroll position and content height.
     last_scroll: StoredValue<(i32, i32)>,
 }
 
 impl LogScroller {
     pub(super) fn new() -> Self {
-        Self {
-            list_ref: NodeRef::new(),
-            viewport: RwSignal::new((0.0, 480.0)),
-            line_height: if browser::matches_media("(pointer: coarse)") {
-                TOUCH_LINE_HEIGHT
-            } else {
-                LINE_HEIGHT
-            },
-            last_scroll: StoredValue::new((0, 0)),
-        }
+        Self { list_ref: NodeRef::new(), first_row: RwSignal::new(0), last_scroll: StoredValue::new((0, 0)) }
     }
 
-    /// Scrolls so that `row` is at the top of the list.
-    pub(super) fn scroll_to_row(self, row: f64) {
-        request_animation_frame(move || {
-            let Some(element) = self.list_ref.try_get_untracked().flatten() else { return };
-            element.set_scroll_top((row * self.line_height) as i32);
-            self.last_scroll.set_value((element.scroll_top(), element.scroll_height()));
-            self.viewport.set((f64::from(element.scroll_top()), f64::from(element.client_height())));
+    /// The rows to render, out of `row_count`.
+    pub(super) fn window(self, row_count: usize) -> Range<usize> {
+        let first = self.first_row.get().min(last_start(row_count));
+        first..row_count.min(first + WINDOW_ROWS)
+    }
+
+    /// Puts the current line in the middle. The log's last line stays at the bottom.
+    pub(super) fn follow(self, extent: LogExtent) {
+        self.move_window(
+            extent.next_row.saturating_sub(WINDOW_ROWS / 2).min(last_start(extent.matching_count)),
+        );
+        self.scroll_after_render(move |list| {
+            let line = extent.current_line.and_then(|number| find_line(list, number));
+            line.map_or(0.0, |line| {
+                let span = span_in(list, &line);
+                (span.start + span.end - f64::from(list.client_height())) / 2.0
+            })
         });
     }
 
-    /// Scrolls just far enough to show `row`.
-    pub(super) fn reveal_row(self, row: f64) {
-        let (top, viewport_height) = self.viewport.get_untracked();
-        if row * self.line_height < top {
-            self.scroll_to_row(row);
-        } else if (row + 1.0) * self.line_height > top + viewport_height {
-            self.scroll_to_row((row + 1.0 - self.visible_row_count()).ceil());
+    pub(super) fn scroll_to_top(self) {
+        self.move_window(0);
+        self.scroll_after_render(|_| 0.0);
+    }
+
+    /// Scrolls just far enough to show the line with this sequence number, which is in `row`.
+    pub(super) fn reveal(self, row: usize, sequence_number: u64) {
+        let first = self.first_row.get_untracked();
+        if !(first..first + WINDOW_ROWS).contains(&row) {
+            self.move_window(row.saturating_sub(WINDOW_ROWS / 2));
         }
+        self.scroll_after_render(move |list| {
+            let top = f64::from(list.scroll_top());
+            find_line(list, sequence_number).map_or(top, |line| {
+                let span = span_in(list, &line);
+                top.max(span.end - f64::from(list.client_height())).min(span.start)
+            })
+        });
     }
 
-    /// The top row when the current line is centred. The list has padding below its last line to allow that.
-    pub(super) fn centred_top_row(self, extent: LogExtent) -> f64 {
-        (extent.next_row as f64 - (self.visible_row_count() + 1.0) / 2.0).max(0.0)
-    }
-
-    /// Turns `auto_scroll` off when the user scrolls away from the current line, and on when they return.
-    pub(super) fn on_scroll(self, extent: Memo<LogExtent>, auto_scroll: RwSignal<bool>) {
-        let Some(element) = self.list_ref.get_untracked() else { return };
-        let (top, content_height) = (element.scroll_top(), element.scroll_height());
+    /// Turns `auto_scroll` off when the user scrolls, and on when they reach the end of a log that is being
+    /// written.
+    pub(super) fn on_scroll(self, extent: LogExtent, auto_scroll: RwSignal<bool>) {
+        let Some(list) = self.list_ref.get_untracked() else { return };
+        let (top, content_height) = (list.scroll_top(), list.scroll_height());
         let (last_top, last_height) = self.last_scroll.get_value();
         self.last_scroll.set_value((top, content_height));
-        self.viewport.set((f64::from(top), f64::from(element.client_height())));
-        // If the content's height is unchanged, the user has scrolled.
-        if content_height == last_height && (top - last_top).abs() > 1 {
-            let centred_top = self.centred_top_row(extent.get_untracked()) * self.line_height;
-            auto_scroll.set((f64::from(top) - centred_top).abs() < 2.0 * self.line_height);
+        // The position also changes when lines come or go.
+        if content_height != last_height || top == last_top {
+            return;
+        }
+        let window = untrack(|| self.window(extent.matching_count));
+        let space_below = content_height - top - list.client_height();
+        let has_last_line = window.end == extent.matching_count;
+        auto_scroll.set(has_last_line && space_below <= 1 && extent.next_row == extent.matching_count);
+        if top < SLIDE_MARGIN && window.start > 0 {
+            self.slide(&list, window.start.saturating_sub(SLIDE_ROWS));
+        } else if space_below < SLIDE_MARGIN && !has_last_line {
+            self.slide(&list, (window.start + SLIDE_ROWS).min(last_start(extent.matching_count)));
         }
     }
 
-    fn visible_row_count(self) -> f64 {
-        self.list_ref
-            .get_untracked()
-            .map_or(1.0, |element| f64::from(element.client_height()) / self.line_height)
+    /// Moves the window without moving the lines on the screen.
+    fn slide(self, list: &Element, first_row: usize) {
+        let Ok(Some(anchor)) = list.query_selector(&format!(":scope > :nth-child({})", WINDOW_ROWS / 2))
+        else {
+            return;
+        };
+        let offset = span_in(list, &anchor).start - f64::from(list.scroll_top());
+        self.move_window(first_row);
+        self.scroll_after_render(move |list| span_in(list, &anchor).start - offset);
     }
+
+    fn move_window(self, first_row: usize) {
+        if self.first_row.get_untracked() != first_row {
+            self.first_row.set(first_row);
+        }
+    }
+
+    fn scroll_after_render(self, position: impl FnOnce(&Element) -> f64 + 'static) {
+        request_animation_frame(move || {
+            let Some(list) = self.list_ref.try_get_untracked().flatten() else { return };
+            list.set_scroll_top(position(&list).round() as i32);
+            self.last_scroll.set_value((list.scroll_top(), list.scroll_height()));
+        });
+    }
+}
+
+/// The first row of the window that ends with the last line. A later one would drift as new lines arrive.
+fn last_start(row_count: usize) -> usize {
+    row_count.saturating_sub(WINDOW_ROWS)
+}
+
+fn find_line(list: &Element, sequence_number: u64) -> Option<Element> {
+    list.query_selector(&format!("#lab-line-{sequence_number}")).ok().flatten()
+}
+
+/// The top and bottom of a line, measured from the top of the list's content.
+fn span_in(list: &Element, line: &Element) -> Range<f64> {
+    let content_top = list.get_bounding_client_rect().top() - f64::from(list.scroll_top());
+    let bounds = line.get_bounding_client_rect();
+    bounds.top() - content_top..bounds.bottom() - content_top
 }
