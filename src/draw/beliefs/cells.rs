@@ -1,21 +1,23 @@
-//! Draws the cells of the belief matrix when they are large enough for shapes, symbols and sometimes text.
+//! Draws the cells of the belief matrix when they are large enough for shapes and text.
 
 use super::BeliefMatrix;
-use super::tints::{TINT_COUNT, cell_tints, is_highlighted, tint_for_index};
+use super::tints::{TINT_COUNT, cell_tints, dominant_tint, is_highlighted, tint_for_index};
+use super::words::{Spellings, member_spellings, ring_spellings};
 use crate::draw::cluster::node_status;
-use crate::draw::geometry::Point;
+use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::BeliefCell;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::{Belief, Snapshot};
-use crate::draw::state_style;
-use crate::draw::text_width::CHAR_WIDTH;
+use crate::draw::text_width::{CHAR_WIDTH, text_width};
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::DisplayedState;
-use crate::sim::member_state_label;
 
-/// Minimum width and height of a cell that shows state names instead of symbols.
-const MIN_SIZE_FOR_TEXT: (f64, f64) = (88.0, 34.0);
+/// The font sizes for the words in a cell, in the order in which they are tried.
+const FONT_SIZES: [f64; 3] = [12.0, 11.0, 10.0];
+const LINE_HEIGHT: f64 = 14.0;
+/// The space between two cells.
+const CELL_GAP: f64 = 1.5;
 /// The maximum number of wrong cells that get an outline when the matrix is painted pixel by pixel.
 const MAX_OUTLINED_CELLS: usize = 2_500;
 /// Cells narrower than this get no outline.
@@ -37,8 +39,6 @@ impl BeliefMatrix {
             scene.layer_at(first_overlay_layer + index).with_opacity(overlay_opacity);
         }
         let diagonal_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
-        let halo_layer = scene.add_layers([Role::Surface].into_iter(), Style::Stroke(4.0));
-        let outline_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(2.0));
         let hatch_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
         scene.layer_at(hatch_layer).with_opacity(0.5);
         let node_count = self.grid.node_count;
@@ -53,29 +53,25 @@ impl BeliefMatrix {
                 (0..node_count).zip(row.iter().zip(beliefs.true_states()))
             {
                 let (origin, size) = self.cell_bounds(BeliefCell { observer, subject });
-                let (width, height) = (size.width - 1.5, size.height - 1.5);
-                let rect = CellRect { origin, width, height };
+                let size = Size { width: size.width - CELL_GAP, height: size.height - CELL_GAP };
                 let tints = cell_tints(belief, true_state);
-                for (tint_index, half) in
-                    tints.into_iter().zip([rect.upper_triangle(0.0), rect.lower_triangle(0.0)])
-                {
-                    scene.layer_at(first_base_layer + usize::from(tint_index)).outline(half);
-                    if tint_for_index(tint_index).0[1].1 > 0.0 {
-                        scene.layer_at(first_overlay_layer + usize::from(tint_index)).outline(half);
-                    }
+                let tint_index = dominant_tint(tints);
+                scene.layer_at(first_base_layer + usize::from(tint_index)).rect(
+                    origin,
+                    size.width,
+                    size.height,
+                );
+                if tint_for_index(tint_index).0[1].1 > 0.0 {
+                    scene.layer_at(first_overlay_layer + usize::from(tint_index)).rect(
+                        origin,
+                        size.width,
+                        size.height,
+                    );
                 }
                 if observer == Some(subject) {
-                    scene.layer_at(diagonal_layer).rect(origin, width, height);
+                    scene.layer_at(diagonal_layer).rect(origin, size.width, size.height);
                 }
-                for (tint_index, half) in
-                    tints.into_iter().zip([rect.upper_triangle(2.0), rect.lower_triangle(2.0)])
-                {
-                    if is_highlighted(tint_index) {
-                        scene.layer_at(halo_layer).outline(half);
-                        scene.layer_at(outline_layer).outline(half);
-                    }
-                }
-                self.label_cell(belief, tints, &rect, scene);
+                label_cell(cell_lines(belief, tints, !beliefs.only_newest), origin, size, scene);
             }
         }
     }
@@ -144,86 +140,79 @@ impl BeliefMatrix {
             scene.add_label(middle, Role::InkSoft, Anchor::Middle, format_args!("{text}")).halo = true;
         }
     }
-
-    fn label_cell(&self, belief: Belief, tints: [u8; 2], rect: &CellRect, scene: &mut Scene) {
-        let CellRect { origin, width, height } = *rect;
-        let has_room_for_text = width >= MIN_SIZE_FOR_TEXT.0 && height >= MIN_SIZE_FOR_TEXT.1;
-        let text_role = |tint_index: u8| if is_highlighted(tint_index) { Role::Surface } else { Role::Ink };
-        if has_room_for_text {
-            let ring_text = belief.ring.map_or("not there", DisplayedState::name);
-            let member_text = belief.member.map_or("unknown", member_state_label);
-            let ring_text_pos = Point::new(origin.x + 6.0, origin.y + 11.0);
-            let member_text_pos = Point::new(origin.x + width - 6.0, origin.y + height - 11.0);
-            let label = scene.add_label(
-                ring_text_pos,
-                text_role(tints[0]),
-                Anchor::Start,
-                format_args!("{ring_text}"),
-            );
-            (label.size, label.strong) = (11.0, is_highlighted(tints[0]));
-            let label = scene.add_label(
-                member_text_pos,
-                text_role(tints[1]),
-                Anchor::End,
-                format_args!("{member_text}"),
-            );
-            (label.size, label.strong) = (11.0, is_highlighted(tints[1]));
-            return;
-        }
-        let font_size = (width.min(height) * 0.36).clamp(6.0, 12.0);
-        let mut draw_symbol = |position: Point, tint_index: u8, text: &str| {
-            let label =
-                scene.add_label(position, text_role(tint_index), Anchor::Middle, format_args!("{text}"));
-            (label.size, label.strong) = (font_size, is_highlighted(tint_index));
-        };
-        if let Some(state) = belief.ring
-            && (state != DisplayedState::ACTIVE || is_highlighted(tints[0]))
-        {
-            draw_symbol(
-                Point::new(origin.x + width * 0.28, origin.y + height * 0.3),
-                tints[0],
-                state_style::state_symbol(state),
-            );
-        }
-        let member_symbol = match belief.member {
-            Some(MemberState::Suspect) => "?",
-            Some(MemberState::Dead) => "✕",
-            Some(MemberState::Left) => "‒",
-            Some(MemberState::Alive) if is_highlighted(tints[1]) => "●",
-            Some(MemberState::Alive) | None => return,
-        };
-        draw_symbol(Point::new(origin.x + width * 0.73, origin.y + height * 0.72), tints[1], member_symbol);
-    }
 }
 
-/// The position and size of a cell on the canvas.
+/// A line of text in a cell.
 #[derive(Clone, Copy)]
-struct CellRect {
-    origin: Point,
-    width: f64,
-    height: f64,
+struct CellLine {
+    spellings: Spellings,
+    is_wrong: bool,
+    /// Whether the line says that all is well. Such a line is left out rather than abbreviated.
+    is_usual: bool,
 }
 
-impl CellRect {
-    /// The upper left triangle, inset by `inset` on all sides.
-    fn upper_triangle(&self, inset: f64) -> [Point; 3] {
-        let (x, y) = (self.origin.x + inset, self.origin.y + inset);
-        let diagonal_inset = inset * 2.4;
-        [
-            Point::new(x, y),
-            Point::new(self.origin.x + self.width - diagonal_inset, y),
-            Point::new(x, self.origin.y + self.height - diagonal_inset),
-        ]
+/// What the ring says, and what memberlist says unless that is a correct "alive".
+fn cell_lines(belief: Belief, tints: [u8; 2], knows_members: bool) -> [Option<CellLine>; 2] {
+    let [is_ring_wrong, is_member_wrong] = tints.map(is_highlighted);
+    let member_line =
+        CellLine { spellings: member_spellings(belief.member), is_wrong: is_member_wrong, is_usual: false };
+    if knows_members && belief.ring.is_none() && belief.member.is_none() {
+        return [Some(CellLine { is_wrong: is_ring_wrong || is_member_wrong, ..member_line }), None];
+    }
+    let is_usual = !is_ring_wrong && matches!(belief.ring, None | Some(DisplayedState::ACTIVE));
+    let ring_line = CellLine { spellings: ring_spellings(belief.ring), is_wrong: is_ring_wrong, is_usual };
+    let is_member_notable = knows_members && (is_member_wrong || belief.member != Some(MemberState::Alive));
+    [Some(ring_line), is_member_notable.then_some(member_line)]
+}
+
+fn label_cell(mut lines: [Option<CellLine>; 2], origin: Point, size: Size, scene: &mut Scene) {
+    let role = if lines.iter().flatten().any(|line| line.is_wrong) { Role::Surface } else { Role::Ink };
+    if let [Some(ring), Some(member)] = lines
+        && size.height < 2.0 * LINE_HEIGHT
+    {
+        let prefers_member = ring.is_usual || member.is_wrong && !ring.is_wrong;
+        lines = [Some(if prefers_member { member } else { ring }), None];
+    }
+    let fitted = lines.map(|line| fit_line(line?, size.width - 2.0));
+    let line_count = fitted.iter().flatten().count() as f64;
+    let first_y = origin.y + (size.height - (line_count - 1.0) * LINE_HEIGHT) / 2.0;
+    for (index, (text, font_size)) in (0_u8..).zip(fitted.into_iter().flatten()) {
+        let position = Point::new(origin.x + size.width / 2.0, first_y + f64::from(index) * LINE_HEIGHT);
+        scene.add_label(position, role, Anchor::Middle, format_args!("{text}")).size = font_size;
+    }
+}
+
+/// The longest spelling that fits into `width`, with its font size.
+fn fit_line(line: CellLine, width: f64) -> Option<(&'static str, f64)> {
+    let spellings = &line.spellings[..if line.is_usual { 1 } else { line.spellings.len() }];
+    let mut candidates = spellings.iter().flat_map(|text| FONT_SIZES.map(|font_size| (*text, font_size)));
+    candidates.find(|(text, font_size)| text_width(text, *font_size, false) <= width)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::draw::interaction::Interaction;
+    use crate::draw::tests::fixtures::{healthy_cluster, kill};
+
+    fn texts(node_count: u32) -> Vec<String> {
+        let mut snapshot = healthy_cluster(node_count, 1);
+        kill(&mut snapshot, 1);
+        snapshot.beliefs.row_mut(2)[3] = Belief::default();
+        let (mut scene, size) = (Scene::default(), Size { width: 580.0, height: 580.0 });
+        BeliefMatrix::new().paint(&snapshot, &Interaction::default(), size, &mut scene);
+        scene.labels().map(|(_, text)| text.to_owned()).collect()
     }
 
-    /// The lower right triangle, inset by `inset` on all sides.
-    fn lower_triangle(&self, inset: f64) -> [Point; 3] {
-        let (right, bottom) = (self.origin.x + self.width - inset, self.origin.y + self.height - inset);
-        let diagonal_inset = inset * 2.4;
-        [
-            Point::new(right, bottom),
-            Point::new(self.origin.x + diagonal_inset, bottom),
-            Point::new(right, self.origin.y + diagonal_inset),
-        ]
+    #[test]
+    fn cells_have_whole_words_where_they_fit_and_abbreviations_elsewhere() {
+        for (node_count, expected) in
+            [(6, &["ACTIVE", "UNHEALTHY", "suspect", "not heard of"][..]), (24, &["U", "–"]), (300, &[])]
+        {
+            let texts = texts(node_count);
+            for word in expected.iter().chain(&["Who believes", "About which node"]) {
+                assert!(texts.iter().any(|text| text == word), "{word} with {node_count} nodes: {texts:?}");
+            }
+        }
     }
 }

@@ -1,11 +1,12 @@
 //! The belief matrix: a table of what each node believes about every other node. Rows are observers, columns
-//! are subjects, and the top row is the true state. The upper left half of a cell shows the ring, the lower
-//! right half memberlist. Correct beliefs have muted colours, and wrong ones are highlighted.
+//! are subjects, and the top row is the true state. A cell says what the ring shows and, below
+//! it, anything unusual in memberlist. Correct beliefs have muted colours, and wrong ones are highlighted.
 
 mod cells;
 mod pixels;
 mod sentences;
 mod tints;
+mod words;
 
 pub use sentences::{describe_cell, describe_wrong_beliefs};
 
@@ -25,6 +26,10 @@ const MIN_SIZE_FOR_SHAPES: f64 = 14.0;
 const MAX_CELL_WIDTH: f64 = 118.0;
 const MAX_CELL_HEIGHT: f64 = 54.0;
 const MARGIN: f64 = 6.0;
+/// The space for an axis title, above and to the left of the node names.
+const TITLE_SPACE: f64 = 18.0;
+/// A canvas with a shorter side needs all its space for the cells.
+const MIN_SIDE_FOR_TITLES: f64 = 200.0;
 /// The top row shows the true state, so it stays visible even when the other rows are tiny.
 const MIN_TOP_ROW_HEIGHT: f64 = 9.0;
 
@@ -54,6 +59,8 @@ struct Grid {
     row_count: u32,
     /// The upper left corner of the top row.
     origin: Point,
+    /// The upper left corner of the node names.
+    names_origin: Point,
     cell_width: f64,
     cell_height: f64,
     top_row_height: f64,
@@ -72,7 +79,10 @@ impl BeliefMatrix {
         let node_count = snapshot.beliefs.node_count().min(snapshot.nodes.len());
         let row_count = snapshot.beliefs.observer_count().min(node_count);
         let label_lengths = (self.labels.max_len(), snapshot.beliefs.top_row_label().len());
-        self.grid = Grid::fit((row_count as u32, node_count as u32), label_lengths, size, scene.pixel_ratio);
+        let has_titles = size.width.min(size.height) >= MIN_SIDE_FOR_TITLES;
+        let inset = if has_titles { TITLE_SPACE } else { 0.0 };
+        self.grid =
+            Grid::fit((row_count as u32, node_count as u32), label_lengths, size, inset, scene.pixel_ratio);
         if node_count == 0 {
             scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
             return;
@@ -86,6 +96,19 @@ impl BeliefMatrix {
         }
         self.paint_highlights(snapshot, interaction, scene);
         self.paint_names(snapshot, interaction, size, scene);
+        if has_titles {
+            self.paint_axis_titles(scene);
+        }
+    }
+
+    fn paint_axis_titles(&self, scene: &mut Scene) {
+        let grid = self.grid;
+        let above =
+            Point::new(grid.origin.x + grid.total_width() / 2.0, grid.names_origin.y - TITLE_SPACE / 2.0);
+        scene.add_label(above, Role::InkSoft, Anchor::Middle, format_args!("About which node"));
+        let beside =
+            Point::new(grid.names_origin.x - TITLE_SPACE / 2.0, grid.origin.y.midpoint(grid.bottom()));
+        scene.add_label(beside, Role::InkSoft, Anchor::Middle, format_args!("Who believes")).upwards = true;
     }
 
     /// The cell at a point, as last painted.
@@ -214,15 +237,18 @@ impl BeliefMatrix {
 
 impl Grid {
     /// Lays out a grid with room for the labels. `max_name_len` and `top_label_len` are in characters.
+    /// `inset` is kept free at the top and on the left.
     fn fit(
         (row_count, node_count): (u32, u32),
         (max_name_len, top_label_len): (usize, usize),
         size: Size,
+        inset: f64,
         pixel_ratio: f64,
     ) -> Self {
         if node_count == 0 {
             return Self::default();
         }
+        let size = Size { width: size.width - inset, height: size.height - inset };
         // A grid with far fewer observers than nodes is flat: its rows are as tall as possible, whatever that
         // does to the cells' aspect ratio.
         let is_flat = row_count * 3 < node_count;
@@ -273,14 +299,14 @@ impl Grid {
         // Aligned to screen pixels, so that images and shapes match.
         let snap_to_pixel = |length: f64| (length * pixel_ratio).round() / pixel_ratio;
         // Centre the grid together with its labels, slightly above the middle of the canvas.
-        let x = left_margin
-            + (centered_start(size.width, total_size.0, left_margin) - left_margin).min(size.width);
-        let y = top_margin
-            + ((centered_start(size.height, total_size.1, top_margin) - top_margin) * 0.6).max(0.0);
+        let x = inset + centered_start(size.width, total_size.0, left_margin);
+        let y =
+            inset + top_margin + (centered_start(size.height, total_size.1, top_margin) - top_margin) * 0.6;
         Self {
             node_count,
             row_count,
             origin: Point::new(snap_to_pixel(x), snap_to_pixel(y)),
+            names_origin: Point::new(x - left_margin, y - top_margin),
             cell_width: width,
             cell_height: height,
             top_row_height: snap_to_pixel(top_row_height),

@@ -2,13 +2,13 @@
 //! takes priority.
 
 use super::BeliefMatrix;
-use super::tints::{BACKGROUND, HATCH, TINT_COUNT, cell_tints, is_highlighted, tint_for_index};
+use super::tints::{
+    BACKGROUND, HATCH, TINT_COUNT, cell_tints, dominant_tint, is_highlighted, tint_for_index,
+};
 use crate::draw::geometry::Point;
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::{Belief, Snapshot};
 
-/// Cells of at least this many screen pixels have two halves; smaller ones have a single colour.
-const MIN_SIZE_FOR_HALVES: f64 = 3.0;
 /// Cells of at least this many screen pixels are separated by a gap.
 const MIN_SIZE_FOR_GAP: f64 = 5.0;
 /// The tolerance for floating-point error when a position is rounded down to a row or column index.
@@ -106,22 +106,13 @@ impl BeliefMatrix {
 
     /// Draws one line of pixels. `y_fraction` is its vertical position within the cells, from 0 to 1.
     fn draw_pixel_line(&self, line: &mut [u8], cell_width: f64, y_fraction: f64, cell_height: f64) {
-        let single_tint = |[ring_tint, member_tint]: [u8; 2]| {
-            if is_highlighted(member_tint) && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
-        };
         if cell_width < 1.0 {
             let last_subject = self.row_tints.len() - 1;
             for (pixel, span) in line.iter_mut().zip(self.first_subjects.windows(2)) {
                 let first_subject = (span[0] as usize).min(last_subject);
                 let covered_tints = &self.row_tints
                     [first_subject..(span[1] as usize).clamp(first_subject + 1, last_subject + 1)];
-                *pixel = covered_tints.iter().map(|&tints| single_tint(tints)).max().unwrap_or(BACKGROUND);
-            }
-            return;
-        }
-        if cell_width < MIN_SIZE_FOR_HALVES {
-            for (pixel, &(subject, _)) in line.iter_mut().zip(&self.pixel_columns) {
-                *pixel = single_tint(self.row_tints[subject as usize]);
+                *pixel = covered_tints.iter().map(|&tints| dominant_tint(tints)).max().unwrap_or(BACKGROUND);
             }
             return;
         }
@@ -133,9 +124,7 @@ impl BeliefMatrix {
             if x_fraction > 1.0 - gap_fraction {
                 continue;
             }
-            let [ring_tint, member_tint] = self.row_tints[subject as usize];
-            *pixel =
-                if x_fraction + (y_fraction as f32) < 1.0 - gap_fraction { ring_tint } else { member_tint };
+            *pixel = dominant_tint(self.row_tints[subject as usize]);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The colour table for the two halves of a cell, used both when cells are drawn as shapes and when they are
+//! The colour table for the cells, used both when cells are drawn as shapes and when they are
 //! painted pixel by pixel. Correct beliefs are muted, and wrong ones are highlighted.
 
 use crate::draw::palette::{Role, Tint};
@@ -29,7 +29,12 @@ pub(super) const fn is_highlighted(tint_index: u8) -> bool {
     tint_index >= HIGHLIGHT_RING_BASE
 }
 
-/// The tint indices of a cell's two halves: ring, memberlist.
+/// The tint of a whole cell: that of the ring, unless only memberlist is wrong.
+pub(super) const fn dominant_tint([ring_tint, member_tint]: [u8; 2]) -> u8 {
+    if is_highlighted(member_tint) && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
+}
+
+/// The tint indices of a belief's two parts: ring, memberlist.
 pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
     // A higher rank is a more important state, which wins if several cells share a pixel.
     let ring_rank = match belief.ring {
@@ -111,6 +116,8 @@ const fn muted_colour(role: Role) -> (Role, f64) {
 const fn highlighted_tint(role: Role) -> Tint {
     match role {
         Role::Line => Tint([(Role::Surface, 1.0), (Role::Ink, 0.7)]),
+        // Wrongly believing that a node is fine must not look healthy.
+        Role::Good => Tint([(Role::Warn, 1.0), (Role::Ink, 0.15)]),
         other => Tint([(other, 1.0), (Role::Ink, 0.15)]),
     }
 }
