@@ -8,7 +8,9 @@ use super::Figure;
 use crate::base::text::format_list;
 use crate::base::time::Instant;
 use crate::draw::ring::IngesterView;
+use crate::loki::service::Availability;
 use crate::sim::JournalEvent;
+use crate::simulator::health::status::{Cause, ClientRequest};
 
 /// A value that can be read from a simulation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,8 +68,8 @@ impl Figure {
         let view = self.ring_view();
         let index_of = |name: &str| view.ingesters.iter().position(|ingester| *ingester.name == *name);
         Some(match probe {
-            FigureProbe::Pushes => self.worst_push_and_query().0.to_string(),
-            FigureProbe::Queries => self.worst_push_and_query().1.to_string(),
+            FigureProbe::Pushes => self.probed_availability(ClientRequest::Push).to_string(),
+            FigureProbe::Queries => self.probed_availability(ClientRequest::Query).to_string(),
             FigureProbe::Rings => self.ring_count().to_string(),
             FigureProbe::Copies => {
                 let replicas = view.stream.iter().flat_map(|stream| &stream.copies);
@@ -87,6 +89,14 @@ impl Figure {
                 lines.collect()
             }
         })
+    }
+
+    /// The worst availability on any side. After a heal, a side's first pod may have caught up before the
+    /// others, and a goal must not count as reached then.
+    fn probed_availability(&self, request: ClientRequest) -> Availability {
+        let by_side = <[Availability; 2]>::from(self.worst_push_and_query())[request as usize];
+        let health = self.diagram.service_status().of(request);
+        if health.cause == Some(Cause::Unheard) { by_side.min(health.level.availability()) } else { by_side }
     }
 }
 

@@ -2,9 +2,10 @@
 
 use super::Figure;
 use crate::loki::service::{Availability, RequestPrediction};
-use crate::simulator::health::verdicts::{push_label, query_label};
+use crate::simulator::health::reasons::describe_cause;
+use crate::simulator::health::status::ClientRequest;
+use crate::simulator::health::verdicts::push_label;
 use crate::simulator::narration;
-use crate::simulator::view::ring_view::RequestStatus;
 
 /// A badge that shows the status of pushes or of queries.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,71 +27,50 @@ pub(super) fn legend(figure: &Figure) -> String {
     format!("{}{stream_sentence}", narration::legend(figure.ring_view().ingesters.len()))
 }
 
-/// The status badges for the worst side of a partitioned network, or for the whole cluster if there is no
-/// partition.
+/// The status badges for pushes and for queries; none while there is no ring.
 pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
     let Some((push, query)) = figure.diagram.worst_outcomes() else { return Vec::new() };
-    let available_count = |prediction: &RequestPrediction| {
-        prediction.ingesters.iter().filter(|(_, is_available)| *is_available).count()
+    let simulation = figure.simulation();
+    let status = figure.branch().record().with_observed_failures(figure.diagram.service_status(), simulation);
+    let badge = |request: ClientRequest, prediction: &RequestPrediction, count: String| {
+        let health = status.of(request);
+        let service = health.level.availability();
+        let cause = describe_cause(&status, request, simulation)
+            .filter(|_| !health.follows_from_ring() || service != prediction.service);
+        let error = prediction.error.as_ref().filter(|_| service == Availability::Fails);
+        let why = error.map(|error| format!("Loki answers: {error}.")).or(cause).unwrap_or(count);
+        StatusBadge { service, text: health.label(request), why }
     };
-    let (available_replica_count, replica_count) = (available_count(push), push.ingesters.len());
-    let queried_count = query.ingesters.len();
-    let mut badges = vec![
-        StatusBadge {
-            service: push.service,
-            text: match (push.service, &figure.ring_view().stream) {
-                // As soon as anything is wrong, the push badge names the traced stream.
-                (Availability::Works, Some(stream)) if query.service != Availability::Works => {
-                    format!("{}: {available_replica_count} of {replica_count} copies", stream.labels)
-                }
-                (Availability::Works, _) | (_, None) => push_label(push),
-                (Availability::NoSpare, Some(stream)) => format!("{}: {}", stream.labels, push_label(push)),
-                (Availability::Fails, Some(stream)) => format!("{}: pushes fail", stream.labels),
-            },
-            why: match &push.error {
-                Some(error) => format!("Loki answers: {error}."),
-                None => format!(
-                    "{available_replica_count} of the {replica_count} ingesters that this stream belongs to take it."
-                ),
-            },
-        },
-        StatusBadge {
-            service: query.service,
-            text: query_label(query).into(),
-            why: match &query.error {
-                Some(error) => format!("Loki answers: {error}."),
-                None => {
-                    format!(
-                        "A query of recent logs asks all ingesters; {} of {queried_count} answer.",
-                        available_count(query)
-                    )
-                }
-            },
-        },
-    ];
-    // A badge that names no stream applies to all requests, so it must also report failures of other streams.
-    if push.service == Availability::Works
-        && query.service == Availability::Works
-        && figure.request_statuses().any(RequestStatus::has_failures)
-    {
-        badges[0] =
-            partial_failure_badge("pushes", "Pushes of this stream work, but those of others fail.".into());
+    let (accepting, replicas) = (available_count(push), push.ingesters.len());
+    let push_count = format!("{accepting} of the {replicas} ingesters that this stream belongs to take it.");
+    let query_count = format!(
+        "A query of recent logs asks all ingesters; {} of {} answer.",
+        available_count(query),
+        query.ingesters.len()
+    );
+    let mut push_badge = badge(ClientRequest::Push, push, push_count.clone());
+    let query_badge = badge(ClientRequest::Query, query, query_count);
+    // As soon as anything is wrong, the push badge is about the traced stream, unless that would hide a
+    // failure that neither badge shows otherwise.
+    let pushes = status.of(ClientRequest::Push);
+    let is_about_stream = match push.service {
+        Availability::Fails => pushes.level.has_failures(),
+        Availability::NoSpare => pushes.follows_from_ring(),
+        Availability::Works => pushes.follows_from_ring() && query_badge.service != Availability::Works,
+    };
+    if let Some(stream) = figure.ring_view().stream.as_ref().filter(|_| is_about_stream) {
+        let outcome = match push.service {
+            Availability::Works => format!("{accepting} of {replicas} copies"),
+            Availability::NoSpare => push_label(push),
+            Availability::Fails => "pushes fail".to_owned(),
+        };
+        let why = if push.service == Availability::Fails { push_badge.why } else { push_count };
+        push_badge =
+            StatusBadge { service: push.service, text: format!("{}: {outcome}", stream.labels), why };
     }
-    for cut_off in figure.request_statuses().flat_map(|status| &status.cut_off) {
-        for ((badge, request_kind), fails) in
-            badges.iter_mut().zip(["pushes", "queries"]).zip(cut_off.failing_requests())
-        {
-            if fails && badge.service != Availability::Fails {
-                *badge = partial_failure_badge(
-                    request_kind,
-                    format!("{}.", cut_off.describe(figure.simulation())),
-                );
-            }
-        }
-    }
-    badges
+    vec![push_badge, query_badge]
 }
 
-fn partial_failure_badge(request_kind: &str, explanation: String) -> StatusBadge {
-    StatusBadge { service: Availability::Fails, text: format!("some {request_kind} fail"), why: explanation }
+fn available_count(prediction: &RequestPrediction) -> usize {
+    prediction.ingesters.iter().filter(|(_, is_available)| *is_available).count()
 }

@@ -21,6 +21,32 @@ pub enum Availability {
     Works,
 }
 
+/// How well one kind of request works over all streams and processes, worst first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ServiceLevel {
+    Fails,
+    /// Requests fail for some streams, or at some processes.
+    SomeFail,
+    /// Requests work, but little more needs to go wrong.
+    NoSpare,
+    Works,
+}
+
+impl ServiceLevel {
+    pub const fn has_failures(self) -> bool {
+        matches!(self, Self::Fails | Self::SomeFail)
+    }
+
+    /// The availability of the requests that fare worst.
+    pub const fn availability(self) -> Availability {
+        match self {
+            Self::Fails | Self::SomeFail => Availability::Fails,
+            Self::NoSpare => Availability::NoSpare,
+            Self::Works => Availability::Works,
+        }
+    }
+}
+
 impl fmt::Display for Availability {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -1,6 +1,6 @@
 //! Draws the timeline's time axis and the milestone flags above it.
 
-use super::{AXIS_HEIGHT, FLAGS_HEIGHT, TimelineDiagram};
+use super::{AXIS_HEIGHT, FLAGS_HEIGHT, FONT_SIZE, TimelineDiagram};
 use crate::base::text::ellipsize;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{Hover, Interaction};
@@ -25,20 +25,17 @@ impl TimelineDiagram {
         let grid_layer = scene.add_layers([Role::Line].into_iter(), Style::Stroke(1.0));
         for (instant, text) in area.window.ticks(width / 76.0) {
             let x = area.x_of(instant);
-            scene
-                .layer_at(grid_layer)
-                .line(Point::new(x, FLAGS_HEIGHT + AXIS_HEIGHT - 3.0), Point::new(x, area.bottom()));
+            scene.layer_at(grid_layer).line(Point::new(x, area.top - 3.0), Point::new(x, area.bottom()));
             let half_width = text.chars().count() as f64 * CHAR_WIDTH / 2.0;
             // At both ends of the axis, the text is moved inwards so that it stays on the canvas.
             let label_x =
                 x.clamp(area.left.min(x + half_width), (area.right + 4.0 - half_width).max(area.left));
-            let label = scene.add_label(
-                Point::new(label_x, FLAGS_HEIGHT + 6.0),
+            scene.add_label(
+                Point::new(label_x, area.top - AXIS_HEIGHT + 7.0),
                 Role::InkSoft,
                 Anchor::Middle,
                 format_args!("{text}"),
             );
-            label.size = 11.0;
         }
     }
 
@@ -105,7 +102,7 @@ impl TimelineDiagram {
                 let (label_x, anchor) =
                     if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
                 let label = scene.add_label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
-                (label.size, label.strong, label.halo) = (11.5, is_hovered, true);
+                (label.size, label.strong, label.halo) = (FONT_SIZE, is_hovered, true);
             }
         }
         self.flags = flags;
@@ -118,7 +115,7 @@ impl TimelineDiagram {
             scene.layer_at(circle_layer).disc(Point::new(x, y), 3.5);
             let label =
                 scene.add_label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
-            (label.size, label.halo) = (11.5, true);
+            (label.size, label.halo) = (FONT_SIZE, true);
         }
     }
 
@@ -161,7 +158,7 @@ impl TimelineDiagram {
         let fits_on_right = x + 9.0 + label_width(LABEL) < label_rows.canvas_width;
         let (label_x, anchor) = if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
         let label = scene.add_label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));
-        (label.size, label.strong, label.halo) = (11.5, true, true);
+        (label.size, label.strong, label.halo) = (FONT_SIZE, true, true);
     }
 }
 
@@ -187,5 +184,5 @@ impl LabelRows {
 }
 
 fn label_width(text: &str) -> f64 {
-    text.chars().count() as f64 * (CHAR_WIDTH - 0.6)
+    text.chars().count() as f64 * (CHAR_WIDTH - 0.3)
 }

@@ -1,6 +1,6 @@
 //! Draws the state of each node over time, and the messages between them.
 
-use super::TimelineDiagram;
+use super::{Row, TimelineDiagram};
 use crate::base::time::Instant;
 use crate::draw::geometry::Point;
 use crate::draw::interaction::Interaction;
@@ -151,23 +151,30 @@ impl TimelineDiagram {
         let gap = (area.lane_height * 0.22).min(6.0) * f64::from(u8::from(area.lane_height >= 3.0));
         let (inset, height) = (gap / 2.0, (area.lane_height - gap).max(1.0));
         let highlighted = [interaction.node, interaction.hovered_node()];
-        for node in highlighted.into_iter().flatten().filter(|node| self.lane_nodes.contains(node)) {
+        for node in highlighted.into_iter().flatten().filter(|node| self.own_lane(*node).is_some()) {
             let background = scene.add_layer(Role::Accent, Style::Fill);
             let top_left = Point::new(0.0, area.lane_top(self.lane_of(node)));
             background.with_opacity(0.14).rect(top_left, area.right, area.lane_height.max(2.0));
         }
         let layers = PhaseLayers::new(scene, height);
         let end_time = history.explored.min(area.window.to);
-        // Nodes without their own lane share one, which shows the node whose phase changed last.
-        let laneless_nodes = (0..self.node_count).filter(|node| self.lane_nodes.binary_search(node).is_err());
-        let shared_lane_node = laneless_nodes.max_by_key(|node| {
-            history.lanes[*node as usize].phases().last().map(|latest_phase| latest_phase.0)
-        });
-        for (node, row) in self.lane_nodes.iter().copied().chain(shared_lane_node).zip(0..) {
-            let lane = &history.lanes[node as usize];
-            // The shared lane gets no owner colour.
-            let node_colour = self.colours.get(node as usize).copied().flatten();
-            let colour = node_colour.filter(|_| self.lane_nodes.binary_search(&node).is_ok());
+        for (shown, row) in self.rows.iter().zip(0..) {
+            let (node, colour) = match *shown {
+                Row::Node(node) => (Some(node), self.colours.get(node as usize).copied().flatten()),
+                // The shared lane shows the node whose phase changed last.
+                Row::Rest => {
+                    let changed_at =
+                        |node: &u32| history.lanes[*node as usize].phases().last().map(|phase| phase.0);
+                    (
+                        (0..self.node_count)
+                            .filter(|node| self.own_lane(*node).is_none())
+                            .max_by_key(changed_at),
+                        None,
+                    )
+                }
+                Row::Requests(_) | Row::Faults | Row::Group(_) => continue,
+            };
+            let Some(lane) = node.map(|node| &history.lanes[node as usize]) else { continue };
             let top = area.lane_top(row) + inset;
             let phases = lane.phases();
             let started_count = phases.partition_point(|(phase_start, _)| *phase_start <= area.window.from);
@@ -213,7 +220,7 @@ impl TimelineDiagram {
         let first_dot_layer = scene.add_layers(roles.into_iter(), Style::Fill);
         let has_many_messages = snapshot.messages.len() > 600;
         for message in &snapshot.messages {
-            if [message.from, message.to].iter().any(|node| self.lane_nodes.binary_search(node).is_err()) {
+            if [message.from, message.to].iter().any(|node| self.own_lane(*node).is_none()) {
                 continue;
             }
             let end_time = message.arrives.unwrap_or(message.sent);

@@ -1,10 +1,18 @@
-//! The timeline: one lane per node with its state over time, messages between lanes as slanted lines, and
-//! events as flags above.
+//! The timeline. For a simulated run, it shows how requests fared, then the faults, then the pods, folded into
+//! groups. For a real cluster, it shows each node's state, with events as flags above. Messages between the
+//! lanes of two nodes are slanted lines.
 
 mod axis;
+mod faults;
 mod lanes;
+mod overview;
+mod summaries;
+#[cfg(test)]
+mod tests;
 mod window;
 
+pub use overview::{FaultSpan, INGESTER, RunOverview};
+use overview::{GroupKey, PodGroup};
 pub use window::TimeWindow;
 
 use super::cluster::NodeLabels;
@@ -15,7 +23,7 @@ use super::ring;
 use super::scene::{Anchor, Scene, Style};
 use super::text_width::CHAR_WIDTH;
 use crate::base::text;
-use crate::base::text::plural;
+use crate::base::text::{ellipsize, plural};
 use crate::base::time::Instant;
 use crate::draw::snapshot::{History, Lane, Phase, Snapshot};
 
@@ -28,6 +36,25 @@ const MAX_LANE_HEIGHT: f64 = 30.0;
 /// have had no problems share one lane.
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
 const MARGIN: f64 = 6.0;
+/// The margin below the rows of an overview, whose strip is low.
+const OVERVIEW_MARGIN: f64 = 2.0;
+const MAX_OVERVIEW_ROW_HEIGHT: f64 = 22.0;
+/// Where the labels of an overview begin, leaving room for the arrow of a group.
+const LABEL_INDENT: f64 = 18.0;
+const FONT_SIZE: f64 = 12.0;
+
+/// What a row of the timeline shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Row {
+    /// Pushes (0) or queries (1).
+    Requests(usize),
+    Faults,
+    /// A group of pods, by its index.
+    Group(usize),
+    Node(u32),
+    /// All nodes without a lane of their own.
+    Rest,
+}
 
 /// Paints the timeline, and keeps its layout for hit testing.
 #[derive(Debug, Clone, Default)]
@@ -39,8 +66,12 @@ pub struct TimelineDiagram {
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
     node_labels: NodeLabels,
-    /// The nodes that have a lane of their own, in order; the others share the last lane.
-    lane_nodes: Vec<u32>,
+    overview: Option<RunOverview>,
+    groups: Vec<PodGroup>,
+    unfolded: Vec<GroupKey>,
+    has_selection: bool,
+    /// The rows, from the top.
+    rows: Vec<Row>,
     /// Each node's colour in the ring diagram; empty if there are more ingesters than colours.
     colours: Vec<Option<Role>>,
     node_count: u32,
@@ -92,18 +123,27 @@ impl TimelineDiagram {
         self.message_lines.clear();
         self.node_count = snapshot.nodes.len().min(history.lanes.len()) as u32;
         self.simulated_until = history.explored.max(snapshot.now);
-        self.assign_lanes(history, interaction.node, size);
         self.assign_colours(history);
-        let lane_count = self.lane_nodes.len() as u32 + u32::from(self.shared_lane_node_count() > 0);
-        let shared_label_len = if self.shared_lane_node_count() > 0 { "300 others".len() } else { 0 };
-        self.area = LaneArea::fit(lane_count, self.node_labels.max_len().max(shared_label_len), window, size);
+        if self.overview.is_some() {
+            self.arrange_overview(history, snapshot, interaction.node, size.height);
+        } else {
+            let nodes = self.nodes_with_own_lane(history, interaction.node, size);
+            let rest = (nodes.len() < self.node_count as usize).then_some(Row::Rest);
+            self.rows = nodes.into_iter().map(Row::Node).chain(rest).collect();
+        }
+        self.area = self.fit_area(window, size);
         self.paint_axis(scene);
-        if self.node_count == 0 {
+        if self.rows.is_empty() {
             scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
         }
         self.paint_lanes(history, interaction, scene);
         self.paint_messages(snapshot, interaction, scene);
-        self.paint_flags(history, interaction, size, scene);
+        if self.overview.is_some() {
+            self.paint_summaries(history, scene);
+            self.paint_faults(history, interaction, scene);
+        } else {
+            self.paint_flags(history, interaction, size, scene);
+        }
         self.dim_after_cursor(history, snapshot, scene);
         self.paint_names(interaction, scene);
         self.paint_cursor(snapshot, size, scene);
@@ -112,14 +152,16 @@ impl TimelineDiagram {
     /// The element that was painted at `point`. Small elements are also hit within `tolerance`.
     pub fn hit_test(&self, point: Point, tolerance: f64) -> Option<Hover> {
         let area = &self.area;
-        if point.y < FLAGS_HEIGHT + tolerance.min(4.0) {
+        let row = area.lane_at(point.y).and_then(|lane| self.rows.get(lane));
+        if row == Some(&Row::Faults) || self.overview.is_none() && point.y < FLAGS_HEIGHT + tolerance.min(4.0)
+        {
             let nearest =
                 self.flags.iter().min_by(|a, b| (a.0 - point.x).abs().total_cmp(&(b.0 - point.x).abs()));
             return nearest
                 .filter(|(x, _)| (x - point.x).abs() <= 7.0 + tolerance)
                 .map(|&(_, index)| Hover::Milestone(index));
         }
-        let node = *self.lane_nodes.get(area.lane_at(point.y)?)?;
+        let Row::Node(node) = *row? else { return None };
         if point.x < area.left {
             return Some(Hover::Node(node));
         }
@@ -153,33 +195,46 @@ impl TimelineDiagram {
 
     /// The y coordinate of the middle of a node's lane.
     pub fn y_of(&self, node: u32) -> f64 {
-        self.area.lane_top(self.lane_of(node)) + self.area.lane_height / 2.0
+        self.area.lane_middle(self.lane_of(node))
     }
 
-    /// Decides which nodes get a lane of their own. If there isn't room for all, ingesters and nodes with
-    /// problems are preferred.
-    fn assign_lanes(&mut self, history: &History, selected: Option<u32>, size: Size) {
+    /// The nodes that get a lane of their own if there is no overview. If there isn't room for all, ingesters
+    /// and nodes with problems are preferred.
+    fn nodes_with_own_lane(&self, history: &History, selected: Option<u32>, size: Size) -> Vec<u32> {
         let available_height = size.height - FLAGS_HEIGHT - AXIS_HEIGHT - MARGIN;
-        self.lane_nodes.clear();
-        self.lane_nodes.extend(0..self.node_count);
-        let lane_height_for = |lane_count: usize| available_height / lane_count.max(1) as f64;
-        if lane_height_for(self.lane_nodes.len()) >= MIN_LABELLED_HEIGHT {
-            return;
+        let max_lanes = (available_height / MIN_LABELLED_HEIGHT) as usize;
+        let nodes = 0..self.node_count;
+        if nodes.len() <= max_lanes {
+            return nodes.collect();
         }
         // Readable names matter more than separate lanes for processes that aren't ingesters.
-        let is_relevant = |node: &u32| {
-            let lane = &history.lanes[*node as usize];
-            selected == Some(*node) || lane.has_been_in_ring() || lane.has_had_problem()
-        };
-        let relevant_count = self.lane_nodes.iter().filter(|node| is_relevant(node)).count();
-        if relevant_count > 0 && lane_height_for(relevant_count + 1) >= MIN_LABELLED_HEIGHT {
-            self.lane_nodes.retain(is_relevant);
-            return;
+        let lane = |node: &u32| &history.lanes[*node as usize];
+        let stands_out = |node: &u32| selected == Some(*node) || lane(node).has_had_problem();
+        let relevant: Vec<_> =
+            nodes.clone().filter(|node| stands_out(node) || lane(node).has_been_in_ring()).collect();
+        if (1..max_lanes).contains(&relevant.len()) {
+            return relevant;
         }
-        let max_lanes = ((available_height / MIN_LABELLED_HEIGHT) as usize).saturating_sub(1);
-        self.lane_nodes
-            .retain(|&node| selected == Some(node) || history.lanes[node as usize].has_had_problem());
-        self.lane_nodes.truncate(max_lanes);
+        nodes.filter(stands_out).take(max_lanes.saturating_sub(1)).collect()
+    }
+
+    fn fit_area(&self, window: TimeWindow, size: Size) -> LaneArea {
+        let lane_count = self.rows.len() as u32;
+        let longest_label =
+            self.rows.iter().map(|row| self.row_label(*row).chars().count()).max().unwrap_or(0);
+        // Room is kept for every node's name, so that the axis stays put when one gets a lane.
+        let names_width = longest_label.max(self.node_labels.max_len()) as f64 * CHAR_WIDTH;
+        let (top, bottom, max_height, left) = match self.overview {
+            Some(_) => {
+                (AXIS_HEIGHT, OVERVIEW_MARGIN, MAX_OVERVIEW_ROW_HEIGHT, names_width + LABEL_INDENT + 6.0)
+            }
+            None => (FLAGS_HEIGHT + AXIS_HEIGHT, MARGIN, MAX_LANE_HEIGHT, names_width + 16.0),
+        };
+        let lane_height =
+            ((size.height - top - bottom).max(1.0) / f64::from(lane_count.max(1))).min(max_height);
+        let has_names = self.overview.is_some() || lane_height >= MIN_LABELLED_HEIGHT;
+        let left = left.min(size.width * if has_names { 0.3 } else { 0.14 });
+        LaneArea { window, left, right: (size.width - MARGIN).max(left + 1.0), top, lane_height, lane_count }
     }
 
     /// Gives the ingesters the colours that they have in the ring diagram.
@@ -197,27 +252,72 @@ impl TimelineDiagram {
         }
     }
 
-    fn shared_lane_node_count(&self) -> u32 {
-        self.node_count - self.lane_nodes.len() as u32
+    fn own_lane(&self, node: u32) -> Option<u32> {
+        self.rows.iter().position(|row| *row == Row::Node(node)).map(|lane| lane as u32)
     }
 
+    /// The lane that shows a node, alone or with others.
     fn lane_of(&self, node: u32) -> u32 {
-        self.lane_nodes.binary_search(&node).unwrap_or(self.lane_nodes.len()) as u32
+        let shows_node = |row: &Row| match row {
+            Row::Group(index) => self.groups[*index].nodes.binary_search(&node).is_ok(),
+            row => *row == Row::Rest,
+        };
+        self.own_lane(node).unwrap_or_else(|| self.rows.iter().position(shows_node).unwrap_or(0) as u32)
+    }
+
+    fn row_label(&self, row: Row) -> String {
+        match row {
+            Row::Requests(index) => ["pushes", "queries"][index].to_owned(),
+            Row::Faults => "faults".to_owned(),
+            Row::Group(index) => self.groups[index].label.clone(),
+            Row::Node(node) => self.node_labels.get(node).to_owned(),
+            Row::Rest => match self.rows.len() as u64 - 1 {
+                0 => plural(u64::from(self.node_count), "node"),
+                own_count => plural(u64::from(self.node_count) - own_count, "other"),
+            },
+        }
+    }
+
+    fn paint_overview_names(&self, interaction: &Interaction, scene: &mut Scene) {
+        let max_chars = ((self.area.left - LABEL_INDENT) / (CHAR_WIDTH - 1.0)) as usize;
+        for (lane, row) in self.rows.iter().enumerate() {
+            let y = self.area.lane_middle(lane as u32);
+            let (role, is_strong) = match *row {
+                Row::Faults if self.rows[lane - 1] == Row::Faults => continue,
+                Row::Requests(_) => (Role::Ink, true),
+                Row::Node(node) => (Role::Ink, interaction.highlights_node(node)),
+                _ => (Role::InkSoft, false),
+            };
+            if let Row::Group(index) = *row {
+                let corners = if self.is_unfolded(&self.groups[index]) {
+                    [(5.0, -2.0), (8.5, 1.5), (12.0, -2.0)]
+                } else {
+                    [(7.0, -3.5), (10.5, 0.0), (7.0, 3.5)]
+                };
+                let [start, tip, end] = corners.map(|(x, offset)| Point::new(x, y + offset));
+                let arrow = scene.add_layer(Role::InkSoft, Style::Stroke(1.5));
+                arrow.line(start, tip);
+                arrow.line_to(end);
+            }
+            let name = ellipsize(&self.row_label(*row), max_chars.max(1));
+            scene
+                .add_label(Point::new(LABEL_INDENT, y), role, Anchor::Start, format_args!("{name}"))
+                .strong = is_strong;
+        }
     }
 
     fn paint_names(&self, interaction: &Interaction, scene: &mut Scene) {
+        if self.overview.is_some() {
+            return self.paint_overview_names(interaction, scene);
+        }
         let area = &self.area;
-        let noun = if self.lane_nodes.is_empty() { "node" } else { "other" };
-        let shared_lane_label = (self.shared_lane_node_count() > 0)
-            .then(|| (None, plural(u64::from(self.shared_lane_node_count()), noun)));
-        let own_lane_labels =
-            self.lane_nodes.iter().map(|&node| (Some(node), self.node_labels.get(node).to_owned()));
-        for ((node, name), lane) in own_lane_labels.chain(shared_lane_label).zip(0..) {
-            let is_highlighted = node.is_some_and(|node| interaction.highlights_node(node));
+        for (row, lane) in self.rows.iter().zip(0..) {
+            let name = self.row_label(*row);
+            let is_highlighted = matches!(row, Row::Node(node) if interaction.highlights_node(*node));
             if area.lane_height < MIN_LABELLED_HEIGHT && !is_highlighted {
                 continue;
             }
-            let y = area.lane_top(lane) + area.lane_height / 2.0;
+            let y = area.lane_middle(lane);
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
             let name_fits = text_width <= area.left - 8.0;
             let (x, anchor) = if name_fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
@@ -236,7 +336,7 @@ impl TimelineDiagram {
         let bottom = area.bottom();
         if end_x > now_x {
             let overlay = scene.add_layer(Role::Surface, Style::Fill);
-            overlay.with_opacity(0.62).rect(
+            overlay.with_opacity(if self.overview.is_some() { 0.3 } else { 0.62 }).rect(
                 Point::new(now_x, area.top - 1.0),
                 end_x - now_x,
                 bottom - area.top + 2.0,
@@ -252,7 +352,7 @@ impl TimelineDiagram {
             return;
         }
         let x = area.x_of(snapshot.now);
-        let top = FLAGS_HEIGHT + AXIS_HEIGHT;
+        let top = area.top;
         scene
             .add_layer(Role::Surface, Style::Stroke(4.0))
             .line(Point::new(x, top), Point::new(x, area.bottom().min(size.height)));
@@ -260,30 +360,14 @@ impl TimelineDiagram {
         cursor_layer.line(Point::new(x, top - 4.0), Point::new(x, area.bottom().min(size.height)));
         let handle = scene.add_layer(Role::Accent, Style::Fill);
         handle.outline([
-            Point::new(x - 6.0, top - 9.0),
-            Point::new(x + 6.0, top - 9.0),
-            Point::new(x + 6.0, top - 4.0),
-            Point::new(x, top + 2.0),
-            Point::new(x - 6.0, top - 4.0),
+            Point::new(x - 5.0, top - 4.0),
+            Point::new(x + 5.0, top - 4.0),
+            Point::new(x, top + 3.0),
         ]);
     }
 }
 
 impl LaneArea {
-    fn fit(lane_count: u32, max_name_len: usize, window: TimeWindow, size: Size) -> Self {
-        let top = FLAGS_HEIGHT + AXIS_HEIGHT;
-        let available_height = (size.height - top - MARGIN).max(1.0);
-        let lane_height = (available_height / f64::from(lane_count.max(1))).min(MAX_LANE_HEIGHT);
-        let names_width = max_name_len as f64 * CHAR_WIDTH + 16.0;
-        let left = if lane_height >= MIN_LABELLED_HEIGHT {
-            names_width.min(size.width * 0.3)
-        } else {
-            names_width.min(size.width * 0.14)
-        };
-        let right = (size.width - MARGIN).max(left + 1.0);
-        Self { window, left, right, top, lane_height, lane_count }
-    }
-
     fn x_of(&self, at: Instant) -> f64 {
         let elapsed = at.nanos() as f64 - self.window.from.nanos() as f64;
         self.left + elapsed / self.window.length_nanos() * (self.right - self.left)
@@ -292,6 +376,10 @@ impl LaneArea {
     /// The y coordinate of a lane's upper edge.
     fn lane_top(&self, lane: u32) -> f64 {
         self.top + self.lane_height * f64::from(lane)
+    }
+
+    fn lane_middle(&self, lane: u32) -> f64 {
+        self.lane_top(lane) + self.lane_height / 2.0
     }
 
     fn bottom(&self) -> f64 {

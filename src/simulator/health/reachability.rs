@@ -33,6 +33,26 @@ pub fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
     })
 }
 
+/// For each instance of the ring, whether it responds to the observer's requests.
+pub fn responding_instances(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
+    let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id));
+    pods.map(|pod| pod.is_some_and(|pod| responds_to(simulation, observer, pod))).collect()
+}
+
+/// Whether a pod responds to requests from the observer's side of the network. During WAL replay it doesn't,
+/// although its old entry is still in the ring.
+pub(crate) fn responds_to(simulation: &Simulation, observer: Option<u32>, pod: &Pod) -> bool {
+    let network = &simulation.world.network;
+    let is_reachable = observer.is_none_or(|observer| network.in_same_partition(observer, pod.index));
+    let has_ingester = pod.process.as_ref().is_some_and(|process| process.serves_ingester_queries());
+    has_ingester && pod.is_responsive() && is_reachable
+}
+
+/// A pod's name. A status can be a frame older than the simulation, which may have fewer pods after a seek.
+pub(super) fn pod_name(simulation: &Simulation, pod: u32) -> &str {
+    simulation.pods.get(pod as usize).map_or("a pod", |pod| &pod.name)
+}
+
 /// Finds cut-off processes. Caches, per pod, the expensive calculation of which streams fail.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct CutOffFinder(LiteMap<u32, PushOutcomeCache>);
@@ -94,7 +114,7 @@ impl CutOffProcess {
 
     /// For example, `distributor-0 can't reach ingester-1 and ingester-4`.
     pub fn describe(&self, simulation: &Simulation) -> String {
-        let name = |pod: u32| &*simulation.pods[pod as usize].name;
+        let name = |pod: u32| pod_name(simulation, pod);
         let unreachable: Vec<_> = self.from.iter().map(|pod| name(*pod)).collect();
         format!("{} can’t reach {}", name(self.pod), format_short_list(&unreachable, MAX_NAMES))
     }

@@ -13,7 +13,9 @@ use crate::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
 use crate::loki::Labels;
 use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::tally::{self, KEY_SPACE_SIZE, WriteStats};
-use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
+use crate::loki::trace::{
+    Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read, trace_stream,
+};
 
 /// What an observer's copy of the ring means for clients and starting ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,42 +47,6 @@ pub struct RequestVerdict {
     pub culprits: Vec<u32>,
 }
 
-impl RequestVerdict {
-    /// Overrides the verdict because some requests failed in the last 30 s although the ring looks healthy.
-    /// `request_kind` is "pushes" or "queries".
-    pub fn mark_recent_failures(&mut self, request_kind: &str) {
-        let summary =
-            format!("Some clients’ {request_kind} failed in the last 30 s, although by the ring they work.");
-        self.override_ring_verdict(
-            self.service.min(Availability::NoSpare),
-            format!("some {request_kind} failed"),
-            summary,
-        );
-    }
-
-    /// Overrides the verdict because cut links make some requests fail although the ring looks healthy.
-    /// `reason` says which pod can't reach which ingesters.
-    pub fn mark_cut_off(&mut self, request_kind: &str, reason: &str) {
-        let summary = format!("Some {request_kind} fail, although by the ring they work: {reason}.");
-        self.override_ring_verdict(Availability::Fails, format!("some {request_kind} fail"), summary);
-    }
-
-    /// Overrides the verdict because no process is left to accept the requests.
-    pub fn mark_no_entry_point(&mut self, request_kind: &str) {
-        self.override_ring_verdict(
-            Availability::Fails,
-            format!("{request_kind} fail"),
-            format!("No pod is left to take {request_kind}."),
-        );
-    }
-
-    fn override_ring_verdict(&mut self, availability: Availability, label: String, summary: String) {
-        let ring_summary = std::mem::replace(&mut self.sentence, summary);
-        self.arithmetic.insert(0, ring_summary);
-        (self.service, self.word) = (availability, label);
-    }
-}
-
 /// Caches the write statistics over all streams. Computing them takes a lookup for every token, so they are
 /// only recomputed when the topology or an instance's health changes.
 #[derive(Debug, Clone, Default)]
@@ -100,6 +66,16 @@ pub enum AffectedStreams {
     All,
 }
 
+impl AffectedStreams {
+    pub(crate) fn of(stats: &WriteStats) -> Self {
+        match stats.failing_keys {
+            0 => Self::None,
+            KEY_SPACE_SIZE.. => Self::All,
+            _ => Self::Some,
+        }
+    }
+}
+
 impl PushOutcomeCache {
     pub(crate) fn failing_streams(
         &mut self,
@@ -107,14 +83,15 @@ impl PushOutcomeCache {
         now: WallTime,
         responds: impl Fn(u32) -> bool,
     ) -> AffectedStreams {
-        match self.write_stats(ring, now, responds).failing_keys {
-            0 => AffectedStreams::None,
-            KEY_SPACE_SIZE.. => AffectedStreams::All,
-            _ => AffectedStreams::Some,
-        }
+        AffectedStreams::of(self.write_stats(ring, now, responds))
     }
 
-    fn write_stats(&mut self, ring: &Ring, now: WallTime, responds: impl Fn(u32) -> bool) -> &WriteStats {
+    pub(super) fn write_stats(
+        &mut self,
+        ring: &Ring,
+        now: WallTime,
+        responds: impl Fn(u32) -> bool,
+    ) -> &WriteStats {
         let health = ring.health_at(now);
         let instance_health = ring.instances().iter().zip(0..).map(|((_, instance), index)| {
             (instance.is_healthy(Operation::WRITE_NO_EXTEND, health), responds(index))
@@ -175,21 +152,27 @@ pub fn compute_verdicts(
 ) -> Verdicts {
     let Some(ring) = ring else { return verdicts_without_ring() };
     let trace = trace_stream(ring, tenant, labels, now);
-    let push = service::predict_push(ring, trace.key, now, &responds);
-    let query = service::predict_query(ring, now, &responds);
+    let stats = cache.write_stats(ring, now, &responds);
     Verdicts {
-        write: all_streams_verdict(
-            cache.write_stats(ring, now, &responds),
-            write_verdict(ring, now, &trace, &push, &responds),
-            recovery_hint(ring, now),
-        ),
-        read: read_verdict(ring, now, &trace, &query, &responds),
+        write: push_verdict(ring, now, trace.key, stats, &responds),
+        read: query_verdict(ring, now, &service::predict_query(ring, now, &responds), &responds),
         ready: ready_verdict(ring, now),
         trace: Some(trace),
     }
 }
 
-fn verdicts_without_ring() -> Verdicts {
+/// Explains what becomes of pushes: those of the stream with this key, and those of all others.
+pub(crate) fn push_verdict(
+    ring: &Ring,
+    now: WallTime,
+    key: u32,
+    stats: &WriteStats,
+    responds: &dyn Fn(u32) -> bool,
+) -> RequestVerdict {
+    all_streams_verdict(stats, stream_verdict(ring, now, key, responds), recovery_hint(ring, now))
+}
+
+pub(crate) fn verdicts_without_ring() -> Verdicts {
     let failing_verdict = |summary: &str| RequestVerdict {
         service: Availability::Fails,
         word: "no ring".into(),
@@ -202,7 +185,9 @@ fn verdicts_without_ring() -> Verdicts {
     Verdicts {
         write: failing_verdict("Pushes fail: empty ring"),
         read: failing_verdict("Queries fail: empty ring"),
-        ready: failing_verdict("A starting ingester is not ready: no ring returned from the KV store"),
+        ready: failing_verdict(
+            "If an ingester started now, it wouldn’t get ready: no ring returned from the KV store",
+        ),
         trace: None,
     }
 }
@@ -227,20 +212,15 @@ fn append_unresponsive(
     }
 }
 
-fn write_verdict(
-    ring: &Ring,
-    now: WallTime,
-    trace: &StreamTrace,
-    push: &RequestPrediction,
-    responds: &dyn Fn(u32) -> bool,
-) -> RequestVerdict {
-    let candidates = &trace.write.candidates;
+fn stream_verdict(ring: &Ring, now: WallTime, key: u32, responds: &dyn Fn(u32) -> bool) -> RequestVerdict {
+    let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
+    let push = &service::predict_push(ring, key, now, responds);
+    let candidates = &trace.candidates;
     let is_unhealthy = |candidate: &&Candidate| candidate.health.is_err();
     let unhealthy: Vec<_> =
         candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance).collect();
     let candidate_count = candidates.len();
-    let mut details =
-        vec![format!("{} hashes to {}.", trace.canonical, trace.key), trace.write.arithmetic.clone()];
+    let mut details = vec![format!("The stream is at {key} on the ring."), trace.arithmetic.clone()];
     details.extend(candidates.iter().map(|candidate| {
         let status = match &candidate.health {
             // `reason` already includes the heartbeat's age, so `describe_instance` would repeat it.
@@ -255,7 +235,7 @@ fn write_verdict(
         };
         format!("{}: {status}.", describe_instance(ring, candidate.instance, now))
     }));
-    let summary = match &trace.write.outcome {
+    let summary = match &trace.outcome {
         Ok(Replicas { instances, max_errors, .. }) => {
             let intro = format!(
                 "A push goes to {}, and tolerates {}",
@@ -311,10 +291,9 @@ fn all_streams_verdict(
     RequestVerdict { service: availability, word: label, ..verdict }
 }
 
-fn read_verdict(
+pub(crate) fn query_verdict(
     ring: &Ring,
     now: WallTime,
-    trace: &StreamTrace,
     query: &RequestPrediction,
     responds: &dyn Fn(u32) -> bool,
 ) -> RequestVerdict {
@@ -322,12 +301,13 @@ fn read_verdict(
     let instance_count = ring.instances().len() as u32;
     let is_unhealthy = |index: &u32| !ring.instance(*index).is_healthy(Operation::READ, health);
     let unhealthy: Vec<_> = (0..instance_count).filter(is_unhealthy).collect();
-    let mut details = vec![trace.read.arithmetic.clone()];
+    let trace = trace_read(ring, now);
+    let mut details = vec![trace.arithmetic.clone()];
     append_instance_details(ring, &unhealthy, now, &mut details);
     if query.service == Availability::Fails && !ring.topology().tokens().is_empty() {
         details.insert(0, recovery_hint(ring, now).to_owned());
     }
-    let summary = match &trace.read.outcome {
+    let summary = match &trace.outcome {
         Ok(Replicas { instances, max_errors, max_unavailable_zones }) => {
             let tolerance = match max_unavailable_zones {
                 Some(0) => "no failure".to_owned(),
@@ -351,7 +331,7 @@ fn read_verdict(
     }
 }
 
-fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
+pub(crate) fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
     let health = ring.health_at(now);
     let instances = ring.instances();
     let blocks_readiness =
@@ -376,13 +356,13 @@ fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
     let (availability, label, summary) = match &outcome {
         Ok(()) => (
             Availability::Works,
-            "a starting pod becomes ready",
+            "a new pod would get ready",
             "A starting ingester becomes ready.".to_owned(),
         ),
         Err(error) => (
             Availability::Fails,
-            "a starting pod has to wait",
-            format!("A starting ingester is not ready: {error}"),
+            "a new pod wouldn’t get ready",
+            format!("If an ingester started now, it wouldn’t get ready: {error}"),
         ),
     };
     RequestVerdict {
@@ -593,7 +573,7 @@ mod tests {
         assert_eq!(verdicts.write.culprits, [1]);
         assert_eq!(
             verdicts.ready.sentence,
-            "A starting ingester is not ready: instance 10.0.0.1:9095 past heartbeat timeout"
+            "If an ingester started now, it wouldn’t get ready: instance 10.0.0.1:9095 past heartbeat timeout"
         );
         assert!(
             verdicts.ready.arithmetic[2]
@@ -627,7 +607,7 @@ mod tests {
         );
         assert_eq!(
             verdicts.ready.sentence,
-            "A starting ingester is not ready: instance 10.0.0.1:9095 in state LEAVING"
+            "If an ingester started now, it wouldn’t get ready: instance 10.0.0.1:9095 in state LEAVING"
         );
     }
 

@@ -2,28 +2,28 @@
 //! users, and what comes next. The narration is computed from the run, so the same instant always gets the
 //! same text.
 
+pub mod chips;
 pub mod ending;
 pub mod event_list;
 mod outlook;
+pub mod overview;
 
 use std::time::Duration;
 
-use outlook::{ALL_HEALTHY, cut_off_note, describe_impact, next_loss_warning};
+use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
 
-use super::health::reachability::missing_entry_points;
-use super::health::verdicts::AffectedStreams;
+use super::health::reasons::{ZONE_AWARENESS_NOTE, describe_cause, describe_unheard};
+use super::health::status::{Cause, ClientRequest, ServiceStatus};
 use super::run::branch::Branch;
 use super::story::ingester_names::{format_ingester_count, sentence_case};
 use super::story::phrases::{command_clause, describe_command, store_name};
 use super::story::{ingester_names, main_events};
 use super::view::cluster_picture::ClusterDiagram;
-use super::view::ring_view::RequestStatus;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, Instant};
 use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};
 use crate::draw::snapshot::{Phase, ProcessState};
 use crate::dskit::ring::InstanceState;
-use crate::loki::service::Availability;
 use crate::sim::{Command, ExitReason, Pod, Simulation};
 
 /// How long the narration reports a recovery, or a command that has no visible effect.
@@ -34,6 +34,9 @@ const ANNOUNCE_WINDOW: Duration = Duration::from_secs(10);
 const FIX_WINDOW: Duration = Duration::from_secs(120);
 /// Processes that end within this time of each other are reported together.
 const SIMULTANEOUS_WINDOW: Duration = Duration::from_secs(2);
+/// From this size up, ingesters are drawn as dots, and watching gossip teaches more than killing an ingester.
+const MIN_LARGE_CLUSTER_SIZE: usize = 31;
+
 /// The legend for a diagram with `ingester_count` ingesters, shown while nothing is happening.
 pub const fn legend(ingester_count: usize) -> &'static str {
     match ingester_count {
@@ -45,105 +48,49 @@ pub const fn legend(ingester_count: usize) -> &'static str {
 /// Suggests what the user can try while nothing is happening. After their first action, the legend is shown
 /// instead.
 pub const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
-    /// From this size up, ingesters are drawn as dots, and watching gossip teaches more than killing an
-    /// ingester.
-    const MIN_LARGE_CLUSTER_SIZE: usize = 31;
-
     match (ingester_count, has_acted) {
         (MIN_LARGE_CLUSTER_SIZE.., _) => "Follow one heartbeat to see how it reaches them all.",
         (_, true) => legend(ingester_count),
-        (_, false) => "Click one and kill it, or draw a line between them to cut the network.",
+        (_, false) => {
+            "Drag the stream or retype its labels, click an ingester, or draw a line to cut the network."
+        }
+    }
+}
+
+/// Like `idle_hint`, but also mentions the zones if `view` has any.
+pub fn idle_hint_for(view: &RingView, has_acted: bool) -> &'static str {
+    let count = view.ingesters.len();
+    let has_zones = view.ingesters.windows(2).any(|pair| pair[0].zone != pair[1].zone);
+    if has_zones && !has_acted && count < MIN_LARGE_CLUSTER_SIZE {
+        "Drag the stream or retype its labels, click an ingester or a zone, or draw a line to cut the network."
+    } else {
+        idle_hint(count, has_acted)
     }
 }
 
 /// Describes the current instant of a run, as shown in `diagram`. While nothing is happening, returns a short
 /// description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
-    let text = describe_activity(run, diagram);
-    if text.is_empty() {
+    Narrator::new(run, diagram).describe_activity().unwrap_or_else(|| {
         format!("{}, simulated on this page. {hint}", format_ingester_count(diagram.view().ingesters.len()))
-    } else {
-        text
-    }
-}
-
-/// Describes what is happening; empty while the cluster is healthy and nothing is about to happen.
-fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let view = diagram.view();
-    if run.simulation().world.network.is_partitioned() {
-        return describe_partition(run, diagram);
-    }
-    match diagram.ring_count() {
-        0 | 1 => {}
-        _ if run.record().is_starting(run.now()) => {
-            return "The cluster is starting: its pods haven’t found each other yet. Pushes and queries work once they \
-                    have."
-                .to_owned();
-        }
-        ring_count => {
-            let split_note = format!("{ring_count} rings instead of 1: these pods haven’t found each other.");
-            return join_sentences([&*split_note, &describe_impact(run, diagram)]);
-        }
-    }
-    if let Some(heartbeat_status) = diagram.heartbeat_status() {
-        return heartbeat_status;
-    }
-    let narrator = Narrator { run, diagram, view };
-    let describers = [
-        Narrator::describe_recovery,
-        Narrator::describe_losses,
-        Narrator::describe_stale_entries,
-        Narrator::describe_store_outage,
-        Narrator::describe_false_unhealthy,
-        Narrator::describe_transitions,
-        Narrator::describe_failed_requests,
-        Narrator::describe_cut_off,
-        Narrator::describe_cut_link,
-        Narrator::describe_recent_command,
-    ];
-    let text = describers.into_iter().find_map(|describe| describe(&narrator));
-    match (text, narrator.announce_next_command()) {
-        (text, None) => text.unwrap_or_default(),
-        (Some(text), Some(announcement)) => join_sentences([&*text, &announcement]),
-        (None, Some(announcement)) => {
-            let count = view.ingesters.len();
-            let running_note = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
-            join_sentences([&*running_note, &describe_impact(run, diagram), &announcement])
-        }
-    }
+    })
 }
 
 /// A summary of what is still wrong; empty if the cluster is healthy.
 pub fn describe_remaining_faults(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let losses = Narrator { run, diagram, view: diagram.view() }.lost_ingesters();
+    let narrator = Narrator::new(run, diagram);
+    let losses = narrator.lost_ingesters();
     let text = match diagram.ring_count() {
         _ if run.simulation().world.network.is_partitioned() => "The network is still cut.".to_owned(),
         2.. => format!("There are still {} rings.", diagram.ring_count()),
-        _ if losses.is_empty() => String::new(),
-        _ => format!(
+        _ if !losses.is_empty() => format!(
             "{}.",
             sentence_case(&describe_still_lost(&losses.iter().collect::<Vec<_>>(), run.simulation()))
         ),
+        _ if is_all_well(&narrator.status) => return String::new(),
+        _ => narrator.describe_causes(),
     };
-    match (&*text, &*describe_impact(run, diagram)) {
-        ("", ALL_HEALTHY) => String::new(),
-        (text, impact) => join_sentences([text, impact]),
-    }
-}
-
-/// Describes a partitioned network. Requests may work on one side and fail on another.
-fn describe_partition(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let is_split_detected =
-        diagram.view().ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
-    let (split_text, ring_note) = match (diagram.ring_count(), is_split_detected) {
-        (0..=2, true) => ("in two".to_owned(), "Each side believes that the other is gone."),
-        (0..=2, false) => ("in two".to_owned(), "Neither ring shows it yet."),
-        (ring_count, true) => {
-            (format!("into {ring_count} parts"), "Each part believes that the others are gone.")
-        }
-        (ring_count, false) => (format!("into {ring_count} parts"), "No ring shows it yet."),
-    };
-    join_sentences([&*format!("The network is cut {split_text}."), ring_note, &describe_impact(run, diagram)])
+    narrator.with_impact(&text)
 }
 
 /// Describes a run and its diagram at one instant.
@@ -151,6 +98,7 @@ struct Narrator<'r> {
     run: &'r Branch,
     diagram: &'r ClusterDiagram,
     view: &'r RingView,
+    status: ServiceStatus,
 }
 
 /// An ingester that isn't running, or doesn't respond to the observer.
@@ -174,6 +122,120 @@ enum LossKind {
 }
 
 impl<'r> Narrator<'r> {
+    fn new(run: &'r Branch, diagram: &'r ClusterDiagram) -> Self {
+        let status = run.record().with_observed_failures(diagram.service_status(), run.simulation());
+        Self { run, diagram, view: diagram.view(), status }
+    }
+
+    /// Describes what is happening; `None` while the cluster is healthy and nothing is about to happen.
+    fn describe_activity(&self) -> Option<String> {
+        if let Some(text) = self.describe_split().or_else(|| self.diagram.heartbeat_status()) {
+            return Some(text);
+        }
+        let text = match self.status.failure_cause() {
+            Some(cause) => Some(self.describe_failure(cause)),
+            None => self
+                .describe_recovery()
+                .or_else(|| self.describe_ingesters())
+                .or_else(|| self.describe_cut_link())
+                .or_else(|| self.describe_recent_command()),
+        };
+        let announcement = self.announce_next_command();
+        if text.is_none() && announcement.is_none() && !has_observed_failures(&self.status) {
+            return None;
+        }
+        let text = text.unwrap_or_else(|| {
+            let count = self.view.ingesters.len();
+            self.with_impact(&format!("{} {} running.", format_ingester_count(count), is_or_are(count)))
+        });
+        Some(join_sentences([&*text, &announcement.unwrap_or_default()]))
+    }
+
+    /// Describes a cluster whose pods can't reach each other, or haven't heard from each other.
+    fn describe_split(&self) -> Option<String> {
+        let ring_count = self.diagram.ring_count();
+        let text = if self.simulation().world.network.is_partitioned() {
+            let is_detected =
+                self.view.ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
+            match (ring_count, is_detected) {
+                (0..=2, true) => {
+                    "The network is cut in two. Each side believes that the other is gone.".into()
+                }
+                (0..=2, false) => "The network is cut in two. Neither ring shows it yet.".into(),
+                (_, true) => format!(
+                    "The network is cut into {ring_count} parts. Each part believes that the others are gone."
+                ),
+                (_, false) => format!("The network is cut into {ring_count} parts. No ring shows it yet."),
+            }
+        } else if let Some(unheard) = &self.status.unheard {
+            let gap = describe_unheard(unheard, self.simulation());
+            match (self.status.failure_cause(), failure_clause(&self.status)) {
+                (Some(Cause::Unheard), Some(failure)) => return Some(format!("{gap}, so {failure}.")),
+                (None, _) if unheard.may_expire => {
+                    return Some(format!("{gap}. Requests may fail if the last heartbeats time out first."));
+                }
+                _ => format!("{gap}."),
+            }
+        } else if ring_count < 2 {
+            return None;
+        } else if self.run.record().is_starting(self.now()) {
+            return Some(
+                "The cluster is starting: its pods haven’t found each other yet. Pushes and queries work once they \
+                 have."
+                    .to_owned(),
+            );
+        } else {
+            format!("{ring_count} rings instead of 1: these pods haven’t found each other.")
+        };
+        let other_causes = match self.status.failure_cause() {
+            None | Some(Cause::NetworkCut | Cause::SeparateRings) => String::new(),
+            Some(_) => self.describe_causes(),
+        };
+        Some(self.with_impact(&join_sentences([&*text, &other_causes])))
+    }
+
+    /// Describes failing requests, beginning with what makes them fail.
+    fn describe_failure(&self, cause: &Cause) -> String {
+        let has_no_ingester =
+            || self.view.ingesters.iter().all(|ingester| ingester.process != ProcessState::Up);
+        let story = match cause {
+            Cause::StoreDown => self.describe_store_outage(),
+            Cause::IngestersUnavailable { .. } | Cause::TooFewIngesters { pod: None, .. } => {
+                let partial_recovery = self.describe_recovery().filter(|_| !self.lost_ingesters().is_empty());
+                partial_recovery.or_else(|| self.describe_ingesters())
+            }
+            _ if has_no_ingester() => self.describe_ingesters(),
+            Cause::NoRing { pod: None } => self.describe_ingesters(),
+            _ => None,
+        };
+        story.unwrap_or_else(|| join_sentences([&*self.describe_causes(), &self.describe_failing_requests()]))
+    }
+
+    /// Says why pushes and queries fail, once for each kind of cause.
+    fn describe_causes(&self) -> String {
+        let mut requests = ClientRequest::ALL.to_vec();
+        requests.retain(|request| self.status.of(*request).level.has_failures());
+        requests.dedup_by_key(|request| self.status.of(*request).cause.as_ref().map(std::mem::discriminant));
+        let causes =
+            requests.iter().filter_map(|request| describe_cause(&self.status, *request, self.simulation()));
+        causes.collect::<Vec<_>>().join(" ")
+    }
+
+    /// Describes the ingesters that aren't simply running and ACTIVE.
+    fn describe_ingesters(&self) -> Option<String> {
+        self.describe_losses()
+            .or_else(|| self.describe_stale_entries())
+            .or_else(|| self.describe_store_outage())
+            .or_else(|| self.describe_false_unhealthy())
+            .or_else(|| self.describe_transitions())
+    }
+
+    /// Says which requests fail or just did; empty if none.
+    fn describe_failing_requests(&self) -> String {
+        let failure = failure_clause(&self.status).map(|clause| format!("{}.", capitalize_ascii(clause)));
+        join_sentences([&*failure.unwrap_or_default(), &observed_note(&self.status, self.simulation())])
+    }
+
     fn now(&self) -> Instant {
         self.run.now()
     }
@@ -188,7 +250,18 @@ impl<'r> Narrator<'r> {
 
     /// Appends the description of which requests fail to `text`.
     fn with_impact(&self, text: &str) -> String {
-        join_sentences([text, &describe_impact(self.run, self.diagram)])
+        let needs_zone_awareness = matches!(
+            self.status.failure_cause(),
+            Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. })
+        );
+        let impact = match next_loss_warning(&self.status) {
+            _ if is_all_well(&self.status) => "Nothing fails.".to_owned(),
+            Some(warning) => format!("Nothing fails yet, but {warning}."),
+            None => self.describe_failing_requests(),
+        };
+        let zone_note =
+            if needs_zone_awareness && self.diagram.ring_count() == 1 { ZONE_AWARENESS_NOTE } else { "" };
+        join_sentences([text, zone_note, &impact])
     }
 
     fn format_ago(&self, at: Instant) -> String {
@@ -241,13 +314,14 @@ impl<'r> Narrator<'r> {
     fn describe_recovery(&self) -> Option<String> {
         let recovery = self.run.record().course.last_recovery(self.now())?;
         let losses = self.lost_ingesters();
-        let is_failing_again = |status: &RequestStatus| {
-            recovery.pushes && status.failing != AffectedStreams::None
-                || recovery.queries && status.query.service == Availability::Fails
-        };
+        let [pushes_fail, queries_fail] = self
+            .status
+            .requests
+            .each_ref()
+            .map(|health| health.level.has_failures() || health.stray_failure_at().is_some());
         let is_current = self.now().since(recovery.at) <= RECENT_WINDOW
             && losses.iter().all(|loss| loss.at.is_none_or(|at| at <= recovery.at))
-            && !self.diagram.request_statuses().any(is_failing_again);
+            && !(recovery.pushes && pushes_fail || recovery.queries && queries_fail);
         if !is_current {
             return None;
         }
@@ -266,18 +340,14 @@ impl<'r> Narrator<'r> {
             None => String::new(),
         };
         let risk_clause =
-            next_loss_warning(self.diagram).map_or(String::new(), |risk| format!(", so {risk}"));
+            next_loss_warning(&self.status).map_or(String::new(), |risk| format!(", so {risk}"));
         let still_down_note = if losses.is_empty() {
             String::new()
         } else {
             let still_down = describe_still_lost(&losses.iter().collect::<Vec<_>>(), self.simulation());
             format!("{}{risk_clause}.", sentence_case(&still_down))
         };
-        let impact = if self.diagram.request_statuses().any(RequestStatus::has_failures) {
-            describe_impact(self.run, self.diagram)
-        } else {
-            String::new()
-        };
+        let impact = self.describe_failing_requests();
         Some(join_sentences([&*format!("{subject} work again{fix_clause}."), &still_down_note, &impact]))
     }
 
@@ -445,10 +515,13 @@ impl<'r> Narrator<'r> {
         };
         let outage_note =
             format!("{} is down, so no heartbeat gets into the ring.", capitalize_ascii(self.store_label()));
-        let impact = describe_impact(self.run, self.diagram);
+        let text = join_sentences([&*outage_note, &consequence]);
         // Without heartbeats, requests will fail eventually, so the text says "yet".
-        let impact = if impact == ALL_HEALTHY { "Nothing fails yet." } else { &impact };
-        Some(join_sentences([&*outage_note, &consequence, impact]))
+        Some(if is_all_well(&self.status) {
+            format!("{text} Nothing fails yet.")
+        } else {
+            self.with_impact(&text)
+        })
     }
 
     /// Describes running ingesters that the ring marks as UNHEALTHY.
@@ -557,25 +630,6 @@ impl<'r> Narrator<'r> {
         Some(self.with_impact(&text))
     }
 
-    /// Describes requests that fail although all ingesters are running.
-    fn describe_failed_requests(&self) -> Option<String> {
-        let count = self.view.ingesters.len();
-        let status = self.diagram.request_statuses().find(|status| status.has_failures())?;
-        let error = status.push.error.as_ref().or(status.query.error.as_ref());
-        let reason = match (error, missing_entry_points(self.simulation())) {
-            (Some(error), _) => format!("Loki answers: {error}."),
-            (None, [true, _]) => "No pod is left to take pushes.".to_owned(),
-            (None, [_, true]) => "No pod is left to answer queries.".to_owned(),
-            (None, _) => String::new(),
-        };
-        let running_note = format!("{} {} running.", format_ingester_count(count), is_or_are(count));
-        Some(join_sentences([&*running_note, &describe_impact(self.run, self.diagram), &reason]))
-    }
-
-    fn describe_cut_off(&self) -> Option<String> {
-        cut_off_note(self.run, self.diagram)
-    }
-
     /// Describes a cut link between two ingesters, if it is the only faulty link.
     fn describe_cut_link(&self) -> Option<String> {
         let [FaultyLink { from, to, trouble: LinkFaultKind::Cut }] = self.view.links[..] else { return None };
@@ -592,7 +646,7 @@ impl<'r> Narrator<'r> {
         };
         let gossip_note =
             if self.view.ingesters.len() > 2 { "Gossip gets there through the others." } else { "" };
-        Some(join_sentences([&*cut_note, gossip_note]))
+        Some(join_sentences([&*cut_note, gossip_note, &self.describe_failing_requests()]))
     }
 
     /// Describes a recent command that has no visible effect in the diagram.
@@ -612,11 +666,12 @@ impl<'r> Narrator<'r> {
             Some(clause) => format!("{} {ago}.", sentence_case(&clause)),
             None => format!("{} ({ago}).", capitalize_ascii(&command.describe())),
         };
-        let text = self.with_impact(&text);
         Some(match command {
             // If the store held a ring, `describe_store_outage` would have applied instead.
-            Command::Store { down: true } => text.replace("fails.", "fails, because no ring is kept there."),
-            _ => text,
+            Command::Store { down: true } if is_all_well(&self.status) => {
+                format!("{text} Nothing fails, because no ring is kept there.")
+            }
+            _ => self.with_impact(&text),
         })
     }
 
@@ -664,3 +719,5 @@ fn describe_still_lost(lost: &[&LostIngester<'_>], simulation: &Simulation) -> S
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod truth_tests;

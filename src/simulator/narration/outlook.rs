@@ -1,24 +1,14 @@
-//! Describes the impact on users at an instant: which requests fail, where, and what another loss would
-//! break.
+//! Describes the impact on users at an instant: which requests fail, and what another loss would break.
 
-use crate::base::text::capitalize_ascii;
-use crate::loki::service::Availability;
-use crate::simulator::health::verdicts::AffectedStreams;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::RequestStatus;
-
-/// The impact text when all requests work and would survive the loss of another ingester.
-pub(super) const ALL_HEALTHY: &str = "Nothing fails.";
+use crate::loki::service::ServiceLevel;
+use crate::sim::Simulation;
+use crate::simulator::health::reasons::describe_observed;
+use crate::simulator::health::status::{Cause, ClientRequest, ServiceStatus};
 
 /// Says what another loss would break; `None` if it would break nothing, or if requests already fail.
-pub(super) fn next_loss_warning(diagram: &ClusterDiagram) -> Option<&'static str> {
-    let has_no_spare = |availability_of: fn(&RequestStatus) -> Availability| {
-        diagram.request_statuses().any(|status| availability_of(status) == Availability::NoSpare)
-    };
-    let no_spare = [has_no_spare(|status| status.push.service), has_no_spare(|status| status.query.service)];
-    match no_spare {
-        _ if diagram.request_statuses().any(RequestStatus::has_failures) => None,
+pub(super) fn next_loss_warning(status: &ServiceStatus) -> Option<&'static str> {
+    match status.requests.each_ref().map(|health| health.level == ServiceLevel::NoSpare) {
+        _ if status.has_failures() || has_observed_failures(status) => None,
         [true, true] => Some("one more loss breaks pushes or queries"),
         [true, false] => Some("one more loss breaks pushes"),
         [false, true] => Some("one more loss breaks queries"),
@@ -26,75 +16,44 @@ pub(super) fn next_loss_warning(diagram: &ClusterDiagram) -> Option<&'static str
     }
 }
 
-/// Describes a process whose requests fail although the ring is healthy, and the ingesters that it can't
-/// reach.
-pub(super) fn cut_off_note(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
-    let process = diagram.request_statuses().find_map(|status| status.cut_off.first())?;
-    let (kinds, reason) =
-        (request_kinds_label(process.failing_requests())?, process.describe(run.simulation()));
-    Some(format!("Some {kinds} fail, although the ring looks healthy: {reason}."))
+pub(super) fn has_observed_failures(status: &ServiceStatus) -> bool {
+    status.requests.iter().any(|health| matches!(health.cause, Some(Cause::Observed { .. })))
 }
 
-/// The kinds of request that failed recently although the ring says that everything works.
-fn recently_failed_kinds(run: &Branch) -> Option<&'static str> {
-    request_kinds_label(run.record().recent_failures(run.now()))
+/// Whether all requests work, have lately, and would survive the loss of another ingester.
+pub(super) fn is_all_well(status: &ServiceStatus) -> bool {
+    status.requests.iter().all(|health| health.level == ServiceLevel::Works && health.cause.is_none())
 }
 
-/// The text for the kinds of request whose flags are set; `None` if neither is. `flags` is
-/// `[pushes, queries]`.
-const fn request_kinds_label(flags: [bool; 2]) -> Option<&'static str> {
-    match flags {
-        [false, false] => None,
-        [true, false] => Some("pushes"),
-        [false, true] => Some("queries"),
-        [true, true] => Some("pushes and queries"),
-    }
+/// Says which requests fail, such as `queries and some pushes fail`; `None` if all work.
+pub(super) fn failure_clause(status: &ServiceStatus) -> Option<&'static str> {
+    use ServiceLevel::{Fails, SomeFail};
+
+    Some(match status.requests.each_ref().map(|health| health.level) {
+        [Fails, Fails] => "pushes and queries fail",
+        [Fails, SomeFail] => "pushes and some queries fail",
+        [SomeFail, Fails] => "queries and some pushes fail",
+        [SomeFail, SomeFail] => "some pushes and queries fail",
+        [Fails, _] => "pushes fail; queries still work",
+        [SomeFail, _] => "some pushes fail; queries still work",
+        [_, Fails] => "queries fail; pushes still work",
+        [_, SomeFail] => "some queries fail; pushes still work",
+        _ => return None,
+    })
 }
 
-/// Describes which requests fail and, if the cluster is partitioned, where.
-pub(super) fn describe_impact(run: &Branch, diagram: &ClusterDiagram) -> String {
-    let statuses: Vec<_> = diagram.request_statuses().collect();
-    let push_failure_count = statuses.iter().filter(|status| status.failing != AffectedStreams::None).count();
-    let query_failure_count =
-        statuses.iter().filter(|status| status.query.service == Availability::Fails).count();
-    let location_suffix = |failure_count: usize| match (statuses.len(), failure_count) {
-        (0 | 1, _) => "",
-        (2, 1) => " on one side",
-        (2, _) => " on both sides",
-        (total, failure_count) if total == failure_count => " everywhere",
-        _ => " in some parts of the cluster",
-    };
-    let push_subject = if statuses.iter().any(|status| status.failing == AffectedStreams::Some) {
-        "some pushes"
-    } else {
-        "pushes"
-    };
-    match (push_failure_count, query_failure_count) {
-        _ if statuses.is_empty() => String::new(),
-        (0, 0) => {
-            match (cut_off_note(run, diagram), recently_failed_kinds(run), next_loss_warning(diagram)) {
-                (Some(text), ..) => text,
-                (_, Some(kinds), _) => format!("Some {kinds} failed in the last 30 s."),
-                (_, _, Some(warning)) => format!("Nothing fails yet, but {warning}."),
-                (None, None, None) => ALL_HEALTHY.into(),
-            }
+/// Says why some requests failed although they should work; empty if none did.
+pub(super) fn observed_note(status: &ServiceStatus, simulation: &Simulation) -> String {
+    let reasons = ClientRequest::ALL.map(|request| match &status.of(request).cause {
+        Some(Cause::Observed { at, reason }) => Some((*at, reason, request)),
+        _ => None,
+    });
+    match reasons {
+        [Some((_, push, _)), Some((_, query, _))] if push == query => {
+            describe_observed(push, "pushes and queries", simulation)
         }
-        (0, _) => format!("Queries fail{}; pushes still work.", location_suffix(query_failure_count)),
-        (_, 0) => format!(
-            "{} fail{}; queries still work.",
-            capitalize_ascii(push_subject),
-            location_suffix(push_failure_count)
-        ),
-        _ if push_failure_count == query_failure_count && push_subject == "pushes" => {
-            format!("Pushes and queries fail{}.", location_suffix(query_failure_count))
-        }
-        _ if push_failure_count == query_failure_count => {
-            format!("Queries and {push_subject} fail{}.", location_suffix(query_failure_count))
-        }
-        _ => format!(
-            "Queries fail{}, and {push_subject}{}.",
-            location_suffix(query_failure_count),
-            location_suffix(push_failure_count)
-        ),
+        _ => (reasons.into_iter().flatten().max_by_key(|(at, ..)| *at))
+            .map(|(_, reason, request)| describe_observed(reason, request.plural(), simulation))
+            .unwrap_or_default(),
     }
 }

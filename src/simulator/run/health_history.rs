@@ -5,14 +5,12 @@ use std::sync::Arc;
 use litemap::LiteMap;
 
 use crate::base::time::Instant;
-use crate::dskit::ring::Ring;
-use crate::loki::service::{self, Availability};
 use crate::sim::{Pod, Simulation};
-use crate::simulator::health::reachability::{CutOffFinder, missing_entry_points};
-use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
+use crate::simulator::health::status::{RequestHealth, ServiceStatus};
+use crate::simulator::health::verdicts::AffectedStreams;
 use crate::simulator::view::islands::find_islands;
-use crate::simulator::view::ring_view::responding_instances;
-use crate::simulator::view::snapshot::observe_ring;
+use crate::simulator::view::service_status::{ObservedRing, StatusProbe};
+use crate::simulator::view::snapshot::observer_time;
 
 /// A cluster's health at an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -20,8 +18,7 @@ pub struct ClusterHealth {
     /// The share of streams whose pushes fail. `Some` is also used if pushes only fail in part of the
     /// cluster.
     pub pushes: AffectedStreams,
-    /// Whether queries fail: `All` if they fail in any partition or no querier is left, `Some` if they only
-    /// fail in processes with cut links.
+    /// Whether queries fail: `All` if they fail at every querier, `Some` if only at some.
     pub queries: AffectedStreams,
     /// The number of ingesters that are down or paused.
     pub missing: usize,
@@ -32,9 +29,11 @@ pub struct ClusterHealth {
 /// Measures a cluster's health, and caches the expensive intermediate results.
 #[derive(Debug, Clone, Default)]
 pub struct HealthProbe {
-    /// The cached ring and push outcomes of each partition.
-    rings: Vec<(Option<Ring>, PushOutcomeCache)>,
-    cut_off_finder: CutOffFinder,
+    /// The cached ring of each partition.
+    rings: Vec<ObservedRing>,
+    status_probe: StatusProbe,
+    /// The status at the last measurement.
+    pub(crate) status: ServiceStatus,
     /// The IDs of the instances that are UNHEALTHY in any ring.
     pub(crate) unhealthy_ids: LiteMap<Arc<str>, ()>,
 }
@@ -69,57 +68,24 @@ impl HealthProbe {
 
     /// Measures the cluster's current health.
     pub fn measure(&mut self, simulation: &Simulation) -> ClusterHealth {
-        let partitions = find_islands(simulation);
-        self.rings.resize_with(partitions.len(), Default::default);
-        let missing_count = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
-        let mut health = ClusterHealth { missing: missing_count, ..ClusterHealth::default() };
-        let mut pushes_by_partition = Vec::with_capacity(partitions.len());
-        let mut cut_off = Vec::new();
+        let islands = find_islands(simulation);
+        self.rings.resize_with(islands.len(), Default::default);
         self.unhealthy_ids.clear();
-        for (partition, (ring, push_cache)) in partitions.iter().zip(&mut self.rings) {
-            let now = observe_ring(simulation, partition.observer, ring);
-            let Some(ring) = ring else {
-                pushes_by_partition.push(AffectedStreams::All);
-                health.queries = AffectedStreams::All;
-                continue;
-            };
-            let responding = responding_instances(simulation, partition.observer, ring);
-            let responds = |instance: u32| responding[instance as usize];
-            pushes_by_partition.push(push_cache.failing_streams(ring, now, responds));
-            if service::predict_query(ring, now, responds).service == Availability::Fails {
-                health.queries = AffectedStreams::All;
-            }
-            // Look for cut links only if there is no partition. Otherwise each partition is already evaluated
-            // from its own view.
-            if partitions.len() == 1 {
-                cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
-            }
-            let heartbeat_health = ring.health_at(now);
-            for (id, _) in
-                ring.instances().iter().filter(|(_, entry)| !heartbeat_health.is_recent(entry.timestamp))
-            {
-                health.unhealthy += 1;
+        let mut unhealthy = 0;
+        for (island, observed) in islands.iter().zip(&mut self.rings) {
+            observed.update(simulation, island.observer);
+            let Some(ring) = &observed.ring else { continue };
+            let health = ring.health_at(observer_time(simulation, island.observer));
+            for (id, _) in ring.instances().iter().filter(|(_, entry)| !health.is_recent(entry.timestamp)) {
+                unhealthy += 1;
                 self.unhealthy_ids.insert(Arc::clone(id), ());
             }
         }
-        health.pushes = match pushes_by_partition.first() {
-            Some(first) if pushes_by_partition.iter().all(|streams| streams == first) => *first,
-            _ => AffectedStreams::Some,
-        };
-        for process in cut_off {
-            health.pushes = health.pushes.max(process.pushes.min(AffectedStreams::Some));
-            if process.queries_fail {
-                health.queries = health.queries.max(AffectedStreams::Some);
-            }
-        }
-        let [no_distributor, no_querier] = missing_entry_points(simulation);
-        if no_distributor {
-            health.pushes = AffectedStreams::All;
-        }
-        if no_querier {
-            health.queries = AffectedStreams::All;
-        }
-        health
+        let islands: Vec<_> = islands.iter().zip(self.rings.iter().map(ObservedRing::evaluated)).collect();
+        self.status = self.status_probe.measure(simulation, &islands);
+        let [pushes, queries] = self.status.requests.each_ref().map(RequestHealth::affected);
+        let missing = simulation.pods.iter().filter(|pod| is_missing(simulation, pod)).count();
+        ClusterHealth { pushes, queries, missing, unhealthy }
     }
 }
 
@@ -131,7 +97,15 @@ pub fn is_missing(simulation: &Simulation, pod: &Pod) -> bool {
 impl HealthHistory {
     /// Records the cluster's current health if it has changed.
     pub fn record(&mut self, simulation: &Simulation) {
-        let health = self.probe.measure(simulation);
+        let mut health = self.probe.measure(simulation);
+        // An outage isn't over while it may come back by itself.
+        if let Some((_, last)) = self.transitions.last().filter(|_| self.probe.status.is_precarious()) {
+            for (now, before) in [(&mut health.pushes, last.pushes), (&mut health.queries, last.queries)] {
+                if *now == AffectedStreams::None {
+                    *now = before;
+                }
+            }
+        }
         if self.transitions.last().is_none_or(|(_, last)| *last != health) {
             self.transitions.push((simulation.now(), health));
         }

@@ -3,5 +3,6 @@
 pub(crate) mod branch;
 pub mod health_history;
 pub mod log_store;
+mod observed_failures;
 pub(super) mod record;
 mod request_failures;

@@ -8,13 +8,16 @@ use litemap::LiteMap;
 
 use super::health_history::HealthHistory;
 use super::log_store::{LogStore, StoredLogLine};
-use super::request_failures::{ClientRequest, FailureLog};
+use super::observed_failures::add_observed_failures;
+use super::request_failures::FailureLog;
 use crate::base::time::Instant;
 use crate::draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
+use crate::loki::service::ServiceLevel;
 use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, TimedCommand};
+use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::is_main_event;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
@@ -117,10 +120,24 @@ impl RunRecord {
             && lanes.iter().all(|lane| lane.phase_at(now) != Phase::Down)
     }
 
-    /// For `[pushes, queries]`: whether some requests failed in the 30 s before `now`, although the ring
-    /// looks healthy.
+    /// For `[pushes, queries]`: whether some requests failed shortly before `now`, although the ring looks
+    /// healthy.
     pub fn recent_failures(&self, now: Instant) -> [bool; 2] {
         self.failure_log.unexplained_failures(now, &self.course)
+    }
+
+    /// Completes `status`, measured in `simulation`, with the requests that have failed in spite of it.
+    pub(crate) fn with_observed_failures(
+        &self,
+        status: &ServiceStatus,
+        simulation: &Simulation,
+    ) -> ServiceStatus {
+        add_observed_failures(status.clone(), simulation, &self.failure_log, &self.course, &self.history)
+    }
+
+    /// For `[pushes, queries]`: the changes in how well they work, oldest first.
+    pub fn service_levels(&self) -> &[Vec<(Instant, ServiceLevel)>; 2] {
+        &self.failure_log.levels
     }
 
     /// Resets the journal cursor so that replayed events aren't recorded twice. Call this after rewinding the
@@ -332,9 +349,12 @@ impl RunRecord {
             let text = text.into();
             self.history.milestones.push(Milestone { at, node, others, text, ..Milestone::default() });
         }
-        let is_starting = !is_single_ring && self.is_starting(at);
+        let status = self.with_observed_failures(&self.course.probe.status, simulation);
+        let is_starting = (!is_single_ring || status.has_failures()) && self.is_starting(at);
+        self.failure_log.update_levels(at, &status, is_starting);
+        let is_starting = is_starting && !is_single_ring;
         if let Some(text) =
-            (!is_starting).then(|| self.failure_log.update_failing(at, &self.course)).flatten()
+            (!is_starting).then(|| self.failure_log.update_failing(at, &self.course, &status)).flatten()
         {
             let cause = self.failure_log.recent_error(at).map(MilestoneCause::Loki);
             let (topic, text) = (MilestoneTopic::Requests, text.into());

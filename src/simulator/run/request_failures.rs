@@ -8,24 +8,17 @@ use litemap::LiteMap;
 use super::health_history::HealthHistory;
 use crate::base::text::format_list;
 use crate::base::time::Instant;
+use crate::loki::service::ServiceLevel;
+use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::health::verdicts::AffectedStreams;
 
-/// How long a kind of request counts as failing after one has failed. Successes between two failures would
-/// otherwise make the verdict flicker.
-const FAILURE_HOLD: Duration = Duration::from_secs(30);
-/// Requests that were in flight when the cluster changed can still fail this much later.
-const IN_FLIGHT_GRACE: Duration = Duration::from_secs(10);
+/// Of the requests that fail, at most one of each kind is kept in this time.
+pub(super) const FAILURE_SPACING: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 struct FailingRequests {
     pushes: AffectedStreams,
     queries: AffectedStreams,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ClientRequest {
-    Push,
-    Query,
 }
 
 /// A log of changes in failing requests and UNHEALTHY entries.
@@ -39,13 +32,28 @@ pub(crate) struct FailureLog {
     health_changes: Vec<(Instant, Arc<str>, bool)>,
     /// The IDs of the entries that are currently UNHEALTHY.
     unhealthy_ids: LiteMap<Arc<str>, ()>,
-    /// The time and the error of the last failed push and query, indexed by `ClientRequest`.
-    last_failures: [Option<(Instant, Arc<str>)>; 2],
+    /// The times and errors of failed requests, indexed by `ClientRequest`.
+    failures: [Vec<(Instant, Arc<str>)>; 2],
+    /// The changes in how well requests work, indexed by `ClientRequest`. They begin once the cluster has
+    /// started.
+    pub(super) levels: [Vec<(Instant, ServiceLevel)>; 2],
 }
 
 impl FailureLog {
     pub(crate) fn record_failure(&mut self, request: ClientRequest, error: &str, at: Instant) {
-        self.last_failures[request as usize] = Some((at, error.into()));
+        let failures = &mut self.failures[request as usize];
+        let error = match failures.last() {
+            Some((last_at, _)) if at.since(*last_at) < FAILURE_SPACING => return,
+            Some((_, last_error)) if **last_error == *error => Arc::clone(last_error),
+            _ => error.into(),
+        };
+        failures.push((at, error));
+    }
+
+    /// The time and error of the last failure that was kept, up to `now`.
+    pub(super) fn last_failure(&self, request: ClientRequest, now: Instant) -> Option<&(Instant, Arc<str>)> {
+        let failures = &self.failures[request as usize];
+        failures[..failures.partition_point(|(at, _)| *at <= now)].last()
     }
 
     /// Loki's error message for a request that failed within the last second, if that kind of request is
@@ -55,11 +63,11 @@ impl FailureLog {
 
         let (_, FailingRequests { pushes, queries }) = *self.failure_changes.last()?;
         let failures = self
-            .last_failures
+            .failures
             .iter()
             .zip([pushes, queries])
             .filter(|(_, streams)| *streams != AffectedStreams::None);
-        let mut failures = failures.filter_map(|(failure, _)| failure.as_ref());
+        let mut failures = failures.filter_map(|(failure, _)| failure.last());
         failures.find(|(at, _)| now.since(*at) <= MAX_ERROR_AGE).map(|(_, error)| Arc::clone(error))
     }
 
@@ -78,22 +86,25 @@ impl FailureLog {
         changes
     }
 
-    /// Records which requests fail, either according to the ring or because client requests have recently
-    /// failed anyway. Returns a description of the change, if there is one.
-    pub(crate) fn update_failing(&mut self, now: Instant, history: &HealthHistory) -> Option<String> {
-        let (health_changed_at, health) = *history.transitions(now).last()?;
+    /// Records which requests fail, either according to `history` or because `status` has seen some fail
+    /// anyway. Returns a description of the change, if there is one.
+    pub(crate) fn update_failing(
+        &mut self,
+        now: Instant,
+        history: &HealthHistory,
+        status: &ServiceStatus,
+    ) -> Option<String> {
+        let (_, health) = *history.transitions(now).last()?;
         // Requests that don't work yet while the cluster starts don't count as a failure.
         if self.failure_changes.is_empty()
             && !health.all_requests_work()
-            && self.last_failures.iter().all(Option::is_none)
+            && self.failures.iter().all(Vec::is_empty)
         {
             return None;
         }
-        let client_failures = self.last_failures.each_ref().map(|failure| match failure {
-            Some((at, _)) if now.since(*at) < FAILURE_HOLD && *at >= health_changed_at + IN_FLIGHT_GRACE => {
-                AffectedStreams::Some
-            }
-            _ => AffectedStreams::None,
+        let client_failures = status.requests.each_ref().map(|health| match health.stray_failure_at() {
+            Some(_) => AffectedStreams::Some,
+            None => AffectedStreams::None,
         });
         let failing = FailingRequests {
             pushes: health.pushes.max(client_failures[0]),
@@ -109,7 +120,22 @@ impl FailureLog {
         (now > Instant::START).then(|| failing.describe_change(previous))
     }
 
-    /// For `[pushes, queries]`: whether some requests failed within `FAILURE_HOLD` although the ring says
+    /// Records how well requests work. A stray failure counts for the moment in which it happened.
+    pub(super) fn update_levels(&mut self, now: Instant, status: &ServiceStatus, is_starting: bool) {
+        for ((levels, health), failures) in self.levels.iter_mut().zip(&status.requests).zip(&self.failures) {
+            let level = match health.stray_failure_at() {
+                Some(at) if now.since(at) < FAILURE_SPACING * 2 => ServiceLevel::SomeFail,
+                _ => health.level,
+            };
+            let is_too_early =
+                is_starting && levels.is_empty() && failures.is_empty() && level.has_failures();
+            if !is_too_early && levels.last().is_none_or(|(_, last)| *last != level) {
+                levels.push((now, level));
+            }
+        }
+    }
+
+    /// For `[pushes, queries]`: whether some requests failed lately although the ring says
     /// that everything works.
     pub(crate) fn unexplained_failures(&self, now: Instant, history: &HealthHistory) -> [bool; 2] {
         let past = &self.failure_changes[..self.failure_changes.partition_point(|(at, _)| *at <= now)];
@@ -126,7 +152,8 @@ impl FailureLog {
     pub(crate) fn truncate(&mut self, after: Instant) {
         self.failure_changes.retain(|(at, _)| *at <= after);
         self.health_changes.retain(|(at, ..)| *at <= after);
-        self.last_failures.iter_mut().for_each(|failure| _ = failure.take_if(|(at, _)| *at > after));
+        self.failures.iter_mut().for_each(|failures| failures.retain(|(at, _)| *at <= after));
+        self.levels.iter_mut().for_each(|levels| levels.retain(|(at, _)| *at <= after));
         self.unhealthy_ids.clear();
         for (_, id, is_unhealthy) in &self.health_changes {
             if *is_unhealthy {

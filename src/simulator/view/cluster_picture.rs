@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::islands::{Island, find_islands};
 use super::ring_view::{RequestStatus, RingViewBuilder, StreamSelection};
+use super::service_status::{EvaluatedRing, StatusProbe};
 use super::{heartbeat_spread, snapshot};
 use crate::base::text::format_list;
 use crate::base::time::Instant;
@@ -20,6 +21,7 @@ use crate::dskit::ring::Desc;
 use crate::loki::service::RequestPrediction;
 use crate::sim::{Pod, Simulation};
 use crate::simulator::clock::Speed;
+use crate::simulator::health::status::ServiceStatus;
 
 /// A diagram of a cluster. If the cluster is partitioned, it shows one ring for each partition.
 #[derive(Debug)]
@@ -30,6 +32,8 @@ pub struct ClusterDiagram {
     /// The number of partitions that aren't shown.
     hidden_count: usize,
     flight_timing: FlightTiming,
+    status_probe: StatusProbe,
+    service_status: ServiceStatus,
 }
 
 /// The maximum number of partitions that are drawn. With more, each ring is too small to read.
@@ -41,6 +45,7 @@ struct PartitionView {
     view_builder: RingViewBuilder,
     view: Arc<RingView>,
     status: Option<RequestStatus>,
+    observer: Option<u32>,
     messages: Vec<Message>,
     /// The caption that names the pods whose view this is. Only shown if there are several partitions.
     caption: String,
@@ -82,6 +87,8 @@ impl ClusterDiagram {
             partitions: vec![PartitionView::default()],
             hidden_count: 0,
             flight_timing: FlightTiming { now: Instant::START, least: Duration::ZERO },
+            status_probe: StatusProbe::default(),
+            service_status: ServiceStatus::default(),
         }
     }
 
@@ -136,7 +143,8 @@ impl ClusterDiagram {
         let is_partitioned = islands.len() > 1;
         self.partitions.resize_with(islands.len(), PartitionView::default);
         let sender = simulation.world.followed.as_ref().and_then(|heartbeat| simulation.pod(&heartbeat.id));
-        for (partition, Island { observer, pods }) in self.partitions.iter_mut().zip(islands) {
+        for (partition, Island { observer, pods }) in self.partitions.iter_mut().zip(islands.clone()) {
+            partition.observer = observer;
             let mut view = RingView::default();
             partition.status = match merged_ring {
                 Some(merged_ring) => partition.view_builder.update_from_merged_ring(
@@ -164,6 +172,9 @@ impl ClusterDiagram {
             partition.caption = if is_partitioned { partition_caption(&pods, &view) } else { String::new() };
             partition.view = Arc::new(view);
         }
+        let rings = self.partitions.iter().map(|partition| partition.view_builder.evaluated_ring());
+        let islands: Vec<_> = islands.iter().zip(rings).collect();
+        self.service_status = self.status_probe.measure(simulation, &islands);
     }
 
     /// A text alternative for the diagram, as a list of sentences.
@@ -184,6 +195,19 @@ impl ClusterDiagram {
     /// A sentence about the progress of the followed heartbeat.
     pub fn heartbeat_status(&self) -> Option<String> {
         self.partitions.iter().find_map(|partition| heartbeat_spread::caption(&partition.view))
+    }
+
+    /// Whether pushes and queries work, by the state of the last update.
+    pub(crate) fn service_status(&self) -> &ServiceStatus {
+        &self.service_status
+    }
+
+    /// Each partition's observer and ring, with the traced stream's key.
+    pub(crate) fn evaluated_rings(&self) -> impl Iterator<Item = (Option<u32>, EvaluatedRing<'_>, u32)> {
+        self.partitions.iter().map(|partition| {
+            let key = partition.view.stream.as_ref().map_or(0, |stream| stream.key);
+            (partition.observer, partition.view_builder.evaluated_ring(), key)
+        })
     }
 
     /// The status of pushes and queries in each partition.

@@ -1,6 +1,7 @@
 //! Finds the islands of a cluster: groups of processes that each have their own ring, because the network is
-//! partitioned or because they never found each other.
+//! partitioned, because they haven't heard from each other since it was, or because they never met.
 
+use super::healing::Healing;
 use super::snapshot::RingCopy;
 use crate::base::sort;
 use crate::sim::{Pod, Simulation};
@@ -15,6 +16,12 @@ pub struct Island {
     pub pods: Vec<u32>,
 }
 
+impl Island {
+    pub(super) fn contains(&self, pod: u32) -> bool {
+        self.pods.binary_search(&pod).is_ok()
+    }
+}
+
 /// The islands of a cluster, ordered by their first pods.
 pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
     let network = &simulation.world.network;
@@ -22,6 +29,15 @@ pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
     let mut islands = if network.is_partitioned() {
         let groups = connected_groups(running.collect(), |a, b| network.in_same_partition(a.index, b.index));
         groups.iter().map(|group| group.iter().map(|pod| pod.index).collect::<Vec<_>>()).collect::<Vec<_>>()
+    } else if let Some(healing) = Healing::find(simulation) {
+        let side = |pod: &Pod| healing.sides[pod.index as usize];
+        let mut sides: Vec<_> = running.clone().map(side).collect();
+        sides.sort_unstable();
+        sides.dedup();
+        let pods_of = |sides: &Vec<usize>| {
+            running.clone().filter(|pod| sides.contains(&side(pod))).map(|pod| pod.index).collect()
+        };
+        connected_groups(sides, |a, b| healing.have_met(*a, *b)).iter().map(pods_of).collect()
     } else {
         let settings = &simulation.world.options.lifecycler;
         let max_lag_secs = (settings.heartbeat_timeout.0 + settings.heartbeat_period.0).as_secs() as i64;

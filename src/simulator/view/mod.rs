@@ -2,9 +2,11 @@
 
 pub mod chart;
 pub mod cluster_picture;
+mod healing;
 pub(super) mod heartbeat_spread;
 pub mod inspect;
 pub mod islands;
 pub mod ring_view;
 pub(super) mod series;
+pub(crate) mod service_status;
 pub mod snapshot;

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring, refresh_ring_from};
 use crate::base::sort;
 use crate::draw::ring::{
@@ -15,8 +16,10 @@ use crate::dskit::ring::{Desc, Ring};
 use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::{Labels, token_for, with_service_name};
 use crate::sim::{Pod, Simulation, Target, TracedHeartbeat};
-use crate::simulator::health::reachability::{CutOffFinder, CutOffProcess, missing_entry_points};
-use crate::simulator::health::verdicts::{AffectedStreams, PushOutcomeCache};
+pub use crate::simulator::health::reachability::responding_instances;
+use crate::simulator::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
+use crate::simulator::health::status::{RingEvaluator, RingOutcome};
+use crate::simulator::health::verdicts::AffectedStreams;
 
 /// Fills `RingView`s, and caches the data that only changes with the ring's membership.
 #[derive(Debug, Default)]
@@ -28,8 +31,8 @@ pub struct RingViewBuilder {
     positions: Vec<u32>,
     /// Every token, paired with the position of its owner in `names`.
     tokens: Arc<[(u32, u32)]>,
-    push_cache: PushOutcomeCache,
-    cut_off_finder: CutOffFinder,
+    evaluator: RingEvaluator,
+    outcome: Option<RingOutcome>,
 }
 
 /// The stream whose route through the ring is shown.
@@ -40,7 +43,7 @@ pub struct StreamSelection {
     pub labels: Labels,
 }
 
-/// Whether pushes and queries work, as far as the observer knows.
+/// What one observer's copy of the ring means for the traced stream, and for queries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RequestStatus {
     /// Pushes of the traced stream.
@@ -54,6 +57,18 @@ pub struct RequestStatus {
 }
 
 impl RequestStatus {
+    fn new(mut push: RequestPrediction, outcome: &RingOutcome, simulation: &Simulation) -> Self {
+        let (mut failing, mut query) = (AffectedStreams::of(&outcome.pushes), outcome.query.clone());
+        let [no_distributor, no_querier] = missing_entry_points(simulation);
+        if no_distributor {
+            (push.service, failing) = (Availability::Fails, AffectedStreams::All);
+        }
+        if no_querier {
+            query.service = Availability::Fails;
+        }
+        Self { push, failing, query, cut_off: outcome.cut_off.clone() }
+    }
+
     /// Whether queries fail, or pushes of at least some streams.
     pub fn has_failures(&self) -> bool {
         self.failing != AffectedStreams::None || self.query.service == Availability::Fails
@@ -132,7 +147,7 @@ impl RingViewBuilder {
                 let instance_responds =
                     |instance: u32| responding[self.positions[instance as usize] as usize];
                 let key = token_for(&traced.tenant, with_service_name(&traced.labels).to_string());
-                let mut push = service::predict_push(ring, key, now, instance_responds);
+                let push = service::predict_push(ring, key, now, instance_responds);
                 let replicas = push
                     .ingesters
                     .iter()
@@ -142,23 +157,9 @@ impl RingViewBuilder {
                     key,
                     copies: replicas.collect(),
                 });
-                let mut failing_streams = self.push_cache.failing_streams(ring, now, instance_responds);
-                let mut query = service::predict_query(ring, now, instance_responds);
-                let [no_distributor, no_querier] = missing_entry_points(simulation);
-                if no_distributor {
-                    (push.service, failing_streams) = (Availability::Fails, AffectedStreams::All);
-                }
-                if no_querier {
-                    query.service = Availability::Fails;
-                }
-                // Skip cut links during a partition: the observer only evaluates its own side, so no process
-                // counts as cut off.
-                let cut_off = if simulation.world.network.is_partitioned() {
-                    Vec::new()
-                } else {
-                    self.cut_off_finder.find(simulation, ring, now, instance_responds)
-                };
-                (stream, Some(RequestStatus { push, failing: failing_streams, query, cut_off }))
+                let responds = self.positions.iter().map(|position| responding[*position as usize]);
+                let outcome = self.evaluator.evaluate(simulation, observer, ring, now, responds.collect());
+                (stream, Some(RequestStatus::new(push, self.outcome.insert(outcome), simulation)))
             }
             None => (None, None),
         };
@@ -179,6 +180,11 @@ impl RingViewBuilder {
             places: pod_positions,
         };
         status
+    }
+
+    /// The ring of the last update, with what becomes of requests.
+    pub(super) fn evaluated_ring(&self) -> EvaluatedRing<'_> {
+        self.ring.as_ref().zip(self.outcome.as_ref())
     }
 
     fn update_token_positions(&mut self) {
@@ -286,21 +292,6 @@ fn observed_state(simulation: &Simulation, observer: Option<u32>, pod: Option<&P
         }
         (state, _) => state,
     }
-}
-
-/// For each instance of the ring, whether it responds to the observer's requests.
-pub fn responding_instances(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
-    let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id));
-    pods.map(|pod| pod.is_some_and(|pod| responds_to(simulation, observer, pod))).collect()
-}
-
-/// Whether a pod responds to requests from the observer's side of the network. During WAL replay it doesn't,
-/// although its old entry is still in the ring.
-fn responds_to(simulation: &Simulation, observer: Option<u32>, pod: &Pod) -> bool {
-    let network = &simulation.world.network;
-    let is_reachable = observer.is_none_or(|observer| network.in_same_partition(observer, pod.index));
-    let has_ingester = pod.process.as_ref().is_some_and(|process| process.serves_ingester_queries());
-    has_ingester && pod.is_responsive() && is_reachable
 }
 
 /// The next heartbeat of an ingester; `None` if it isn't running, or if its ring isn't stored in memberlist.

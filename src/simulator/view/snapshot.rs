@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::series::Sample;
-use crate::base::time::WallTime;
+use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
 use crate::dskit::kv::{DescView, StoredRing};
 use crate::dskit::lifecycle::RingKind;
@@ -15,7 +15,9 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::{
     Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Ring, RingConfig, RingUpdate,
 };
-use crate::sim::{JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulation, World};
+use crate::sim::{
+    Command, JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulation, TimedCommand, World,
+};
 
 /// Takes snapshots, and caches data between them for speed.
 #[derive(Debug, Default)]
@@ -376,6 +378,21 @@ impl<'a> RingCopy<'a> {
         }
     }
 
+    /// Visits the ID and latest heartbeat of every entry but the tombstones, in the order of the IDs.
+    pub(crate) fn for_each_heartbeat(&self, mut visit: impl FnMut(&'a Arc<str>, i64)) {
+        let mut visit_live = |(id, state, heartbeat)| {
+            if state != InstanceState::Left {
+                visit(id, heartbeat);
+            }
+        };
+        match self {
+            Self::Watched(desc) => {
+                desc.ingesters.iter().for_each(|(id, entry)| visit_live((id, entry.state, entry.timestamp)))
+            }
+            Self::Gossiped(value) => value.states_and_heartbeats().for_each(visit_live),
+        }
+    }
+
     pub(crate) fn contains(&self, id: &str) -> bool {
         match self {
             Self::Watched(desc) => desc.ingesters.get(id).is_some(),
@@ -396,6 +413,16 @@ impl<'a> RingCopy<'a> {
             Self::Gossiped(value) => value.states_and_heartbeats().map(|(id, _, _)| id).collect(),
         }
     }
+}
+
+/// The processes whose copies of a ring with `entry_count` entries are read in full. Reading all takes
+/// quadratic time, so a large cluster is sampled evenly.
+pub(super) fn sample_copies<T>(processes: &[T], entry_count: usize) -> impl Iterator<Item = &T> {
+    const MAX_ENTRIES_READ: usize = 1_000;
+    const MIN_SAMPLE_SIZE: usize = 4;
+
+    let sample_size = (MAX_ENTRIES_READ / entry_count.max(1)).max(MIN_SAMPLE_SIZE);
+    processes.iter().step_by(processes.len().div_ceil(sample_size).max(1))
 }
 
 /// The true state of a pod's process.
@@ -452,7 +479,22 @@ impl HeartbeatEvaluator {
 pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
     let world = &simulation.world;
     let totals = &world.ledger.tally;
-    let (agreeing, observers) = count_agreeing(simulation);
+    // Comparing heartbeats takes quadratic time, and they only fall behind after a fault in the network.
+    let is_network_fault = |step: &TimedCommand| {
+        use Command::{BlockPort, Clog, Cut, LinkLoss, Loss, Partition};
+        Instant::START + step.at.0 <= world.now
+            && matches!(
+                step.command,
+                Partition { .. }
+                    | Cut { .. }
+                    | BlockPort { .. }
+                    | Loss { .. }
+                    | LinkLoss { .. }
+                    | Clog { .. }
+            )
+    };
+    let (agreeing, observers) =
+        count_agreeing(simulation, simulation.commands().iter().any(is_network_fault));
     Sample {
         at_nanos: world.now.nanos(),
         agreeing,
@@ -470,13 +512,27 @@ pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) 
 
 /// Whether every process that has a ring has a correct copy of it.
 pub fn all_rings_correct(simulation: &Simulation) -> bool {
-    let (agreeing, observers) = count_agreeing(simulation);
+    let (agreeing, observers) = count_agreeing(simulation, false);
     agreeing == observers
 }
 
-/// Returns how many processes have a correct ring, and how many have a ring at all.
-fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
+/// Returns how many processes have a correct ring, and how many have a ring at all. With
+/// `compares_heartbeats`, a copy is also wrong if it has missed several heartbeats of an instance.
+fn count_agreeing(simulation: &Simulation, compares_heartbeats: bool) -> (u32, u32) {
+    const MAX_MISSED_HEARTBEATS: i64 = 3;
+
     let merged_ring = merge_newest_entries(simulation);
+    let period = simulation.world.options.lifecycler.heartbeat_period.0;
+    let max_lag_secs = MAX_MISSED_HEARTBEATS * period.as_secs().max(1) as i64;
+    // Only called for a copy with the same entries as the true ring.
+    let lags = |copy: RingCopy<'_>| {
+        let mut entries = merged_ring.ingesters.values().filter(|entry| entry.state != InstanceState::Left);
+        let mut lags = false;
+        copy.for_each_heartbeat(|_, heard| {
+            lags |= entries.next().is_some_and(|entry| entry.timestamp - heard > max_lag_secs);
+        });
+        lags
+    };
     let true_view = DescView::new(&merged_ring);
     let live = simulation.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
     let processes = live.filter_map(|pod| pod.process.as_deref());
@@ -498,6 +554,7 @@ fn count_agreeing(simulation: &Simulation) -> (u32, u32) {
                 agrees
             }
         };
+        let agrees = agrees && !(compares_heartbeats && RingCopy::from_process(process).is_some_and(lags));
         (agreeing + u32::from(agrees), total + 1)
     })
 }

@@ -188,8 +188,9 @@ fn end_of_a_scenario_shows_a_summary_and_links_to_its_lesson() {
 #[test]
 fn going_to_the_start_while_a_verdict_has_the_focus_does_not_panic() {
     let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, "#/simulate?scenario=six-ingesters", Screen::DESKTOP);
-    page.wait_for_text("[data-testid=verdict-1]", "queries work");
+    let page =
+        SimulatorPage::open_at(&site.address, "#/simulate?scenario=second-ghost&t=2m", Screen::DESKTOP);
+    page.wait_for_text("[data-testid=verdict-1]", "no spare");
     page.click("[data-testid=verdict-1]");
     page.wait_for_text("[data-testid=explained]", "How it is counted");
     page.press("Home");

@@ -10,8 +10,11 @@ fn verdict_explanation_opens_below_it_and_closes_on_escape_or_outside_click() {
     let site = Site::start();
     let page =
         SimulatorPage::open_at(&site.address, "#/simulate?scenario=second-ghost&t=2m", Screen::DESKTOP);
-    let close_actions: [fn(&SimulatorPage); 2] =
-        [|page| page.press("Escape"), |page| page.click("[data-testid=pane-cluster] canvas")];
+    let close_actions: [fn(&SimulatorPage); 3] = [
+        |page| page.press("Escape"),
+        |page| page.click("[data-testid=explained] .lab-shut"),
+        |page| page.click("[data-testid=pane-cluster] canvas"),
+    ];
     for close in close_actions {
         page.click("[data-testid=verdict-1]");
         page.wait_until("the explanation", |page| page.count("[data-testid=explained] p") == 1);

@@ -13,7 +13,6 @@ use crate::simulator::actions::script::executed_count;
 use crate::simulator::run::health_history::HealthProbe;
 use crate::simulator::story::main_events;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::RequestStatus;
 
 /// The simulated time between two health checks of a trial.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -69,14 +68,13 @@ struct RemedyTrial {
 impl ClusterState {
     fn new(diagram: &ClusterDiagram, simulation: &Simulation, steps: &[TimedCommand]) -> Self {
         let entry_status = |entry: RingEntry| (entry.state, entry.is_unhealthy());
-        let has_failures = |status: &RequestStatus| status.has_failures() || !status.cut_off.is_empty();
         let ingesters = diagram.view().ingesters.iter();
         Self {
             ingesters: ingesters
                 .map(|ingester: &IngesterView| (ingester.process, ingester.entry.map(entry_status)))
                 .collect(),
             ring_count: diagram.ring_count(),
-            requests_fail: diagram.request_statuses().any(has_failures),
+            requests_fail: diagram.service_status().has_failures(),
             is_network_healthy: simulation.world.network.is_healthy(),
             is_store_down: simulation.world.is_store_down(),
             step_counts: (steps.len(), executed_count(steps, simulation.now())),

@@ -23,6 +23,7 @@ impl AvailabilityCheck {
             return None;
         }
         self.next_check_at = simulation.now() + POLL_INTERVAL;
-        self.probe.measure(simulation).all_requests_work().then(|| "pushes and queries work".to_owned())
+        self.probe.measure(simulation);
+        self.probe.status.has_recovered().then(|| "pushes and queries work".to_owned())
     }
 }

@@ -45,11 +45,10 @@ impl StopCondition {
     /// The message for a condition that wasn't met. `reason` says why the search ended.
     pub(crate) fn not_met_message(&self, reason: &str) -> String {
         match self {
-            Self::Served => "This doesn’t end by itself. Pushes or queries fail until you start a pod that is down, heal the \
-                             network, or forget the entry of a pod that is gone for good."
-                .to_owned(),
+            Self::Served => "Waiting won’t help: this doesn’t end by itself.".to_owned(),
             Self::NextMilestone => {
-                "Nothing more will happen within an hour unless you change something. The run stays here.".to_owned()
+                "Nothing more will happen within an hour unless you change something. The run stays here."
+                    .to_owned()
             }
             _ => format!("It did not come to this ({reason}): {self}."),
         }

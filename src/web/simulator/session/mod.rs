@@ -23,7 +23,7 @@ use crate::simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
 use crate::simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
 };
-use crate::simulator::{FrameResult, PushOutcomeCache, Simulator, SimulatorError, Speed, StopCondition};
+use crate::simulator::{FrameResult, Simulator, SimulatorError, Speed, StopCondition};
 use crate::web::browser;
 use crate::web::stopped::RecoveryPoint;
 
@@ -45,8 +45,6 @@ pub(super) struct SimulatorState {
     /// The observer's wall-clock time when `ring` was built.
     pub(super) observer_clock: WallTime,
     pub(super) compared_ring: Option<Ring>,
-    /// The ring and the cached push outcome of each partition of a split cluster.
-    pub(super) partition_rings: Vec<(Option<Ring>, PushOutcomeCache)>,
     /// When `ring` was last built, in `performance.now()` milliseconds.
     ring_built_at: f64,
     last_frame_at: Option<f64>,
@@ -461,7 +459,6 @@ impl SimulatorState {
             ring: None,
             observer_clock: WallTime::from_unix_secs(0),
             compared_ring: None,
-            partition_rings: Vec::new(),
             ring_built_at: f64::MIN,
             last_frame_at: None,
             last_painted_at: 0.0,
@@ -540,6 +537,7 @@ impl SimulatorState {
         PaneContent {
             snapshot,
             history: &branch.record().history,
+            record: branch.record(),
             ring,
             message_window: self.message_window(),
             simulation: branch.simulation(),

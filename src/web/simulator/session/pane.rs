@@ -10,12 +10,12 @@ use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::{Desc, Ring};
 use crate::loki::Labels;
-use crate::loki::service::Availability;
 use crate::sim::{Simulation, TimedCommand};
+use crate::simulator::RunRecord;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
-use crate::simulator::health::verdicts::{push_label, query_label};
 use crate::simulator::narration::event_list::upcoming_events;
+use crate::simulator::narration::overview::run_overview;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
 use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
 use crate::web::browser;
@@ -82,6 +82,7 @@ pub(crate) fn cluster_pane(panes: &[Pane], is_compared: bool) -> Option<&Pane> {
 pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) history: &'a History,
+    pub(crate) record: &'a RunRecord,
     pub(crate) ring: Option<&'a Ring>,
     /// The minimum virtual time for which a message is drawn.
     pub(crate) message_window: Duration,
@@ -197,6 +198,7 @@ impl Pane {
                 let timeline = &mut self.timeline;
                 timeline.parts_at = diverges_at;
                 timeline.owners = colour_indices(simulation);
+                timeline.set_overview(run_overview(content.record, simulation, steps));
                 timeline.coming.clear();
                 let upcoming = upcoming_events(simulation, steps, history.explored);
                 timeline.coming.extend(upcoming.map(|(event, _)| (event.at, event.words.to_string())));
@@ -224,11 +226,9 @@ impl Pane {
         self.kind == PaneKind::Cluster && self.cluster_diagram.ring_count() > 1
     }
 
-    /// The availability and a short label for pushes and for queries, in that order. For a split cluster,
-    /// they describe the partition that is worst off.
-    pub(crate) fn request_statuses(&self) -> Option<[(Availability, String); 2]> {
-        let (push, query) = self.cluster_diagram.worst_outcomes()?;
-        Some([(push.service, push_label(push)), (query.service, query_label(query).to_owned())])
+    /// Folds or unfolds the timeline's lane whose label is at `point`. Returns whether there is one.
+    pub(crate) fn toggle_fold(&mut self, point: Point) -> bool {
+        self.kind == PaneKind::Timeline && self.timeline.toggle_fold(point)
     }
 
     /// The partition that would result if the user finished dragging the cut line at its current position.

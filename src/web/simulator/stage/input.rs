@@ -222,7 +222,10 @@ impl PaneInput {
             }
             return;
         }
+        let mut has_folded = false;
+        self.update_pane(|pane, _| has_folded = pane.toggle_fold(active_press.start_position));
         match self.hit_test(active_press.start_position, hit_tolerance(event)) {
+            _ if has_folded => self.session.mark_changed(),
             Some(element) => self.select_element(element, position, self.kind == PaneKind::Cluster),
             None if self.kind == PaneKind::Timeline => {
                 if let Some(instant) = self.instant_at(active_press.start_position.x) {

@@ -5,7 +5,8 @@ use leptos::prelude::*;
 
 use crate::base::time::Instant;
 use crate::simulator::narration::ending::{ScenarioEnding, for_finished_run};
-use crate::simulator::narration::{describe_remaining_faults, idle_hint, narrate};
+use crate::simulator::narration::{describe_remaining_faults, idle_hint_for, narrate};
+use crate::simulator::playback::compare::titles;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -46,8 +47,18 @@ pub(crate) fn Narration() -> impl IntoView {
             .flatten()
             .unwrap_or_default()
     });
+    // Beside another run, the caption says which of the two it is about.
+    let run_title = Memo::new(move |_| {
+        session.edit_count.track();
+        let titles =
+            session.with(|state| Some(titles(state.simulator.current(), state.simulator.compared()?)));
+        titles.flatten().map(|[title, _]| title)
+    });
     view! {
         <div class="lab-told">
+            {move || run_title.get().map(|title| view! {
+                <p class="soft" data-testid="caption-run">{format!("In the run “{title}”:")}</p>
+            })}
             {move || match visible_ending.get() {
                 Some(scenario_ending) => view! {
                     <p data-testid="ending">
@@ -83,12 +94,11 @@ fn cluster_diagram(state: &SimulatorState) -> Option<&ClusterDiagram> {
 /// drawn.
 fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<String> {
     let diagram = cluster_diagram(state)?;
-    let ingester_count = diagram.view().ingesters.len();
-    if ingester_count == 0 {
+    if diagram.view().ingesters.is_empty() {
         return None;
     }
-    let text =
-        narrate(state.simulator.current(), diagram, idle_hint(ingester_count, state.simulator.can_undo()));
+    let hint = idle_hint_for(diagram.view(), state.simulator.can_undo());
+    let text = narrate(state.simulator.current(), diagram, hint);
     let is_at_start = is_paused && state.now() == Instant::START;
     Some(if is_at_start { format!("{text} Press Play, or Space.") } else { text })
 }

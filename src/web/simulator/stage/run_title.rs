@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 
 use super::verdict_bar::badge_class;
+use crate::simulator::narration::chips::request_chips;
 use crate::simulator::playback::compare::titles;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::pane::cluster_pane;
@@ -21,7 +22,9 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
     });
     let badges = Memo::new(move |_| {
         let statuses = session.with_tracked(|state| {
-            cluster_pane(&state.panes, true).filter(|_| is_compared)?.request_statuses()
+            let pane = cluster_pane(&state.panes, true).filter(|_| is_compared)?;
+            let chips = request_chips(state.simulator.compared()?, pane.diagram());
+            Some(chips.map(|chip| (chip.verdict.service, chip.verdict.word)))
         });
         statuses.flatten().map_or_else(Vec::new, Vec::from)
     });

@@ -1,0 +1,122 @@
+//! Puts the causes of failing requests into words.
+
+use std::sync::Arc;
+
+use super::reachability::pod_name;
+use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
+use crate::base::text::{capitalize_ascii, common_prefix, format_list, is_or_are, plural};
+use crate::base::time::DurationStyle;
+use crate::draw::snapshot::Phase;
+use crate::sim::Simulation;
+use crate::simulator::story::ingester_names::{
+    MAX_NAMES, format_ingester_count, list_ingesters, sentence_case,
+};
+use crate::simulator::story::phrases::store_name;
+
+pub(crate) const ZONE_AWARENESS_NOTE: &str = "Zone awareness is off, so each counts as a separate loss.";
+
+/// One or two sentences that say why these requests fail, may soon fail, or just did.
+pub(crate) fn describe_cause(
+    status: &ServiceStatus,
+    request: ClientRequest,
+    simulation: &Simulation,
+) -> Option<String> {
+    let name = |pod: &u32| pod_name(simulation, *pod);
+    let list = |ids: &[Arc<str>]| list_ingesters(&ids.iter().map(|id| &**id).collect::<Vec<_>>(), simulation);
+    let cause = status.of(request).cause.as_ref()?;
+    let shares_cause = status.requests.iter().all(|health| health.cause.as_ref() == Some(cause));
+    let requests = if shares_cause { "pushes and queries" } else { request.plural() };
+    Some(match cause {
+        Cause::NoEntryPoint => format!("No pod is left to take {requests}."),
+        Cause::NoRing { pod: None } => "The ring lists no ingester.".to_owned(),
+        Cause::NoRing { pod: Some(pod) } => format!("{} hasn’t heard of any ingester.", name(pod)),
+        Cause::NetworkCut => "The network is cut, so some pods can’t reach enough ingesters.".to_owned(),
+        Cause::Unheard => format!("{}.", describe_unheard(status.unheard.as_ref()?, simulation)),
+        Cause::SeparateRings => "The pods form separate rings: they haven’t found each other.".to_owned(),
+        Cause::StoreDown => {
+            format!(
+                "{} is down, so no heartbeat gets into the ring.",
+                capitalize_ascii(store_name(simulation))
+            )
+        }
+        Cause::CutLinks(process) => format!("{}, which the ring doesn’t show.", process.describe(simulation)),
+        Cause::OwnCopy { pod, unhealthy } => {
+            format!("{} counts {} as UNHEALTHY in its own copy of the ring.", name(pod), list(unhealthy))
+        }
+        Cause::OutdatedCopy { pod, gone } => {
+            format!("{} hasn’t heard yet that {} left the ring.", name(pod), list(gone))
+        }
+        Cause::TooFewIngesters { pod, count } => format!(
+            "{} only {}, too few for replication factor {}.",
+            pod.as_ref().map_or_else(|| "The ring lists".to_owned(), |pod| format!("{} knows of", name(pod))),
+            format_ingester_count(*count),
+            simulation.world.options.replication_factor
+        ),
+        Cause::IngestersUnavailable { ids, needs_zone_awareness } => {
+            let loss = format!("{} {} unavailable.", sentence_case(&list(ids)), is_or_are(ids.len()));
+            if *needs_zone_awareness { format!("{loss} {ZONE_AWARENESS_NOTE}") } else { loss }
+        }
+        Cause::Observed { reason, .. } => describe_observed(reason, request.plural(), simulation),
+    })
+}
+
+/// Why some `requests`, such as `pushes and queries`, failed although they should work by now.
+pub(crate) fn describe_observed(reason: &ObservedReason, requests: &str, simulation: &Simulation) -> String {
+    match reason {
+        ObservedReason::SentDuringOutage => {
+            format!("{} sent during the outage may still fail.", capitalize_ascii(requests))
+        }
+        ObservedReason::ShortTimeout { pod } => format!(
+            "Some {requests} fail between heartbeats: the heartbeat_timeout of {} is too short.",
+            pod_name(simulation, *pod)
+        ),
+        ObservedReason::BadNetwork => {
+            format!("Some {requests} failed because the network lost or delayed them.")
+        }
+        ObservedReason::PodChanged { pod, phase } => {
+            let change = match phase {
+                Phase::Paused => "was paused",
+                Phase::Leaving | Phase::Down => "was stopping, before every pod knew",
+                Phase::Unhealthy => "counted as UNHEALTHY",
+                _ => "was starting, before every pod knew",
+            };
+            format!("Some {requests} failed while {} {change}.", pod_name(simulation, *pod))
+        }
+        ObservedReason::RecentCommand => {
+            format!("Some {requests} failed before the last change had reached every pod.")
+        }
+        ObservedReason::Error(error) => format!("Some {requests} failed, and Loki answered: {error}."),
+    }
+}
+
+/// For example, `The network is healed, but 0, 1 and 2 haven’t heard from 3, 4 and 5 yet`.
+pub(crate) fn describe_unheard(unheard: &Unheard, simulation: &Simulation) -> String {
+    /// After this long, "yet" would promise too much: the sides may have given up on each other.
+    const MAX_HOPEFUL_SECS: u64 = 60;
+
+    // Ingesters go by the short names that the diagram shows in their discs.
+    let ingesters = simulation.pods.iter().filter(|pod| pod.is_ingester());
+    let prefix_len = common_prefix(ingesters.map(|pod| &*pod.name)).len();
+    let names = |pods: &[u32]| {
+        let pods = pods.iter().filter_map(|pod| simulation.pods.get(*pod as usize));
+        let names = pods.map(|pod| &pod.name[if pod.is_ingester() { prefix_len } else { 0 }..]);
+        format_list(&names.collect::<Vec<_>>())
+    };
+    let (listeners, verb) = match unheard.listeners.len() {
+        1 => (pod_name(simulation, unheard.listeners[0]).to_owned(), "hasn’t"),
+        ..=MAX_NAMES => (names(&unheard.listeners), "haven’t"),
+        _ => ("several pods".to_owned(), "haven’t"),
+    };
+    let speakers = match unheard.speakers.len() {
+        1 => pod_name(simulation, unheard.speakers[0]).to_owned(),
+        ..=MAX_NAMES => names(&unheard.speakers),
+        count => plural(count as u64, "ingester"),
+    };
+    let elapsed = simulation.now().since(unheard.healed_at);
+    if elapsed.as_secs() < MAX_HOPEFUL_SECS {
+        format!("The network is healed, but {listeners} {verb} heard from {speakers} yet")
+    } else {
+        let ago = DurationStyle::Elapsed.format(elapsed);
+        format!("The network was healed {ago} ago, but {listeners} still {verb} heard from {speakers}")
+    }
+}

@@ -1,0 +1,249 @@
+//! `ServiceStatus`: whether pushes and queries work, and why not. Chips, captions, the timeline's lanes and
+//! "run until it works again" all read it.
+
+use std::sync::Arc;
+
+use super::reachability::{CutOffFinder, CutOffProcess};
+use super::verdicts::{AffectedStreams, PushOutcomeCache};
+use crate::base::time::{Instant, WallTime};
+use crate::draw::snapshot::Phase;
+use crate::dskit::ring::Ring;
+use crate::loki::service::{self, Availability, RequestPrediction, ServiceLevel};
+use crate::loki::tally::{KEY_SPACE_SIZE, WriteStats};
+use crate::sim::Simulation;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ClientRequest {
+    Push,
+    Query,
+}
+
+impl ClientRequest {
+    pub(crate) const ALL: [Self; 2] = [Self::Push, Self::Query];
+
+    pub(crate) const fn plural(self) -> &'static str {
+        match self {
+            Self::Push => "pushes",
+            Self::Query => "queries",
+        }
+    }
+}
+
+/// What the clients of a cluster meet at one instant.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct ServiceStatus {
+    /// Indexed by `ClientRequest`.
+    pub(crate) requests: [RequestHealth; 2],
+    pub(crate) unheard: Option<Unheard>,
+}
+
+/// How well one kind of request works.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct RequestHealth {
+    pub(crate) level: ServiceLevel,
+    /// Always set if requests fail. While they work, it says why they may soon fail, or why some just did.
+    pub(crate) cause: Option<Cause>,
+}
+
+/// Why requests fail. Pods are given by index.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Cause {
+    /// No distributor or querier is left.
+    NoEntryPoint,
+    /// The ring is missing or empty: in the copy of `pod`, or else everywhere.
+    NoRing {
+        pod: Option<u32>,
+    },
+    NetworkCut,
+    /// See [`ServiceStatus::unheard`].
+    Unheard,
+    /// The network is whole, but the processes form several rings.
+    SeparateRings,
+    /// Heartbeats have timed out because the central store is down.
+    StoreDown,
+    CutLinks(CutOffProcess),
+    /// One process counts entries as UNHEALTHY that the others don't.
+    OwnCopy {
+        pod: u32,
+        unhealthy: Vec<Arc<str>>,
+    },
+    /// One process still lists ingesters that have left the others' rings.
+    OutdatedCopy {
+        pod: u32,
+        gone: Vec<Arc<str>>,
+    },
+    /// All ingesters in the ring are fine, but they are too few for a quorum. `pod` is set if only its copy
+    /// is that small.
+    TooFewIngesters {
+        pod: Option<u32>,
+        count: usize,
+    },
+    IngestersUnavailable {
+        ids: Vec<Arc<str>>,
+        /// Whether they are all in one zone, whose loss zone awareness would have tolerated.
+        needs_zone_awareness: bool,
+    },
+    /// Requests did fail at `at`, although the ones that are sent now should work.
+    Observed {
+        at: Instant,
+        reason: ObservedReason,
+    },
+}
+
+/// Why requests failed that no copy of the ring accounts for any more.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum ObservedReason {
+    /// They were sent during an outage that has ended.
+    SentDuringOutage,
+    /// This pod's heartbeat timeout is so short that its requests fail until each next heartbeat arrives.
+    ShortTimeout { pod: u32 },
+    /// The network loses or delays traffic.
+    BadNetwork,
+    /// A pod was entering or leaving this phase, and not every process knew.
+    PodChanged { pod: u32, phase: Phase },
+    /// The effect of a command hadn't reached every process.
+    RecentCommand,
+    /// Only Loki's error is known.
+    Error(Arc<str>),
+}
+
+/// Pods that have had no heartbeat from some running ingesters since a partition was healed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Unheard {
+    pub(crate) healed_at: Instant,
+    pub(crate) listeners: Vec<u32>,
+    /// The ingesters that none of `listeners` has heard from.
+    pub(crate) speakers: Vec<u32>,
+    /// Whether some of the last heartbeats still count, so that the worst may be yet to come.
+    pub(crate) may_expire: bool,
+}
+
+impl Default for RequestHealth {
+    fn default() -> Self {
+        Self { level: ServiceLevel::Fails, cause: Some(Cause::NoRing { pod: None }) }
+    }
+}
+
+impl ServiceStatus {
+    pub(crate) fn of(&self, request: ClientRequest) -> &RequestHealth {
+        &self.requests[request as usize]
+    }
+
+    pub(crate) fn has_failures(&self) -> bool {
+        self.requests.iter().any(|health| health.level.has_failures())
+    }
+
+    /// Whether requests may start to fail without any further fault.
+    pub(crate) fn is_precarious(&self) -> bool {
+        self.unheard.as_ref().is_some_and(|unheard| unheard.may_expire)
+    }
+
+    /// Whether all requests work, and will keep working.
+    pub(crate) fn has_recovered(&self) -> bool {
+        !self.has_failures() && !self.is_precarious()
+    }
+
+    /// The cause of the worst failure; `None` if all requests work.
+    pub(crate) fn failure_cause(&self) -> Option<&Cause> {
+        let failing = self.requests.iter().filter(|health| health.level.has_failures());
+        failing.min_by_key(|health| health.level)?.cause.as_ref()
+    }
+}
+
+impl RequestHealth {
+    pub(crate) fn affected(&self) -> AffectedStreams {
+        match self.level {
+            ServiceLevel::Fails => AffectedStreams::All,
+            ServiceLevel::SomeFail => AffectedStreams::Some,
+            ServiceLevel::NoSpare | ServiceLevel::Works => AffectedStreams::None,
+        }
+    }
+
+    /// When requests last failed outside of any outage, if that was recent.
+    pub(crate) fn stray_failure_at(&self) -> Option<Instant> {
+        match &self.cause {
+            Some(Cause::Observed { at, reason }) if *reason != ObservedReason::SentDuringOutage => Some(*at),
+            _ => None,
+        }
+    }
+
+    /// Whether the ring's quorum rules say everything, so that the outcome may depend on the stream.
+    pub(crate) fn follows_from_ring(&self) -> bool {
+        match self.cause {
+            None | Some(Cause::IngestersUnavailable { .. }) => true,
+            Some(Cause::Observed { .. }) => self.stray_failure_at().is_none(),
+            Some(_) => false,
+        }
+    }
+
+    /// The text of a chip, such as `some queries fail`.
+    pub(crate) fn label(&self, request: ClientRequest) -> String {
+        let requests = request.plural();
+        match self.level {
+            ServiceLevel::Fails => format!("{requests} fail"),
+            ServiceLevel::SomeFail => format!("some {requests} fail"),
+            _ if self.stray_failure_at().is_some() => format!("some {requests} failed"),
+            _ if self.cause == Some(Cause::Unheard) => format!("{requests} work for now"),
+            ServiceLevel::NoSpare => format!("{requests} work, no spare"),
+            ServiceLevel::Works => format!("{requests} work"),
+        }
+    }
+}
+
+/// What becomes of requests that are routed by one copy of the ring.
+#[derive(Debug, Clone)]
+pub(crate) struct RingOutcome {
+    pub(crate) pushes: WriteStats,
+    pub(crate) query: RequestPrediction,
+    /// Processes that fare worse than this because their links are cut.
+    pub(crate) cut_off: Vec<CutOffProcess>,
+    /// For each instance, whether it responds.
+    pub(crate) responding: Vec<bool>,
+}
+
+impl RingOutcome {
+    pub(crate) fn level(&self, request: ClientRequest) -> ServiceLevel {
+        match request {
+            ClientRequest::Push => match (self.pushes.failing_keys, self.pushes.keys_without_slack) {
+                (KEY_SPACE_SIZE.., _) => ServiceLevel::Fails,
+                (1.., _) => ServiceLevel::SomeFail,
+                (0, 1..) => ServiceLevel::NoSpare,
+                (0, 0) => ServiceLevel::Works,
+            },
+            ClientRequest::Query => match self.query.service {
+                Availability::Fails => ServiceLevel::Fails,
+                Availability::NoSpare => ServiceLevel::NoSpare,
+                Availability::Works => ServiceLevel::Works,
+            },
+        }
+    }
+}
+
+/// Works out `RingOutcome`s for one observer, and caches what takes a lookup for every token.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct RingEvaluator {
+    push_cache: PushOutcomeCache,
+    cut_off_finder: CutOffFinder,
+}
+
+impl RingEvaluator {
+    pub(crate) fn evaluate(
+        &mut self,
+        simulation: &Simulation,
+        observer: Option<u32>,
+        ring: &Ring,
+        now: WallTime,
+        responding: Vec<bool>,
+    ) -> RingOutcome {
+        let responds = |instance: u32| responding[instance as usize];
+        let mut cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
+        let network = &simulation.world.network;
+        cut_off.retain(|process| observer.is_none_or(|pod| network.in_same_partition(pod, process.pod)));
+        RingOutcome {
+            pushes: self.push_cache.write_stats(ring, now, responds).clone(),
+            query: service::predict_query(ring, now, responds),
+            cut_off,
+            responding,
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Explains requests that failed although the cluster's state says that they work: the state has moved on
+//! since they were sent, or they met bad luck.
+
+use std::time::Duration;
+
+use super::health_history::HealthHistory;
+use super::request_failures::{FAILURE_SPACING, FailureLog};
+use crate::base::time::Instant;
+use crate::draw::snapshot::{History, Phase};
+use crate::loki::service::ServiceLevel;
+use crate::sim::Simulation;
+use crate::simulator::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
+use crate::simulator::health::verdicts::AffectedStreams;
+use crate::simulator::story::main_events;
+
+/// How long a stray failure is reported. Successes between two failures would otherwise make the status
+/// flicker.
+const FAILURE_HOLD: Duration = Duration::from_secs(15);
+/// How long a change may take to reach every process.
+const GOSSIP_DELAY: Duration = Duration::from_secs(10);
+
+/// Gives a cause to each kind of request that works by `status`, but has just failed.
+pub(super) fn add_observed_failures(
+    mut status: ServiceStatus,
+    simulation: &Simulation,
+    log: &FailureLog,
+    course: &HealthHistory,
+    history: &History,
+) -> ServiceStatus {
+    let now = simulation.now();
+    let timeout = simulation.world.options.workload.push_timeout.0;
+    for (request, health) in ClientRequest::ALL.into_iter().zip(&mut status.requests) {
+        let failure = log.last_failure(request, now).filter(|(at, _)| now.since(*at) < FAILURE_HOLD);
+        let Some((at, error)) = failure.filter(|_| health.cause.is_none()) else { continue };
+        let sent_at = at.saturating_sub(timeout);
+        let reason = if let Some(pod) = impatient_pod(simulation) {
+            health.level = health.level.min(ServiceLevel::NoSpare);
+            ObservedReason::ShortTimeout { pod }
+        } else if had_outage_since(course, request, sent_at, now) {
+            if now.since(*at) > FAILURE_SPACING * 2 {
+                continue;
+            }
+            ObservedReason::SentDuringOutage
+        } else {
+            health.level = health.level.min(ServiceLevel::NoSpare);
+            stray_reason(simulation, history, sent_at.saturating_sub(GOSSIP_DELAY), *at)
+                .unwrap_or_else(|| ObservedReason::Error(error.clone()))
+        };
+        health.cause = Some(Cause::Observed { at: *at, reason });
+    }
+    status
+}
+
+/// A running pod for which a heartbeat times out before the next one is sent.
+fn impatient_pod(simulation: &Simulation) -> Option<u32> {
+    let period = simulation.world.options.lifecycler.heartbeat_period.0;
+    let processes = simulation.pods.iter().filter(|pod| !pod.paused).filter_map(|pod| pod.process.as_deref());
+    let mut entry_points = processes.filter(|process| process.accepts_pushes() || process.accepts_queries());
+    let is_too_short = |timeout: Duration| !timeout.is_zero() && timeout <= period;
+    entry_points.find(|process| is_too_short(process.heartbeat_timeout)).map(|process| process.pod)
+}
+
+fn had_outage_since(course: &HealthHistory, request: ClientRequest, since: Instant, now: Instant) -> bool {
+    let transitions = course.transitions(now);
+    let first_index = transitions.partition_point(|(at, _)| *at <= since).saturating_sub(1);
+    transitions[first_index..]
+        .iter()
+        .any(|(_, health)| [health.pushes, health.queries][request as usize] != AffectedStreams::None)
+}
+
+/// What may have failed a request between `from` and `to`.
+fn stray_reason(
+    simulation: &Simulation,
+    history: &History,
+    from: Instant,
+    to: Instant,
+) -> Option<ObservedReason> {
+    let network = &simulation.world.network;
+    if network.loss().millionths() > 0
+        || network.link_losses().next().is_some()
+        || network.link_delays().next().is_some()
+    {
+        return Some(ObservedReason::BadNetwork);
+    }
+    let changes = history.lanes.iter().zip(0..simulation.pods.len() as u32).filter_map(|(lane, pod)| {
+        let phases = lane.phases();
+        let mut past = phases[..phases.partition_point(|(at, _)| *at <= to)].iter().rev();
+        let (at, phase) = *past.next()?;
+        let phase = match (past.next().map(|(_, before)| *before), phase) {
+            (_, Phase::Down) => phase,
+            // A pod that has just come back failed requests in the phase that it left.
+            (Some(before @ (Phase::Paused | Phase::Unhealthy)), _) => before,
+            (Some(Phase::Active | Phase::Leaving), Phase::Up) => Phase::Leaving,
+            _ => phase,
+        };
+        (at >= from).then_some((at, pod, phase))
+    });
+    let pod_change = changes.max().map(|(_, pod, phase)| ObservedReason::PodChanged { pod, phase });
+    let has_command = || main_events(simulation.commands()).any(|(at, _)| (from..=to).contains(&at));
+    pod_change.or_else(|| has_command().then_some(ObservedReason::RecentCommand))
+}
