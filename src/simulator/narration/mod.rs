@@ -254,7 +254,7 @@ impl<'r> Narrator<'r> {
             self.status.failure_cause(),
             Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. })
         );
-        let impact = match next_loss_warning(&self.status) {
+        let impact = match next_loss_warning(&self.status).filter(|_| !has_observed_failures(&self.status)) {
             _ if is_all_well(&self.status) => "Nothing fails.".to_owned(),
             Some(warning) => format!("Nothing fails yet, but {warning}."),
             None => self.describe_failing_requests(),

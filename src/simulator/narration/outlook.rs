@@ -8,7 +8,7 @@ use crate::simulator::health::status::{Cause, ClientRequest, ServiceStatus};
 /// Says what another loss would break; `None` if it would break nothing, or if requests already fail.
 pub(super) fn next_loss_warning(status: &ServiceStatus) -> Option<&'static str> {
     match status.requests.each_ref().map(|health| health.level == ServiceLevel::NoSpare) {
-        _ if status.has_failures() || has_observed_failures(status) => None,
+        _ if status.has_failures() => None,
         [true, true] => Some("one more loss breaks pushes or queries"),
         [true, false] => Some("one more loss breaks pushes"),
         [false, true] => Some("one more loss breaks queries"),
