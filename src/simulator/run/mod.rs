@@ -3,6 +3,7 @@
 pub(crate) mod branch;
 pub mod health_history;
 pub mod log_store;
+mod observed_failures;
 pub(crate) mod ownership;
 pub(super) mod record;
 mod request_failures;

@@ -11,13 +11,12 @@ use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::{Desc, Ring};
 use crate::loki::Labels;
-use crate::loki::service::Availability;
 use crate::sim::{Simulation, TimedCommand};
 use crate::simulator::RunRecord;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
-use crate::simulator::health::verdicts::{push_label, query_label};
 use crate::simulator::narration::event_list::upcoming_events;
+use crate::simulator::narration::overview::run_overview;
 use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
 use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
@@ -237,6 +236,7 @@ impl Pane {
                 let timeline = &mut self.timeline;
                 timeline.parts_at = diverges_at;
                 timeline.owners = colour_indices(simulation);
+                timeline.set_overview(run_overview(content.record, simulation, steps));
                 timeline.coming.clear();
                 let upcoming = upcoming_events(simulation, steps, history.explored);
                 timeline.coming.extend(upcoming.map(|(event, _)| (event.at, event.words.to_string())));
@@ -267,17 +267,20 @@ impl Pane {
         self.kind == PaneKind::Cluster && self.cluster_diagram.ring_count() > 1
     }
 
-    /// The availability and a short label for pushes and for queries, in that order. For a split cluster,
-    /// they describe the partition that is worst off.
-    pub(crate) fn request_statuses(&self) -> Option<[(Availability, String); 2]> {
-        let (push, query) = self.cluster_diagram.worst_outcomes()?;
-        Some([(push.service, push_label(push)), (query.service, query_label(query).to_owned())])
+    /// Folds or unfolds the timeline's lane whose label is at `point`. Returns whether there is one.
+    pub(crate) fn toggle_fold(&mut self, point: Point) -> bool {
+        self.kind == PaneKind::Timeline && self.timeline.toggle_fold(point)
     }
 
     /// The partition that would result if the user finished dragging the cut line at its current position.
     pub(crate) fn pending_partition(&self) -> Option<PartitionGesture> {
         let (from, to) = self.cut_line?;
         self.cluster_diagram.partition_gesture(from, to)
+    }
+
+    /// The height that the timeline needs for its unfolded lanes.
+    pub(crate) fn timeline_height(&self) -> Option<f64> {
+        (self.kind == PaneKind::Timeline).then(|| self.timeline.preferred_height())
     }
 
     /// The instant at position `x` of the timeline.

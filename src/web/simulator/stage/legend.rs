@@ -73,18 +73,17 @@ const RING_LEGEND: [LegendRow; 14] = [
     ),
 ];
 
-const TIMELINE_LEGEND: [LegendRow; 6] = [
-    (&[filled(BAND, OWNER_COLOUR)], "ACTIVE"),
-    (&[filled(BAND, ERROR_COLOUR)], "UNHEALTHY"),
+const TIMELINE_LEGEND: [LegendRow; 8] = [
+    (&[stroked(HORIZONTAL_LINE, TRAFFIC_COLOUR, SOLID)], "All is well"),
+    (&[stroked(HORIZONTAL_LINE, "var(--warn)", SOLID)], "Works, with no spare"),
+    (&[filled(BAND, ERROR_COLOUR)], "All requests fail"),
     (
-        &[
-            stroked(HORIZONTAL_LINE, ERROR_COLOUR, SOLID),
-            stroked("M4 8L12 16M12 8L4 16", ERROR_COLOUR, SOLID),
-        ],
-        "Down",
+        &[filled(BAND, "color-mix(in srgb, var(--bad) 45%, transparent)")],
+        "Some requests fail, or pods are down",
     ),
-    (&[filled("M12 6L18 18H6Z", ERROR_COLOUR)], "What was done to the cluster"),
-    (&[filled(DOT, "var(--ink-soft)")], "What happened then"),
+    (&[stroked(BAND, ERROR_COLOUR, SOLID)], "Fault that lasts"),
+    (&[filled("M12 6L18 18H6Z", ERROR_COLOUR)], "Fault"),
+    (&[filled(DOT, "var(--ink-soft)")], "Other command"),
     (&[stroked(DOT, TEXT_COLOUR, SOLID)], "Still to come"),
 ];
 

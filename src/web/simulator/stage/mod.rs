@@ -72,7 +72,15 @@ pub(super) fn BeliefsPane() -> impl IntoView {
 /// The timeline of the whole run, with one lane per node. Dragging in it seeks.
 #[component]
 pub(super) fn TimelineStrip() -> impl IntoView {
-    view! { <div class="lab-strip" data-testid="pane-timeline"><PaneCanvas kind=PaneKind::Timeline is_compared=false /></div> }
+    let session = expect_context::<SimulatorSession>();
+    let height = Memo::new(move |_| {
+        session.with_tracked(|state| state.panes.iter().find_map(pane::Pane::timeline_height)).flatten()
+    });
+    view! {
+        <div class="lab-strip" data-testid="pane-timeline" style=("--wanted", move || format!("{}px", height.get().unwrap_or_default()))>
+            <PaneCanvas kind=PaneKind::Timeline is_compared=false />
+        </div>
+    }
 }
 
 static NEXT_PANE_ID: AtomicU32 = AtomicU32::new(0);

@@ -17,32 +17,28 @@ use super::settings::SettingsPanel;
 use super::share::ShareButton;
 use super::shortcuts::UiAction;
 use super::widgets::panel::Panel;
-use crate::base::text::plural;
-use crate::simulator::setup::settings;
+use crate::simulator::actions::script::executed_count;
+use crate::simulator::setup::own_cluster::cluster_label_parts;
+use crate::simulator::setup::settings::effective_scenario;
 
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    // The scenario's title, the index of its ingester group, and a summary of its settings.
-    let summary = Memo::new(move |_| {
+    let title = Memo::new(move |_| {
         session.edit_count.track();
-        session
-            .with(|state| {
-                let scenario = state.simulator.current().scenario();
-                let settings_summary = String::new();
-                let ingester_group = settings::ingester_layout(&scenario).map(|layout| layout.group);
-                (scenario.title, ingester_group, settings_summary)
-            })
-            .unwrap_or_default()
+        session.with(|state| state.simulator.current().scenario().title).unwrap_or_default()
     });
-    // The group may have been scaled since the start, so its size comes from the simulation.
-    let size_label = Memo::new(move |_| {
-        let ingester_group = summary.with(|summary| summary.1);
-        let label = session.with_tracked(|state| match ingester_group {
-            Some(group) => plural(state.simulator.simulation().desired_count(group) as u64, "ingester"),
-            None => plural(state.snapshot.nodes.len() as u64, "pod"),
-        });
-        label.unwrap_or_default()
+    // A command may have scaled the cluster or changed a setting.
+    let command_progress = Memo::new(move |_| {
+        let executed_count =
+            session.with_tracked(|state| executed_count(state.simulator.current().steps(), state.now()));
+        (session.edit_count.get(), executed_count)
+    });
+    let cluster = Memo::new(move |_| {
+        command_progress.with(|_| ());
+        let scenario =
+            session.with(|state| effective_scenario(&state.simulator.current().scenario(), state.now()));
+        scenario.map(|scenario| cluster_label_parts(&scenario)).unwrap_or_default()
     });
     let can_undo = Memo::new(move |_| {
         session.edit_count.track();
@@ -53,10 +49,11 @@ pub(super) fn Toolbar() -> impl IntoView {
     view! {
         <div class="lab-top">
             <PanelButton tab=SideTab::Scenario>
-                "Scenario"<span class="lab-rest">": "{move || summary.with(|summary| summary.0.clone())}</span>
+                "Scenario"<span class="lab-rest">": "{title}</span>
             </PanelButton>
             <PanelButton tab=SideTab::Settings>
-                {size_label}<span class="lab-rest">{move || summary.with(|summary| summary.2.clone())}</span>
+                {move || cluster.with(|parts| parts.first().cloned())}
+                <span class="lab-rest">{move || cluster.with(|parts| parts.iter().skip(1).map(|part| format!(" · {part}")).collect::<String>())}</span>
             </PanelButton>
             <PanelButton tab=SideTab::Commands>"Faults"</PanelButton>
             <BranchSelector />
