@@ -159,13 +159,13 @@ fn measure_scrubbing(page: &Page, range_secs: u64, jump_count: u64) -> Vec<f64> 
 /// Steps back one event repeatedly, and returns the milliseconds until the web UI shows each step.
 fn measure_step_back(page: &Page) -> Vec<f64> {
     let script = "
-        const button = document.querySelector(`[data-testid='do-,']`), frames = window.__ringside_lab_frames;
+        const frames = window.__ringside_lab_frames;
         const frame = () => new Promise(requestAnimationFrame);
         // The page paints until it is there, then it rests.
         const back = async () => {
             const start = performance.now();
             let seen = frames.length, last = start;
-            button.click();
+            document.body.dispatchEvent(new KeyboardEvent('keydown', { key: ',', bubbles: true }));
             while (await frame(), frames.length > seen) [seen, last] = [frames.length, performance.now()];
             return last - start;
         };

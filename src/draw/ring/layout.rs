@@ -216,10 +216,17 @@ impl RingLayout {
             spacing -= 0.5;
         }
         self.disc = (spacing * 0.42).min(self.disc.max(3.0));
+        // All rows are equally full, because a few dots in a last row would look like a separate group.
+        let (mut capacity, mut row_count) = (0, 0);
+        while capacity < indices.len() {
+            (capacity, row_count) = (capacity + row_capacity(spacing, row_count), row_count + 1);
+        }
         let mut remaining = indices;
         let mut row = 0;
         while !remaining.is_empty() {
-            let (in_row, rest) = remaining.split_at(row_capacity(spacing, row).min(remaining.len()));
+            let count = (remaining.len() * row_capacity(spacing, row)).div_ceil(capacity);
+            capacity -= row_capacity(spacing, row);
+            let (in_row, rest) = remaining.split_at(count);
             let distance = row_radius - row as f64 * spacing;
             for (position, &index) in in_row.iter().enumerate() {
                 let angle =

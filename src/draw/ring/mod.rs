@@ -36,7 +36,9 @@ pub(crate) use stream::StreamInteraction;
 use stream::StreamPainter;
 pub(crate) use stream::cloud::{Assignment, StreamCloud};
 use stream::regions::Regions;
-pub(crate) use stream::walk::{Stop, StopOutcome, Walk};
+pub(crate) use stream::walk::Walk;
+#[cfg(feature = "web")]
+pub(crate) use stream::walk::{Stop, StopOutcome};
 pub use view::{
     FaultyLink, FollowedHeartbeat, HeartbeatHop, IngesterView, LinkFaultKind, OtherProcess, RingEntry,
     RingView, TracedStream,

@@ -21,6 +21,7 @@ use super::story::{ingester_names, main_events};
 use super::view::cluster_picture::ClusterDiagram;
 use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, Instant};
+use crate::draw::ring::StreamCloud;
 use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};
 use crate::draw::snapshot::{Phase, ProcessState};
 use crate::dskit::ring::InstanceState;
@@ -60,11 +61,18 @@ pub const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
 /// Like `idle_hint`, but also mentions the zones if `view` has any.
 pub fn idle_hint_for(view: &RingView, has_acted: bool) -> &'static str {
     let count = view.ingesters.len();
-    let has_zones = view.ingesters.windows(2).any(|pair| pair[0].zone != pair[1].zone);
-    if has_zones && !has_acted && count < MIN_LARGE_CLUSTER_SIZE {
+    if view.has_zones() && !has_acted && count < MIN_LARGE_CLUSTER_SIZE {
         "Drag the stream or retype its labels, click an ingester or a zone, or draw a line to cut the network."
     } else {
         idle_hint(count, has_acted)
+    }
+}
+
+const fn cloud_legend(cloud: &StreamCloud) -> &'static str {
+    if cloud.has_changed {
+        "Each dot is a stream, in its owner’s colour. Those with a rim changed owner when ingesters last joined or left."
+    } else {
+        "Each dot is a stream, in its owner’s colour. None has changed owner, because no ingester has joined or left."
     }
 }
 
@@ -72,6 +80,7 @@ pub fn idle_hint_for(view: &RingView, has_acted: bool) -> &'static str {
 /// description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
     Narrator::new(run, diagram).describe_activity().unwrap_or_else(|| {
+        let hint = diagram.cloud().map_or(hint, cloud_legend);
         format!("{}, simulated on this page. {hint}", format_ingester_count(diagram.view().ingesters.len()))
     })
 }

@@ -18,7 +18,7 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::ServiceLevel;
-use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, TimedCommand};
+use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand};
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::is_main_event;
@@ -55,6 +55,16 @@ pub struct RunRecord {
 
 /// The maximum delay between a command and its effect on a process.
 const MAX_COMMAND_DELAY: Duration = Duration::from_millis(100);
+
+const fn phase_of(state: InstanceState) -> Phase {
+    match state {
+        InstanceState::Pending => Phase::Pending,
+        InstanceState::Joining => Phase::Joining,
+        InstanceState::Active => Phase::Active,
+        InstanceState::Leaving => Phase::Leaving,
+        InstanceState::Left => Phase::Up,
+    }
+}
 
 impl RunRecord {
     /// Starts the record of a run, including the pods that are already running.
@@ -97,6 +107,9 @@ impl RunRecord {
     /// Takes a sample for the charts, if one is due.
     pub fn sample_if_due(&mut self, simulation: &Simulation) {
         if simulation.now() >= self.series.next_at() && simulation.now() >= self.history.explored {
+            if simulation.world.options.store != StoreKind::Memberlist {
+                self.sample_instance_states(simulation);
+            }
             self.ownership.record(simulation, self.ownership_spread.is_none());
             let spread = *self.ownership_spread.get_or_insert_with(|| snapshot::ownership_spread(simulation));
             self.series.push(snapshot::take_sample(simulation, spread));
@@ -227,14 +240,7 @@ impl RunRecord {
             JournalEvent::Instance { ring, id, state } => {
                 self.ownership_spread = None;
                 if *ring == RingKind::Ingester.name() && *id == pod_name(entry, simulation) {
-                    let phase = match state {
-                        InstanceState::Pending => Phase::Pending,
-                        InstanceState::Joining => Phase::Joining,
-                        InstanceState::Active => Phase::Active,
-                        InstanceState::Leaving => Phase::Leaving,
-                        InstanceState::Left => Phase::Up,
-                    };
-                    self.enter_phase(entry.pod, at, phase);
+                    self.enter_phase(entry.pod, at, phase_of(*state));
                 }
             }
             JournalEvent::Member { name: member, state } => {
@@ -293,6 +299,21 @@ impl RunRecord {
                 (MilestoneTopic::Detail, "is not ready")
             };
             self.add_milestone(entry, topic, format!("{} {status}", pod_name(entry, simulation)));
+        }
+    }
+
+    /// Only memberlist writes the ingesters’ states to the journal, so with any other store they are sampled.
+    fn sample_instance_states(&mut self, simulation: &Simulation) {
+        let now = simulation.now();
+        for (pod, lane) in simulation.pods.iter().zip(&mut self.history.lanes) {
+            let slot = pod.process.as_ref().and_then(|process| process.ring_slot(RingKind::Ingester));
+            let Some(lifecycler) = slot.and_then(|slot| slot.lifecycler.as_ref()) else { continue };
+            let (before, phase) = (lane.phase_at(now), phase_of(lifecycler.state()));
+            let is_hidden = before == Phase::Paused || (before, phase) == (Phase::Unhealthy, Phase::Active);
+            if before != phase && !is_hidden {
+                lane.enter_phase(now, phase);
+                self.ownership_spread = None;
+            }
         }
     }
 

@@ -263,6 +263,16 @@ fn a_kill_shows_in_the_true_state_at_once_and_to_observers_later() {
 }
 
 #[test]
+fn ingesters_whose_ring_is_in_consul_turn_active_and_then_unhealthy_in_their_lanes() {
+    let mut simulator = Simulator::new(catalog::find("consul-outage").unwrap()).unwrap();
+    go_to_second(&mut simulator, 130);
+    let lanes = &simulator.current().record().history.lanes;
+    let phases: Vec<_> =
+        lanes.iter().map(|lane| [50, 130].map(|second| lane.phase_at(at_second(second)))).collect();
+    assert_eq!(phases, [[Phase::Active, Phase::Unhealthy]; 3]);
+}
+
+#[test]
 fn only_harmful_commands_are_faults_on_the_timeline() {
     let mut simulator = healthy_simulator();
     go_to_second(&mut simulator, 40);

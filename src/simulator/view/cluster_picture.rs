@@ -216,6 +216,7 @@ impl ClusterDiagram {
     }
 
     /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
+    #[cfg(feature = "web")]
     pub(crate) fn walk(&self) -> Option<&Walk> {
         self.partitions[0].overlays.walk.as_ref()
     }
@@ -234,6 +235,10 @@ impl ClusterDiagram {
         }
     }
 
+    pub(crate) fn cloud(&self) -> Option<&StreamCloud> {
+        self.partitions[0].overlays.cloud.as_ref()
+    }
+
     /// Where the box with the stream’s labels was last painted.
     pub(crate) fn stream_label(&self) -> Option<Rect> {
         self.partitions[0].painted.as_ref()?.stream_label
@@ -242,7 +247,7 @@ impl ClusterDiagram {
     /// The stream’s handle or the store, if it is within `radius` of `point`.
     pub(crate) fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
         let PaintedRing { layout, view, store, .. } = self.painted_at(point)?;
-        let shows_stream = view.followed.is_none() && self.partitions[0].overlays.cloud.is_none();
+        let shows_stream = view.followed.is_none() && self.cloud().is_none();
         if shows_stream && layout.hit_test(view, point, radius) == Some(RingTarget::Stream) {
             return Some(DiagramPart::Stream);
         }

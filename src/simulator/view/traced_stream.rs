@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::draw::ring::{RingView, StreamInteraction, Walk};
+#[cfg(any(test, feature = "web"))]
 use crate::loki::{Labels, LabelsError};
 
 /// The longest walk that is animated, in stops. Longer ones are drawn with runs of tokens as one stop.
@@ -42,12 +43,14 @@ pub(crate) fn key_in_adjacent_slice(view: &RingView, step: isize) -> Option<u32>
 }
 
 /// Parses labels as people type them: the braces may be left out.
+#[cfg(any(test, feature = "web"))]
 pub(crate) fn parse_typed_labels(text: &str) -> Result<Labels, LabelsError> {
     let text = text.trim();
-    if text.starts_with('{') || text.is_empty() {
-        Labels::parse(text)
-    } else {
-        Labels::parse(&format!("{{{text}}}"))
+    match text {
+        // An emptied field is labels that are still to be typed, not a stream without labels.
+        "" => Labels::parse("{"),
+        _ if text.starts_with('{') => Labels::parse(text),
+        _ => Labels::parse(&format!("{{{text}}}")),
     }
 }
 

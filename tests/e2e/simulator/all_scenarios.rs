@@ -1,7 +1,8 @@
 //! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
+use ringside::sim::experiment::catalog;
+
 use super::controls::SimulatorPage;
-use crate::doctor::reader::from_json;
 use crate::server::Site;
 
 /// A script that kills every node in the table, one by one.
@@ -21,18 +22,14 @@ const SCALE_SCRIPT: &str =
 fn every_scenario_survives_scaling_branching_killing_and_undo() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
-    // The panels are only rendered when they are first opened.
-    page.click("[data-testid=side-scenario]");
+    // A panel is only rendered when it is first opened.
     page.click("[data-testid=side-settings]");
-    let mut names: Vec<String> = from_json(page.eval(
-        "return [...document.querySelector('[data-testid=scenario]').options].map(one => one.value)",
-        &[],
-    ));
+    let mut names: Vec<_> = catalog::names().collect();
     assert!(names.len() > 20, "{names:?}");
     // Killing 1,000 pods one by one takes longer than all other scenarios together.
-    names.retain(|name| name != "healthy-1000");
+    names.retain(|name| *name != "healthy-1000");
     for name in names {
-        page.select_option("[data-testid=scenario]", &name);
+        page.choose_scenario(name);
         page.scrub_to(50.0);
         page.eval(SCALE_SCRIPT, &["0".into()]);
         page.scrub_to(55.0);

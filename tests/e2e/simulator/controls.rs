@@ -27,8 +27,8 @@ impl SimulatorPage {
     #[track_caller]
     pub(crate) fn open(site: &Site) -> Self {
         let page = Self::open_at(&site.address, "#/simulate?scenario=healthy-3&t=0s", Screen::DESKTOP);
-        // Click from a script, so that the focus doesn't move.
         page.eval("document.querySelector('[data-testid=show-nodes]').click()", &[]);
+        page.wait_until("the drawer has the focus", |page| page.count(".lab-drawer:focus") == 1);
         page
     }
 
@@ -133,6 +133,15 @@ impl SimulatorPage {
         send_mouse_event("mouseReleased", to, 0);
     }
 
+    /// Opens a built-in scenario from its group in the panel.
+    #[track_caller]
+    pub(crate) fn choose_scenario(&self, name: &str) {
+        self.click("[data-testid=side-scenario]");
+        self.wait_until("the groups", |page| page.count(".lab-scenario summary") > 0);
+        self.eval("document.querySelectorAll('.lab-scenario details:not([open]) > summary').forEach(one => one.click())", &[]);
+        self.click(&format!("[data-testid=scenario-{name}]"));
+    }
+
     pub(crate) fn focus(&self, selector: &str) {
         self.eval("document.querySelector(arguments[0]).focus()", &[selector.into()]);
     }
@@ -155,7 +164,7 @@ impl Deref for SimulatorPage {
 /// The position at which the library paints a pod of a scenario.
 fn node_position(scenario: &str, pod: u32, size: Size) -> Point {
     let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();
-    // The diagram's layout shifts slightly once the traced stream has been pushed, so seek past that point.
+    // The layout leaves room for the traced stream once there is a ring, so seek past that point.
     simulator.seek(Instant::START + Duration::from_secs(60));
     while simulator.is_busy() {
         simulator.advance_frame(Duration::ZERO, || true);

@@ -22,11 +22,16 @@ fn killed_instance_turns_unhealthy_after_a_minute_and_the_run_can_be_branched() 
     page.wait_for_node_text("loki-1", "ACTIVE");
     page.wait_for_text("[data-testid=verdict-0]", "pushes work");
 
+    page.click("[data-testid=drawer-close]");
+    page.wait_until("the inspector", |page| page.text("[data-testid=inspector]").contains("Who keeps"));
+    page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     page.click_node("healthy-3", 1);
     page.wait_for_text("[data-testid=inspector]", "ACTIVE since");
     page.click("[data-testid=usual-k]");
+    page.wait_for_text("[data-testid=standing]", "down since 1:00");
+    page.click("[data-testid=open-log]");
+    page.click("[data-testid=show-nodes]");
     page.wait_for_node_text("loki-1", "down");
-    page.wait_for_text("[data-testid=standing]", "since 1:00");
     page.wait_for_text("[data-testid=verdict-1]", "queries work, no spare");
     page.click("[data-testid=until]");
     page.click("[data-testid=until-unhealthy]");
@@ -153,8 +158,7 @@ fn dragging_a_line_across_the_diagram_cuts_the_network_and_undo_heals_it() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.scrub_to(HEALTHY_AT_SECS);
-    // Avoid the verdicts in the corner of the diagram.
-    page.draw_line((0.3, 0.57), (0.65, 0.57));
+    page.draw_line((0.3, 0.52), (0.65, 0.52));
     page.wait_for_text("#said", "loki-0 loki-2 | loki-1");
     page.press("u");
     page.wait_for_text("#said", "Undone.");

@@ -12,4 +12,5 @@ mod reload;
 mod settings;
 pub(crate) mod sharing;
 mod soak;
+mod stage;
 mod story;

@@ -71,16 +71,14 @@ impl RandomWalk<'_> {
             0..8 => self.click_control(),
             8..10 => self.click_canvas(),
             10..12 => self.drag(),
-            12 => self
-                .pick_element("main select:not([data-testid=scenario])")
-                .map(|select| format!("choose {}", select.name)),
+            12 => self.pick_element("main select").map(|select| format!("choose {}", select.name)),
             13 => self.edit_field(),
             _ => Some(self.press_key()),
         }
     }
 
     fn click_control(&mut self) -> Option<String> {
-        self.click("main :is(button, summary, a[href], input, textarea, [data-testid=node-row])")
+        self.click("main :is(button:not([data-testid^=scenario-], [data-testid^=own-preset-]), summary, a[href], input, textarea, [data-testid=node-row])")
     }
 
     fn click(&mut self, selector: &str) -> Option<String> {
@@ -99,7 +97,7 @@ impl RandomWalk<'_> {
     }
 
     fn drag(&mut self) -> Option<String> {
-        let target = self.pick_element("main :is(canvas, input[type=range], [role=separator])")?;
+        let target = self.pick_element("main :is(canvas, input[type=range])")?;
         let path = [(); 3].map(|()| self.random_point_in(&target));
         self.send_mouse_gesture("left", &path);
         Some(format!("drag on {} along {path:.0?}", target.name))

@@ -36,7 +36,7 @@ fn link_restores_the_time_and_diagrams_and_verifies_the_fingerprint() {
     page.navigate(LEGACY_LINK);
     page.wait_for_text("[data-testid=now]", "1:15.000");
     let pressed_script =
-        "return document.querySelector('[data-testid=beliefs]').getAttribute('aria-pressed')";
+        "return document.querySelector('[data-testid=open-beliefs]').getAttribute('aria-expanded')";
     assert_eq!(page.eval(pressed_script, &[]), "true");
     let link = open_share_dialog(&page);
     let (address, rest) = link.split_once(LINK).unwrap_or_else(|| panic!("{link}"));
@@ -100,7 +100,7 @@ fn long_seek_shows_progress_and_can_be_cancelled() {
     page.wait_for_text("[data-testid=lag]", "running to 10000:00:00.000, 0\u{202f}% done");
     page.click("[data-testid=until-stop]");
     page.wait_until("it stands", |page| {
-        page.eval("return document.querySelector('[data-testid=until]') !== null", &[]) == true
+        page.eval("return document.querySelector('[data-testid=until-stop]') === null", &[]) == true
     });
     page.assert_console_is_clean();
 }

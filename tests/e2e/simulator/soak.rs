@@ -27,6 +27,7 @@ fn a_simulator_left_running_for_five_minutes_does_not_grow_or_slow_down() {
     let link = Permalink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_query_string().unwrap();
     let page = SimulatorPage::open_at(&site.address, &format!("?bench=1#/simulate?{link}"), Screen::DESKTOP);
     page.scrub_to(120.0);
+    page.click("[data-testid=until]");
     page.eval(
         "const speed = document.querySelector('[data-testid=speed]');
          speed.value = arguments[0]; speed.dispatchEvent(new Event('input', { bubbles: true }))",

@@ -69,7 +69,7 @@ fn check_remedies(page: &Page) {
     page.navigate("#/simulate?scenario=six-ingesters&t=1m1s");
     page.wait_for_text(CLOCK_SELECTOR, "1:01.000");
     // Close the drawer, so that the diagram has its full size again.
-    page.click(".lab-shut");
+    page.click("[data-testid=drawer-close]");
     focus_canvas(page, "pane-cluster");
     page.open_menu();
     page.press("x");

@@ -113,7 +113,7 @@ fn paint_followed_heartbeat(
     let mut comets: Vec<_> = comets.into_iter().collect();
     let trail_layer = scene
         .add_layer(role, Style::Stroke(stroke_width / 2.0))
-        .with_opacity([0.4, 0.35, 0.25 * boldness][layout.scale as usize]);
+        .with_opacity([0.4, 0.35, 0.25 * boldness.sqrt()][layout.scale as usize]);
     for comet in &comets {
         trail_layer.move_to(comet.from);
         let progress = comet.progress.min(1.0);

@@ -7,7 +7,8 @@ use super::marks::{self, ARROW_WIDTH, ARROWHEAD_LENGTH};
 use super::walk::{Progress, Stop, Walk};
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{TextLine, text_bounds, try_draw_lines};
+use crate::draw::ring::annotations::{TextLine, draw_lines, text_bounds, try_draw_lines};
+use crate::draw::ring::area::Rect;
 use crate::draw::ring::band::draw_key_range;
 use crate::draw::ring::layout::{RingLayout, polar};
 use crate::draw::ring::occupancy::Occupancy;
@@ -66,7 +67,8 @@ impl WalkArc {
         }
     }
 
-    /// Names the stops where there is room. Those with something to explain come first.
+    /// Names the stops: each beside its number if there is room for all, and otherwise as a list in a corner.
+    /// Failing that, only the stops with something to explain get a note.
     pub(super) fn label(
         &self,
         view: &RingView,
@@ -74,21 +76,101 @@ impl WalkArc {
         occupancy: &mut Occupancy,
         scene: &mut Scene,
     ) {
-        let stops = || self.reached().iter().zip(&self.angles);
-        let is_plain = |stop: &Stop| stop.is_replica() && !stop.is_refused();
-        let with_reason = stops().filter(|(stop, _)| !is_plain(stop));
-        for (stop, angle) in with_reason.chain(stops().filter(|(stop, _)| is_plain(stop))) {
-            let title = stop.title(view);
-            let notes = if is_plain(stop) { Vec::new() } else { stop.notes(view) };
-            let with_notes =
-                notes.iter().map(|note| vec![marks::title_line(stop, &title), marks::note_line(stop, note)]);
-            let shortest =
-                notes.last().map_or(marks::title_line(stop, &title), |note| marks::note_line(stop, note));
-            let _ = with_notes
-                .chain([vec![shortest]])
-                .any(|lines| try_label(&lines, *angle, layout, occupancy, scene));
+        let stops = || self.stops.iter().zip(&self.angles);
+        // Room is tried for the whole walk, so that the names don’t move while the arrow travels.
+        let (mut trial, mut scratch) = (occupancy.clone(), Scene::default());
+        let all_fit =
+            stops().all(|(stop, angle)| try_name(stop, *angle, (view, layout), &mut trial, &mut scratch));
+        if !all_fit && self.try_list(view, layout, occupancy, scene) {
+            return;
+        }
+        for (stop, angle) in stops().take(self.progress.reached) {
+            if all_fit {
+                try_name(stop, *angle, (view, layout), occupancy, scene);
+            } else if let Some(note) = explanations(stop, view).last() {
+                try_label(&[marks::note_line(stop, note)], *angle, layout, occupancy, scene);
+            }
         }
     }
+
+    /// Lists the stops in the free corner that is nearest to the walk.
+    fn try_list(
+        &self,
+        view: &RingView,
+        layout: &RingLayout,
+        occupancy: &mut Occupancy,
+        scene: &mut Scene,
+    ) -> bool {
+        const MARK_RADIUS: f64 = 8.0;
+        const INDENT: f64 = 23.0;
+        const MARGIN: f64 = 8.0;
+
+        let short_note = |stop| explanations(stop, view).pop();
+        let texts: Vec<_> = self.stops.iter().map(|stop| (stop.title(view), short_note(stop))).collect();
+        let rows = self.stops.iter().zip(&texts).map(|(stop, (title, note))| {
+            let lines = [
+                Some(marks::title_line(stop, title)),
+                note.as_ref().map(|note| marks::note_line(stop, note)),
+            ];
+            lines.into_iter().flatten().collect::<Vec<_>>()
+        });
+        let rows: Vec<_> = rows.collect();
+        let row_height = |lines: &Vec<TextLine<'_>>| 5.0 + 16.0 * lines.len() as f64;
+        let width = INDENT + rows.iter().flatten().map(TextLine::width).fold(0.0, f64::max);
+        let height = rows.iter().map(row_height).sum::<f64>();
+        let Rect { from, to } = occupancy.viewport;
+        let corners = [from.x + MARGIN, to.x - MARGIN - width].into_iter().flat_map(|left| {
+            [from.y + MARGIN, to.y - MARGIN - height]
+                .map(|top| Rect::new(Point::new(left, top), width, height))
+        });
+        let handle = layout.point_at_key(self.key, layout.lane_radius());
+        let free_corners = corners.filter(|bounds| occupancy.is_free(bounds));
+        let Some(bounds) = free_corners.min_by(|a, b| a.distance(handle).total_cmp(&b.distance(handle)))
+        else {
+            return false;
+        };
+        occupancy.text_bounds.push(bounds);
+        let mut top = bounds.from.y;
+        for (stop, lines) in self.reached().iter().zip(&rows) {
+            marks::paint_stop(stop, Point::new(bounds.from.x + MARK_RADIUS, top + 10.0), MARK_RADIUS, scene);
+            draw_lines(
+                lines,
+                Point::new(bounds.from.x + INDENT, top + row_height(lines) / 2.0),
+                Anchor::Start,
+                scene,
+            );
+            top += row_height(lines);
+        }
+        true
+    }
+}
+
+/// Why a stop gets no copy, the longest wording first; nothing if it gets one.
+fn explanations(stop: &Stop, view: &RingView) -> Vec<String> {
+    if stop.is_replica() && !stop.is_refused() { Vec::new() } else { stop.notes(view) }
+}
+
+/// Draws a stop’s name beside it, with the longest explanation that fits.
+fn try_name(
+    stop: &Stop,
+    angle: f64,
+    (view, layout): (&RingView, &RingLayout),
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) -> bool {
+    let (title, notes) = (stop.title(view), explanations(stop, view));
+    if notes.is_empty() {
+        return try_label(&[marks::title_line(stop, &title)], angle, layout, occupancy, scene);
+    }
+    notes.iter().any(|note| {
+        try_label(
+            &[marks::title_line(stop, &title), marks::note_line(stop, note)],
+            angle,
+            layout,
+            occupancy,
+            scene,
+        )
+    })
 }
 
 /// Draws `lines` beside the stop at `angle`: outside the lane if possible, and otherwise inside the band.

@@ -18,7 +18,7 @@ pub(super) const HEIGHT: f64 = 90.0;
 const STOP_RADIUS: f64 = 10.0;
 const BAND_HEIGHT: f64 = 14.0;
 /// The room that a stop needs for a note, and the most that it takes.
-const MIN_STOP_WIDTH: f64 = 76.0;
+const MIN_STOP_WIDTH: f64 = 85.0;
 const MAX_STOP_WIDTH: f64 = 170.0;
 /// The room for the handle, before the first stop’s.
 const LEAD_IN: f64 = 30.0;

@@ -23,7 +23,7 @@ const SIZES: [Size; 3] = [
 fn random_ring(prng: &mut Prng) -> Ring {
     let (count, zone_count) = (1 + prng.below(14), prng.below(5));
     let token_count = [1, 4, 8, 128][prng.below(4) as usize];
-    let mut desc = Desc::default();
+    let mut instances = Vec::new();
     for index in 0..count {
         let mut tokens: Vec<_> = (0..token_count).map(|_| prng.next_u64() as u32).collect();
         tokens.sort_unstable();
@@ -38,14 +38,14 @@ fn random_ring(prng: &mut Prng) -> Ring {
             tokens: tokens.into(),
             ..InstanceDesc::default()
         };
-        desc.instances.insert(Arc::from(format!("ingester-{index}")), instance);
+        instances.push((Arc::from(format!("ingester-{index}")), instance));
     }
     let config = RingConfig {
         replication_factor: 1 + prng.below(5) as usize,
         zone_awareness_enabled: prng.below(2) == 0,
         ..RingConfig::default()
     };
-    Ring::new(&desc, config)
+    Ring::new(&instances.into_iter().collect::<Desc>(), config)
 }
 
 fn traced(ring: &Ring, key: u32) -> RealRingDiagram {

@@ -140,12 +140,7 @@ impl Stop {
             StopOutcome::Replica { refusal: Some(Refusal::Unhealthy), .. } => refused("UNHEALTHY"),
             StopOutcome::Replica { refusal: Some(Refusal::NoAnswer), .. } => refused("no answer"),
             StopOutcome::Skipped(SkipReason::SameInstance) => {
-                vec![
-                    "skipped: already has a copy".into(),
-                    "skipped: has a copy".into(),
-                    "has a copy".into(),
-                    "again".into(),
-                ]
+                vec!["skipped: already has a copy".into(), "skipped: has a copy".into(), "has a copy".into()]
             }
             StopOutcome::Skipped(SkipReason::ZoneHasReplica) => {
                 vec![format!("skipped: {zone} has a copy"), format!("{zone} has a copy"), "same zone".into()]

@@ -3,7 +3,7 @@
 use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
 use super::network::heal_network_item;
 use crate::base::text::plural_without_separators;
-use crate::sim::{Command, Pod, Simulation};
+use crate::sim::{Command, Simulation};
 use crate::simulator::actions::partition::partition_command;
 use crate::simulator::story::ingester_names::in_zone;
 
@@ -30,13 +30,23 @@ impl ZoneAction {
 pub(crate) fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulation) -> Vec<Command> {
     let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
     let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone);
-    let kill = |pod: &Pod, dark| Command::Kill { pod: pod.name.to_string(), dark };
-    let start = |pod: &Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
-    let running = pods().filter(|pod| pod.is_up());
+    // One command for the whole zone is one event in the story.
+    let selectors = |is_up: bool| -> Vec<String> {
+        let names: Vec<_> =
+            pods().filter(|pod| pod.is_up() == is_up).map(|pod| pod.name.to_string()).collect();
+        let is_whole_zone = !zone_name.is_empty() && names.len() > 1 && names.len() == pods().count();
+        if is_whole_zone { vec![format!("zone:{zone_name}")] } else { names }
+    };
+    let start = |pod| Command::Start { pod, rename: None, address: None };
     match action {
-        ZoneAction::Lose => running.map(|pod| kill(pod, true)).collect(),
-        ZoneAction::Restart => running.flat_map(|pod| [kill(pod, false), start(pod)]).collect(),
-        ZoneAction::Start => pods().filter(|pod| !pod.is_up()).map(start).collect(),
+        ZoneAction::Lose => {
+            selectors(true).into_iter().map(|pod| Command::Kill { pod, dark: true }).collect()
+        }
+        ZoneAction::Restart => selectors(true)
+            .into_iter()
+            .flat_map(|pod| [Command::Kill { pod: pod.clone(), dark: false }, start(pod)])
+            .collect(),
+        ZoneAction::Start => selectors(false).into_iter().map(start).collect(),
         ZoneAction::CutOff if pods().count() == simulation.pods.len() => Vec::new(),
         ZoneAction::CutOff if simulation.world.network.is_partitioned() || zone_name.is_empty() => {
             vec![partition_command(simulation, &pods().map(|pod| pod.index).collect::<Vec<_>>())]
@@ -59,14 +69,14 @@ pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
         let (key, description, disabled_reason) = match action {
             ZoneAction::Lose => (
                 'g',
-                format!("Takes down {} with their nodes, so nothing answers there.", count(true)),
+                format!("Takes down {}, and nothing answers at the zone’s addresses.", count(true)),
                 all_down.clone(),
             ),
             ZoneAction::CutOff => {
                 ('x', "Its pods can only reach each other.".into(), "there are no other pods".into())
             }
             ZoneAction::Restart => {
-                ('r', format!("Kills {} at once and starts them again.", count(true)), all_down.clone())
+                ('r', format!("Sends kill -9 to {}, then starts the zone again.", count(true)), all_down.clone())
             }
             ZoneAction::Start => {
                 ('s', "Starts the pods that are down.".into(), format!("all pods {location} are running"))

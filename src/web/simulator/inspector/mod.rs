@@ -18,7 +18,6 @@ use super::session::pane::PaneKind;
 use super::session::{SimulatorSession, SimulatorState};
 use super::widgets::panel::DetailsSection;
 use crate::base::logfmt::Level;
-use crate::base::text::capitalize;
 use crate::draw::beliefs;
 use crate::draw::snapshot::Snapshot;
 use crate::simulator::actions::menu::MenuTarget;
@@ -44,7 +43,7 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
         MenuTarget::Node(node) => snapshot.node_name(node).to_owned(),
         MenuTarget::Message(message) => format!("Message {message}"),
         MenuTarget::Link { from, to } => format!("{} ↔ {}", snapshot.node_name(from), snapshot.node_name(to)),
-        MenuTarget::Zone(zone) => capitalize(&snapshot.format_zone(zone)),
+        MenuTarget::Zone(zone) => snapshot.format_zone(zone),
         MenuTarget::Store => "Ring store".into(),
         _ => "What happens".into(),
     }

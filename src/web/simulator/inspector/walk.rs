@@ -9,7 +9,7 @@ use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 /// With more stops than this, skipped tokens in a row share a line.
-const MAX_ROWS: usize = 8;
+const MAX_ROWS: usize = 6;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct WalkText {
@@ -82,7 +82,7 @@ pub(super) fn MovedStreamsButton() -> impl IntoView {
     view! {
         <Show when=move || has_changed.get() || is_shown()>
             <button type="button" class="chip" data-testid="moved-streams"
-                on:click=move |_| session.show_cloud((!is_shown()).then_some(CloudMode::Modulo))>
+                on:click=move |_| session.show_cloud((!is_shown()).then_some(CloudMode::Ring))>
                 {move || if is_shown() { "Show one stream" } else { "Show which streams moved" }}
             </button>
         </Show>

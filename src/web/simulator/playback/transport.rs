@@ -47,15 +47,16 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
             || session.is_stepping.get()
             || playback.with(|playback| playback.speed_index < Speed::REAL_TIME.index())
     };
-    let clock_text = move || {
-        Instant::from_nanos(playback.with(|playback| playback.now_nanos))
-            .format_stopwatch(if shows_millis() { 3 } else { 0 })
-    };
+    let seconds_text =
+        move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(0);
+    let millis_text =
+        move || format!(".{:03}", playback.with(|playback| playback.now_nanos) / 1_000_000 % 1_000);
     view! {
         <section class="lab-transport" aria-label="Time">
             <div class="lab-clock">
-                <output class="lab-now" aria-live="off" data-testid="clock" title="Time since the start">{clock_text}</output>
-                <span hidden data-testid="now">{now_text}</span>
+                <output class="lab-now" aria-live="off" data-testid="now" title="Time since the start">
+                    {seconds_text}<span class="lab-millis" class:shown=shows_millis aria-hidden="true">{millis_text}</span>
+                </output>
                 <div class="lab-buttons">
                     <button type="button" class="icon play primary" data-testid="play" aria-keyshortcuts="Space"
                         aria-label=move || if session.is_playing.get() { "Pause" } else { "Play" }

@@ -142,7 +142,7 @@ fn start_cluster(panel: SettingsPanelContext, shape: ClusterShape) -> Result<(),
         CarriedCluster { shape, origin: Origin::Simulate }.store();
         panel.draft.set(Default::default());
         session.side_tab.set(None);
-        session.announce(format!("Started your cluster: {label}."));
+        session.announcement.set(format!("Started your cluster: {label}."));
     }
     Ok(())
 }

@@ -2,8 +2,6 @@
 
 use leptos::prelude::*;
 
-use crate::draw::state_style;
-use crate::dskit::ring::DisplayedState;
 use crate::web::simulator::session::pane::PaneKind;
 
 /// One SVG path of a symbol, in a 24 × 24 view box.
@@ -105,27 +103,12 @@ pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
             <section><h4>"Timeline"</h4><ul>{TIMELINE_LEGEND.iter().map(render_row).collect_view()}</ul></section>
         }
         .into_any(),
-        PaneKind::Beliefs => {
-            let state_row = |state: DisplayedState| {
-                view! {
-                    <li>
-                        <span class=state_style::state_css_class(state) aria-hidden="true">
-                            {state_style::state_symbol(state)}
-                        </span>
-                        {state.name()}
-                    </li>
-                }
-            };
-            view! {
-                <section>
-                    <p>"Each row is one node's view, each column the node that it sees. Upper left: the ring; \
-                        lower right: memberlist."</p>
-                    <ul>{DisplayedState::ALL.map(state_row).collect_view()}</ul>
-                    <p>"Blank: unknown. Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
-                </section>
-            }
-            .into_any()
+        PaneKind::Beliefs => view! {
+            <p>"Each row is one node’s view, each column the node that it sees. Upper case is the state in the ring, \
+                lower case the state in memberlist. Small cells have initials or only a colour."</p>
+            <p>"Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
         }
+        .into_any(),
     };
     view! {
         <details class="lab-part lab-key">

@@ -7,6 +7,7 @@ use crate::base::time::Instant;
 use crate::simulator::narration::ending::{ScenarioEnding, for_finished_run};
 use crate::simulator::narration::{describe_remaining_faults, idle_hint_for, narrate};
 use crate::simulator::playback::compare::titles;
+use crate::simulator::story::main_events;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -97,7 +98,10 @@ fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<String> {
     if diagram.view().ingesters.is_empty() {
         return None;
     }
-    let hint = idle_hint_for(diagram.view(), state.simulator.can_undo());
+    // Opening a cluster can be undone as well, but nothing has been done to it yet.
+    let has_acted =
+        state.simulator.can_undo() && main_events(state.simulator.current().steps()).next().is_some();
+    let hint = idle_hint_for(diagram.view(), has_acted);
     let text = narrate(state.simulator.current(), diagram, hint);
     let is_at_start = is_paused && state.now() == Instant::START;
     Some(if is_at_start { format!("{text} Press Play, or Space.") } else { text })

@@ -91,7 +91,7 @@ pub(super) fn StreamField() -> impl IntoView {
                 on:focus=on_focus on:input=on_input on:keydown=on_key_down
                 on:blur=move |_| { editing.try_set(None); error.try_set(None); } />
             <p id="lab-stream-help" class:error=move || error.with(Option::is_some) role="status">
-                {move || error.get().unwrap_or_else(|| "Type labels, or move the stream with ↑ and ↓.".into())}
+                {move || error.get().unwrap_or_else(|| "Type labels, or press ↑ or ↓".into())}
             </p>
         </div>
     }

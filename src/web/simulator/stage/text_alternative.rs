@@ -65,10 +65,8 @@ pub(crate) fn HoverDescription(kind: PaneKind) -> impl IntoView {
             .unwrap_or_default()
     });
     // The cluster diagram needs no hint, because it has a caption.
-    let hint = (kind == PaneKind::Beliefs).then_some(
-        "Each row is one node's view, each column the instance it sees. In a cell: ring upper left, memberlist \
-         lower right.",
-    );
+    let hint = (kind == PaneKind::Beliefs)
+        .then_some("In each cell, the ring’s word comes first, then memberlist’s if the member isn’t alive.");
     view! {
         <p class="readout lab-readout">
             {move || match text.get() {

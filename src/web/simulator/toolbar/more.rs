@@ -40,6 +40,7 @@ pub(super) fn MorePanel() -> impl IntoView {
                 </div>
             </div>
             <div class="lab-tools">
+                {tool_button(UiAction::Undo, "Undo", "u")}
                 {tool_button(UiAction::OpenPalette, "Find a command", "Ctrl K")}
                 {tool_button(UiAction::Fork, "Branch here, to compare two runs", "b")}
                 {tool_button(UiAction::ToggleHelp, "Keyboard shortcuts", "?")}
