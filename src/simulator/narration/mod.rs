@@ -80,7 +80,7 @@ const fn cloud_legend(cloud: &StreamCloud) -> &'static str {
 /// description of the cluster followed by `hint`.
 pub fn narrate(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> String {
     Narrator::new(run, diagram).describe_activity().unwrap_or_else(|| {
-        let hint = diagram.cloud().map_or(hint, cloud_legend);
+        let hint = diagram.cloud().map_or(hint, |cloud| cloud_legend(cloud));
         format!("{}, simulated on this page. {hint}", format_ingester_count(diagram.view().ingesters.len()))
     })
 }

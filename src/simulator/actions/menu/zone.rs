@@ -75,9 +75,11 @@ pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
             ZoneAction::CutOff => {
                 ('x', "Its pods can only reach each other.".into(), "there are no other pods".into())
             }
-            ZoneAction::Restart => {
-                ('r', format!("Sends kill -9 to {}, then starts the zone again.", count(true)), all_down.clone())
-            }
+            ZoneAction::Restart => (
+                'r',
+                format!("Sends kill -9 to {}, then starts the zone again.", count(true)),
+                all_down.clone(),
+            ),
             ZoneAction::Start => {
                 ('s', "Starts the pods that are down.".into(), format!("all pods {location} are running"))
             }
