@@ -21,6 +21,8 @@ pub(super) const MIN_TOKEN_SPACING: f64 = 12.0;
 const SAMPLE_WIDTH: f64 = 2.2;
 /// The opacity of the slices that are not emphasized while others are.
 const FADED: f64 = 0.26;
+/// The opacity of the slices that a walk doesn’t touch.
+const OFF_WALK: f64 = 0.4;
 
 /// The range of keys that ends at a token and belongs to the token's owner.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -51,16 +53,26 @@ pub(super) fn paint(
         return draw_key_range(layer, layout, band_radius, layout.seen.from, layout.seen.len);
     }
     let emphasized: Option<Vec<_>> = match (emphasized_tokens, interaction.selected) {
-        (Some(tokens), _) => {
+        (Some(tokens), None) => {
             Some(tokens.iter().filter_map(|token| slice_containing(view, token.wrapping_sub(1))).collect())
         }
-        (None, Some(owner)) => Some(slices_of(view, layout, owner).collect()),
+        (_, Some(owner)) => Some(slices_of(view, layout, owner).collect()),
         (None, None) => None,
     };
-    let opacity = if emphasized.is_some() { FADED } else { 1.0 };
+    let opacity = match (&emphasized, interaction.selected) {
+        (None, _) => 1.0,
+        (Some(_), None) => OFF_WALK,
+        (Some(_), Some(_)) => FADED,
+    };
     paint_slices(&merged_slices(view, layout), (view, shades), opacity, layout, scene);
     for slices in emphasized.iter().flat_map(|slices| slices.chunk_by(|a, b| a.owner == b.owner)) {
-        let layer = scene.add_layer(shades[slices[0].owner as usize].role, Style::Stroke(layout.band));
+        let owner = slices[0].owner as usize;
+        if interaction.selected.is_none()
+            && view.ingesters[owner].entry.is_none_or(|entry| entry.is_unhealthy())
+        {
+            continue;
+        }
+        let layer = scene.add_layer(shades[owner].role, Style::Stroke(layout.band));
         slices.iter().for_each(|slice| draw_visibly(layer, layout, band_radius, slice));
     }
     paint_newcomer_slices(view, layout, flight_timing, scene);
@@ -118,11 +130,17 @@ fn paint_slices(
     }
 }
 
-/// Marks each token with a dot in its owner’s colour, at the end of the slice that it owns.
+/// Marks each token with a dot in its owner’s colour, at the end of the slice that it owns. A dot that the
+/// next would hide pushes that one on by a few pixels.
 fn paint_tokens(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
     let radius = (layout.band * 0.25).min(token_spacing(view, layout) * 0.14).max(1.8);
+    let band_radius = layout.radius - layout.band / 2.0;
+    let mut previous = (0, f64::MIN);
     for slice in visible_slices(view, layout) {
-        let center = layout.point_at_key(view.tokens[slice.token_index].0, layout.radius - layout.band / 2.0);
+        let token = view.tokens[slice.token_index].0;
+        let min_angle = if token < previous.0 { 0.0 } else { previous.1 + radius * 1.7 / band_radius };
+        previous = (token, angle_of(f64::from(token)).max(min_angle));
+        let center = polar(layout.center, previous.1, band_radius);
         scene.add_layer(Role::Ground, Style::Fill).disc(center, radius * 1.4);
         scene.add_layer(shades[slice.owner as usize].role, Style::Fill).disc(center, radius);
     }

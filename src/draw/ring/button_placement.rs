@@ -26,7 +26,15 @@ const SEARCH_STEP: u32 = 6;
 impl ButtonPlacer {
     /// Collects the occupied areas of a canvas that shows these rings.
     pub fn new<'l>(layouts: impl Iterator<Item = &'l RingLayout>, size: Size, scene: &Scene) -> Self {
-        let canvas = Rect::new(Point::default(), size.width, size.height);
+        Self::within(layouts, Rect::new(Point::default(), size.width, size.height), scene)
+    }
+
+    /// Like `new`, for a part of the canvas.
+    pub(crate) fn within<'l>(
+        layouts: impl Iterator<Item = &'l RingLayout>,
+        canvas: Rect,
+        scene: &Scene,
+    ) -> Self {
         let text_rects = scene.labels().map(|(label, text)| {
             Rect::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });

@@ -4,9 +4,8 @@ use super::layout::MAX_COLOURED;
 use super::view::RingView;
 use crate::draw::palette::{OWNER_HUE_COUNT, Role};
 
-/// The opacities that tell ingesters of one hue apart. None is between 0.65 and 0.8, where neither light nor
-/// dark digits are legible.
-const SHADES: [f64; 4] = [1.0, 0.62, 0.84, 0.48];
+/// The opacities that tell the slices of one hue’s ingesters apart, from the first ingesters to the last.
+const SHADES: [f64; 4] = [1.0, 0.82, 0.64, 0.46];
 /// With more newcomers than this, none gets a hue of its own, because that wouldn’t single it out.
 const MAX_COLOURED_NEWCOMERS: usize = 3;
 
@@ -22,9 +21,9 @@ impl Shade {
         Self { role, opacity: 1.0 }
     }
 
-    /// The colour for text on this shade.
-    pub(super) fn text_role(self) -> Role {
-        if self.opacity > 0.75 { self.role.text_role() } else { Role::Ink }
+    /// A stronger version for discs, because a pale disc looks as if its process had stopped.
+    pub(super) fn saturated(self) -> Self {
+        Self { opacity: 1.0 - (1.0 - self.opacity) * 0.4, ..self }
     }
 }
 
@@ -63,7 +62,7 @@ impl RingView {
         let mut shades = Vec::with_capacity(self.ingesters.len());
         for zone in self.ingesters.chunk_by(|a, b| a.zone == b.zone) {
             for position in 0..zone.len() {
-                let opacity = if shares_hues { SHADES[position % SHADES.len()] } else { 1.0 };
+                let opacity = if shares_hues { SHADES[position * SHADES.len() / zone.len()] } else { 1.0 };
                 shades.push(Shade { role: self.colour(shades.len() as u32), opacity });
             }
         }

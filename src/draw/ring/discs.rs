@@ -61,7 +61,7 @@ fn disc_shades(view: &RingView, layout: &RingLayout, shades: &[Shade]) -> Vec<Sh
         Some(_) => Shade::solid(Role::Mute),
         // A light dot would look as if it were fading.
         None if layout.scale == DetailLevel::Dots => Shade::solid(shade.role),
-        None => *shade,
+        None => shade.saturated(),
     };
     shades.iter().enumerate().map(shade_of).collect()
 }
@@ -171,7 +171,7 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, shades: &[Shade], sce
         let name = &ingester.name[prefix_len..];
         let Some(font_size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
-        let role = if is_filled { shades[index].text_role() } else { Role::InkSoft };
+        let role = if is_filled { shades[index].role.text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
         let label = scene.add_label(
             Point::new(center.x, center.y + 1.0),

@@ -12,6 +12,7 @@ use super::zones;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::snapshot::ProcessState;
 
 /// Pixels between the rim of a disc and its label.
 const LABEL_GAP: f64 = 5.0;
@@ -25,16 +26,25 @@ const LEADER_DISTANCES: [f64; 6] = [16.0, 24.0, 34.0, 46.0, 60.0, 80.0];
 /// above, beside, then in between.
 const DIRECTIONS: [u8; 16] = [8, 0, 4, 12, 6, 10, 2, 14, 7, 9, 5, 11, 1, 15, 3, 13];
 
-/// Labels the selected ingester and those with a problem, with their full name and status. With
-/// `names_replicas`, the stream’s replicas are labelled where they are only dots.
+/// Which ingesters get a label, besides those with a problem.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct LabelScope {
+    pub selected: Option<u32>,
+    /// Whether the stream’s replicas are labelled where they are only dots.
+    pub names_replicas: bool,
+    /// Whether ingesters that are merely out of sight go without a label.
+    pub is_compact: bool,
+}
+
+/// Labels ingesters with their full name and status.
 pub(super) fn paint(
     view: &RingView,
     layout: &RingLayout,
-    (selected, names_replicas): (Option<u32>, bool),
+    scope: LabelScope,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    for index in labelled_ingesters(view, layout, selected, names_replicas) {
+    for index in labelled_ingesters(view, layout, scope) {
         let ingester = &view.ingesters[index];
         let (status, has_problem) = (ingester.status_text(), ingester.has_problem());
         let role = if has_problem { Role::Bad } else { Role::InkSoft };
@@ -65,12 +75,7 @@ pub(super) fn paint(
 }
 
 /// The indices of the ingesters that get a label.
-fn labelled_ingesters(
-    view: &RingView,
-    layout: &RingLayout,
-    selected: Option<u32>,
-    names_replicas: bool,
-) -> Vec<usize> {
+fn labelled_ingesters(view: &RingView, layout: &RingLayout, scope: LabelScope) -> Vec<usize> {
     /// If more ingesters need a label than this, only the selected one gets it.
     const MAX_LABELS: usize = 8;
     /// The maximum number of labels when ingesters are drawn as dots.
@@ -79,18 +84,19 @@ fn labelled_ingesters(
     /// drawn as dots.
     const MIN_RADIUS_FOR_REPLICA_LABELS: f64 = 200.0;
 
-    // While a heartbeat is followed, only the selected ingester is labelled.
-    if view.followed.is_some() {
-        return selected.map(|index| index as usize).into_iter().collect();
+    let LabelScope { selected, names_replicas, .. } = scope;
+    // While a heartbeat is followed, only its sender is labelled, or else the selected ingester.
+    if let Some(followed) = &view.followed {
+        return vec![selected.unwrap_or(followed.of) as usize];
     }
     let is_drawn_as_dots = layout.scale == DetailLevel::Dots;
     let lost_zones = layout.sectors.iter().map(|sector| sector.zone);
     let lost_zones: Vec<_> = lost_zones.filter(|zone| zones::shared_problem(view, *zone).is_some()).collect();
-    let with_problem = view
-        .ingesters
-        .iter()
-        .enumerate()
-        .filter(|(_, ingester)| ingester.has_problem() && !lost_zones.contains(&ingester.zone));
+    let with_problem = view.ingesters.iter().enumerate().filter(|(_, ingester)| {
+        ingester.has_problem()
+            && !(scope.is_compact && ingester.process == ProcessState::Unknown)
+            && !lost_zones.contains(&ingester.zone)
+    });
     let with_problem = with_problem.map(|(index, _)| index).filter(|index| selected != Some(*index as u32));
     let selected = selected.map(|index| index as usize);
     let mut indices: Vec<_> = selected.into_iter().chain(with_problem).take(MAX_LABELS + 1).collect();

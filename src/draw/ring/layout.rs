@@ -68,6 +68,8 @@ pub const MAX_COLOURED: usize = palette::OWNER_HUE_COUNT as usize;
 pub(super) const DIAL_MARGIN: f64 = 8.0;
 /// The space around a small disc for its rim.
 const RIM_MARGIN: f64 = 3.0;
+/// In a smaller space, the ring has no lane around it and shows no stream.
+pub(super) const MIN_HALF_SIZE_FOR_STREAM: f64 = 100.0;
 /// The largest and the smallest radius of a stop on a stream’s walk.
 const MAX_STOP_RADIUS: f64 = 11.0;
 const MIN_STOP_RADIUS: f64 = 7.5;
@@ -95,7 +97,12 @@ impl RingLayout {
     pub fn new(view: &RingView, viewport: Rect) -> Self {
         let half_size = viewport.width().min(viewport.height()) / 2.0;
         let marker_length = (half_size * 0.085).clamp(11.0, 21.0);
-        let radius = (half_size - marker_length - stop_radius(marker_length) - 2.0).max(20.0);
+        let margin = if half_size < MIN_HALF_SIZE_FOR_STREAM {
+            8.0
+        } else {
+            marker_length + stop_radius(marker_length) + 2.0
+        };
+        let radius = (half_size - margin).max(20.0);
         let ingester_count = view.ingesters.len();
         let detail_level = match ingester_count {
             count if count <= MAX_COLOURED => DetailLevel::Few,
@@ -157,8 +164,13 @@ impl RingLayout {
         let mut row_radius = self.radius * [0.62, 0.70, 0.80][self.scale as usize];
         if self.scale == DetailLevel::Few {
             // In a small diagram, keep the discs clear of the band.
-            let outer_radius = (self.radius * 0.115).max(MIN_NUMBERED_DISC_RADIUS) + DIAL_MARGIN + 1.0;
+            let disc_radius = (self.radius * 0.115).max(MIN_NUMBERED_DISC_RADIUS);
+            let outer_radius = disc_radius + DIAL_MARGIN.min(disc_radius * 0.5) + 1.0;
             row_radius = row_radius.min(self.inner_radius() - outer_radius).max(self.radius * 0.3);
+        }
+        if self.scale == DetailLevel::Numbered && view.ingesters.len() > 18 {
+            // Small discs need less room from the band, and all the room between them that they can get.
+            row_radius = self.radius * 0.75;
         }
         let spacing = row_radius * TAU / slot_count.max(1.0);
         self.disc = match self.scale {
@@ -166,7 +178,7 @@ impl RingLayout {
             DetailLevel::Few => (self.radius * 0.115)
                 .max(MIN_NUMBERED_DISC_RADIUS)
                 .min((spacing / 2.0 - DIAL_MARGIN).max(7.0)),
-            DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.33).max(3.0),
+            DetailLevel::Numbered => (self.radius * 0.085).min(spacing * 0.35).max(3.0),
             DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
         let mut slot = gap_slots / 2.0;
@@ -241,7 +253,7 @@ impl RingLayout {
     /// The space that a disc's dial or rim takes around it.
     pub fn rim_margin(&self) -> f64 {
         match self.scale {
-            DetailLevel::Few => DIAL_MARGIN,
+            DetailLevel::Few => DIAL_MARGIN.min(self.disc * 0.5),
             DetailLevel::Numbered => (self.disc * 0.26).max(RIM_MARGIN),
             DetailLevel::Dots => RIM_MARGIN,
         }

@@ -101,6 +101,8 @@ pub(crate) struct Overlays {
     pub push: Option<Push>,
     /// Many streams, shown in place of the view’s one.
     pub cloud: Option<StreamCloud>,
+    /// Set for a ring beside others. The stream’s labels and its walk would distract from how they differ.
+    pub is_compact: bool,
 }
 
 /// Everything that one frame of the diagram is drawn from.
@@ -121,6 +123,8 @@ pub(crate) struct PaintedRing {
     /// The box with the stream’s labels.
     pub stream_label: Option<Rect>,
     pub store: Option<Rect>,
+    /// The part of the viewport that the stream’s labels and the strip leave free.
+    pub free_area: Rect,
 }
 
 /// Draws the diagram into `viewport`, leaving the rest of the scene unchanged. If a `camera` is given,
@@ -158,13 +162,18 @@ impl<'a> RingPainter<'a> {
     fn regions(&self, viewport: Rect) -> Regions {
         match (self.cloud(), self.traced_stream()) {
             (Some(cloud), _) => Regions::for_cloud(cloud, viewport),
-            (None, Some(_)) => Regions::for_stream(self.view, self.overlays.walk.as_ref(), viewport),
-            (None, None) => Regions::whole(viewport),
+            (None, Some(_)) if !self.overlays.is_compact => {
+                Regions::for_stream(self.view, self.overlays.walk.as_ref(), viewport)
+            }
+            (None, _) => Regions::whole(viewport),
         }
     }
 
     fn stream_painter(&self, regions: &Regions, layout: &RingLayout) -> Option<StreamPainter<'a>> {
-        let stream = (self.view, self.traced_stream()?, self.overlays.walk.as_ref());
+        let has_lane =
+            regions.ring.width().min(regions.ring.height()) / 2.0 >= layout::MIN_HALF_SIZE_FOR_STREAM;
+        let walk = self.overlays.walk.as_ref().filter(|_| !self.overlays.is_compact);
+        let stream = (self.view, self.traced_stream().filter(|_| has_lane)?, walk);
         Some(StreamPainter::new(stream, self.stream, regions, layout))
     }
 
@@ -201,7 +210,7 @@ impl<'a> RingPainter<'a> {
             _ => (None, None, interaction.message),
         };
         let shades = view.shades();
-        let stream = self.stream_painter(regions, &layout);
+        let mut stream = self.stream_painter(regions, &layout);
         let emphasized_tokens = stream.as_ref().and_then(StreamPainter::emphasized_tokens);
         zones::paint(view, &layout, hovered_zone, scene);
         band::paint((view, &shades), &layout, (&interaction, emphasized_tokens.as_deref()), timing, scene);
@@ -211,6 +220,10 @@ impl<'a> RingPainter<'a> {
         if let Some((from, to)) = drag {
             scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
         }
+        if let Some(followed) = &view.followed {
+            annotations::label_heartbeat_progress(view, followed, &layout, occupancy, scene);
+        }
+        layout.zones = zones::label(view, &layout, occupancy, scene);
         let other_processes = links::paint_other_processes(view, &layout, occupancy, scene);
         let hubs = if view.followed.is_none() {
             let push = overlays.push.filter(|_| stream.is_some());
@@ -219,11 +232,12 @@ impl<'a> RingPainter<'a> {
             hubs::PaintedHubs::default()
         };
         // Lines from the band would run through the boxes in the middle.
-        if let Some(stream) = stream.as_ref().filter(|_| hubs.count == 0 && other_processes.is_empty()) {
+        if let Some(stream) = stream.as_mut().filter(|_| hubs.count == 0 && other_processes.is_empty()) {
             stream.paint_lines(&layout, occupancy, scene);
         }
         links::paint(view, &layout, occupancy, scene);
-        discs::paint((view, &shades), &layout, selected, hovered_ingester, scene);
+        let outlined = selected.or(view.followed.as_ref().map(|followed| followed.of));
+        discs::paint((view, &shades), &layout, outlined, hovered_ingester, scene);
         if let Some(stream) = &stream {
             stream.paint(&layout, &shades, occupancy, scene);
         }
@@ -231,16 +245,16 @@ impl<'a> RingPainter<'a> {
             cloud.paint_on_ring(&layout, &shades, scene);
             cloud.paint_beside_ring(view, (regions.header, regions.modulo), &shades, scene);
         }
-        if let Some(followed) = &view.followed {
-            annotations::label_heartbeat_progress(view, followed, &layout, occupancy, scene);
-        }
-        layout.zones = zones::label(view, &layout, occupancy, scene);
         annotations::label_other_processes(&other_processes, occupancy, scene);
         let names_replicas = stream.as_ref().is_some_and(|stream| !stream.names_replicas());
-        labels::paint(view, &layout, (selected.or(hovered_ingester), names_replicas), occupancy, scene);
-        let stream_label = stream.and_then(|stream| stream.label(&layout, occupancy, scene));
+        let is_compact = overlays.is_compact;
+        let scope =
+            labels::LabelScope { selected: selected.or(hovered_ingester), names_replicas, is_compact };
+        labels::paint(view, &layout, scope, occupancy, scene);
+        let stream_label =
+            stream.filter(|_| !is_compact).and_then(|stream| stream.label(&layout, occupancy, scene));
         annotations::label_slices(view, &layout, occupancy, scene);
-        PaintedRing { layout, stream_label, store: hubs.store }
+        PaintedRing { layout, stream_label, store: hubs.store, free_area: regions.around_ring }
     }
 }
 

@@ -143,7 +143,7 @@ impl TimelineDiagram {
 
     /// Marks the time at which this run diverges from the run that it is compared with.
     fn paint_divergence(&self, label_rows: &mut LabelRows, scene: &mut Scene) {
-        const LABEL: &str = "the two runs part";
+        const LABEL: &str = "the runs differ from here";
 
         let area = &self.area;
         let Some(at) = self.parts_at.filter(|at| area.window.contains(*at)) else { return };

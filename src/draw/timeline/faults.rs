@@ -137,7 +137,8 @@ impl TimelineDiagram {
         });
         let coming = self.coming.iter().filter(|(at, _)| !self.is_edge_of_span(*at));
         let coming = coming.filter_map(|(at, text)| mark(*at, Shape::Coming, text, None));
-        let divergence = self.parts_at.and_then(|at| mark(at, Shape::Divergence, "the two runs part", None));
+        let divergence =
+            self.parts_at.and_then(|at| mark(at, Shape::Divergence, "the runs differ from here", None));
         let mut items: Vec<_> = spans.chain(past).chain(coming).chain(divergence).collect();
         items.sort_by(|a, b| a.x.total_cmp(&b.x));
         items.dedup_by(|later, first| {
@@ -195,7 +196,7 @@ fn paint_label(item: &Item<'_>, y: f64, (free_from, free_to): (f64, f64), scene:
         Shape::Fault | Shape::Divergence => Role::Ink,
         Shape::Command | Shape::Coming => Role::InkSoft,
     };
-    scene.add_label(Point::new(x, y), role, anchor, format_args!("{text}"));
+    scene.add_label(Point::new(x, y), role, anchor, format_args!("{text}")).halo = role != Role::Bad;
 }
 
 /// `text_width` is an upper bound for bold text, too generous for rows that are this crowded.

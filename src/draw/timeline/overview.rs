@@ -12,7 +12,7 @@ const MAX_GROUPS: usize = 4;
 /// An unfolded group shows at most this many pods, those with problems first.
 const MAX_UNFOLDED_PODS: usize = 12;
 /// The lowest row that holds a line of text.
-const MIN_ROW_HEIGHT: f64 = 13.0;
+const MIN_ROW_HEIGHT: f64 = 14.0;
 /// The height of a row if there is room.
 const ROOMY_ROW_HEIGHT: f64 = 16.0;
 const FOLDED_HEIGHT: f64 = 112.0;

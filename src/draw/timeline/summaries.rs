@@ -139,7 +139,9 @@ impl TimelineDiagram {
                 let gap = scene.add_layer(Role::Surface, Style::Fill);
                 gap.rect(Point::new(x - 3.0, y - NO_SPARE_THICKNESS), width - 3.0, NO_SPARE_THICKNESS * 2.0);
             }
-            scene.add_label(Point::new(x, y), role, Anchor::Start, format_args!("{text}")).strong = is_loud;
+            let label = scene.add_label(Point::new(x, y), role, Anchor::Start, format_args!("{text}"));
+            // The playhead passes behind a text that stands beside its bar.
+            (label.strong, label.halo) = (is_loud, role == Role::Bad);
         }
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::loki::service::{Availability, ServiceLevel};
-use crate::simulator::health::reasons::describe_cause;
+use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, describe_cause};
 use crate::simulator::health::status::{Cause, ClientRequest};
 use crate::simulator::health::verdicts::{
     RequestVerdict, push_verdict, query_verdict, ready_verdict, verdicts_without_ring,
@@ -55,7 +55,7 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
             }
         } else if matches!(health.cause, Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. }))
         {
-            verdict.arithmetic.splice(0..0, cause);
+            verdict.sentence = format!("{} {ZONE_AWARENESS_NOTE}", verdict.sentence);
         }
         let ids = verdict.culprits.iter().filter_map(|instance| Some(worst?.1.0.id(*instance)));
         Chip { culprit: first_pod(run, ids), verdict }

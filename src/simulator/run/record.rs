@@ -19,6 +19,7 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::ServiceLevel;
 use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand};
+use crate::simulator::health::reasons::describe_cause;
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::is_main_event;
@@ -37,6 +38,8 @@ pub struct RunRecord {
     pub course: HealthHistory,
     /// Which entries are UNHEALTHY and which requests fail, also updated with each sample.
     failure_log: FailureLog,
+    /// When requests were first found to fail after each heal of a partition.
+    failures_after_heal: Vec<Instant>,
     /// The time, pod index and reason of each process exit.
     exits: Vec<(Instant, u32, ExitReason)>,
     /// The number of journal events (entries other than messages) recorded since the start of the run.
@@ -180,6 +183,7 @@ impl RunRecord {
         self.course.truncate(now);
         self.ownership.truncate(now);
         self.failure_log.truncate(now);
+        self.failures_after_heal.retain(|at| *at <= now);
         self.exits.retain(|(at, ..)| *at <= now);
         self.events_recorded = simulation.world.journal.non_message_count();
         self.member_states.clear();
@@ -317,6 +321,26 @@ impl RunRecord {
         }
     }
 
+    /// Notes why requests still fail after a heal, once for each heal. The caption says so only while it lasts.
+    fn record_failures_after_heal(&mut self, status: &ServiceStatus, simulation: &Simulation) {
+        let Some(unheard) = &status.unheard else { return };
+        let failing = ClientRequest::ALL.into_iter().find(|request| status.of(*request).level.has_failures());
+        let is_noted = self.failures_after_heal.last().is_some_and(|at| *at >= unheard.healed_at);
+        let Some(reason) =
+            failing.filter(|_| !is_noted).and_then(|request| describe_cause(status, request, simulation))
+        else {
+            return;
+        };
+        let (at, text) = (simulation.now(), "requests still fail".into());
+        self.failures_after_heal.push(at);
+        self.history.milestones.push(Milestone {
+            at,
+            text,
+            why: Some(MilestoneCause::Reason(reason.into())),
+            ..Milestone::default()
+        });
+    }
+
     fn enter_phase(&mut self, pod: Option<u32>, at: Instant, phase: Phase) {
         if let Some(lane) = pod.and_then(|pod| self.history.lanes.get_mut(pod as usize)) {
             lane.enter_phase(at, phase);
@@ -383,6 +407,7 @@ impl RunRecord {
         let status = self.with_observed_failures(&self.course.probe.status, simulation);
         let is_starting = (!is_single_ring || status.has_failures()) && self.is_starting(at);
         self.failure_log.update_levels(at, &status, is_starting);
+        self.record_failures_after_heal(&status, simulation);
         let is_starting = is_starting && !is_single_ring;
         if let Some(text) =
             (!is_starting).then(|| self.failure_log.update_failing(at, &self.course, &status)).flatten()

@@ -20,10 +20,11 @@ use crate::draw::scene::{Anchor, Layer, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::Desc;
-use crate::loki::service::RequestPrediction;
+use crate::loki::service::{Availability, RequestPrediction, describe_failures};
 use crate::sim::{Pod, Simulation};
 use crate::simulator::clock::Speed;
 use crate::simulator::health::status::ServiceStatus;
+use crate::simulator::health::verdicts::AffectedStreams;
 
 /// A diagram of a cluster. If the cluster is partitioned, it shows one ring for each partition.
 #[derive(Debug)]
@@ -31,6 +32,8 @@ pub struct ClusterDiagram {
     /// The stream whose path is shown.
     pub traced: StreamSelection,
     pub(crate) stream_handle: StreamHandle,
+    /// Whether the diagram of another run stands beside this one.
+    pub(crate) is_beside_another: bool,
     /// Whether a cut in the network is what separates the partitions.
     is_cut: bool,
     partitions: Vec<PartitionView>,
@@ -41,6 +44,8 @@ pub struct ClusterDiagram {
     service_status: ServiceStatus,
 }
 
+/// The height of the caption below each partition's ring.
+const CAPTION_HEIGHT: f64 = 40.0;
 /// The maximum number of partitions that are drawn. With more, each ring is too small to read.
 const MAX_PARTITIONS: usize = 6;
 
@@ -68,6 +73,7 @@ struct PaintedRing {
     view: Arc<RingView>,
     stream_label: Option<Rect>,
     store: Option<Rect>,
+    free_area: Rect,
 }
 
 /// An element of the diagram that no other diagram has, and that [`Hover`] therefore doesn’t name.
@@ -101,6 +107,7 @@ impl ClusterDiagram {
         Self {
             traced,
             stream_handle: StreamHandle::default(),
+            is_beside_another: false,
             is_cut: false,
             partitions: vec![PartitionView::default()],
             hidden_count: 0,
@@ -177,8 +184,9 @@ impl ClusterDiagram {
                 None => partition.view_builder.update(simulation, observer, &self.traced, &mut view),
             };
             partition.overlays = partition.view_builder.overlays(simulation, partition.status.as_ref());
+            partition.overlays.is_compact = is_partitioned || self.is_beside_another;
             if is_partitioned {
-                // Several walks side by side would distract from how the rings differ.
+                // Each side has its own answer.
                 partition.overlays.walk = None;
                 mark_dead_pods(simulation, observer, &mut view);
             }
@@ -340,7 +348,11 @@ impl ClusterDiagram {
     /// if one is given, and otherwise in the middle of the cluster or between its partitions.
     pub fn button_position(&self, text: &str, pod: Option<u32>, size: Size, scene: &Scene) -> Option<Point> {
         let painted = || self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
-        let placer = ButtonPlacer::new(painted().map(|painted| &painted.layout), size, scene);
+        let area = match self.partitions.as_slice() {
+            [PartitionView { painted: Some(painted), .. }] => painted.free_area,
+            _ => Rect::new(Point::default(), size.width, size.height),
+        };
+        let placer = ButtonPlacer::within(painted().map(|painted| &painted.layout), area, scene);
         let Some(pod) = pod else {
             let mut centers = painted().map(|painted| painted.bounds.center());
             let first = centers.next()?;
@@ -353,9 +365,6 @@ impl ClusterDiagram {
 
     /// Draws the state from the last update, with the ring as each partition sees it.
     pub fn paint(&mut self, interaction: &Interaction, size: Size, scene: &mut Scene) {
-        /// The height of the caption below each partition's ring.
-        const CAPTION_HEIGHT: f64 = 30.0;
-
         scene.clear();
         let partition_count = self.partitions.len();
         // With reduced motion, messages don't fly and nothing pulses.
@@ -391,21 +400,12 @@ impl ClusterDiagram {
                 stream: self.stream_handle.interaction,
                 ..RingPainter::new(&partition.view, &partition.overlays)
             };
-            let ring::PaintedRing { layout, stream_label, store } = painter.paint(bounds, None, scene);
+            let ring::PaintedRing { layout, stream_label, store, free_area } =
+                painter.paint(bounds, None, scene);
             if partition_count > 1 {
-                let position = Point::new(
-                    layout.center.x,
-                    (layout.center.y + layout.radius + layout.stub + 14.0).min(bounds.to.y)
-                        + CAPTION_HEIGHT / 2.0,
-                );
-                let hidden_note = match self.hidden_count {
-                    hidden if hidden > 0 && index + 1 == partition_count => {
-                        format!(", and {hidden} more like it")
-                    }
-                    _ => String::new(),
-                };
-                let caption = format_args!("{}{hidden_note}", partition.caption);
-                scene.add_label(position, Role::InkSoft, Anchor::Middle, caption).size = 14.0;
+                let hidden_count = if index + 1 == partition_count { self.hidden_count } else { 0 };
+                let top = (layout.center.y + layout.radius + layout.stub).min(bounds.to.y);
+                partition.paint_caption(Point::new(layout.center.x, top), width, hidden_count, scene);
             }
             if let Some((from, to)) = interaction.cut.filter(|(from, _)| bounds.distance(*from) <= 0.0) {
                 if let Some(RingCut { ends: (start, end), .. }) = layout.cut(from, to) {
@@ -413,12 +413,44 @@ impl ClusterDiagram {
                 }
                 scene.add_layer(Role::Bad, Style::Stroke(3.0)).line(from, to);
             }
-            partition.painted =
-                Some(PaintedRing { bounds, layout, view: Arc::clone(&partition.view), stream_label, store });
+            partition.painted = Some(PaintedRing {
+                bounds,
+                layout,
+                view: Arc::clone(&partition.view),
+                stream_label,
+                store,
+                free_area,
+            });
         }
         if self.is_cut {
             paint_cuts((columns, rows), partition_count, size, scene);
         }
+    }
+}
+
+impl PartitionView {
+    /// Says whose view the ring is, and which requests fail on that side. `top` is the middle of the caption’s
+    /// upper edge.
+    fn paint_caption(&self, top: Point, width: f64, hidden_count: usize, scene: &mut Scene) {
+        let hidden_note =
+            if hidden_count > 0 { format!(", and {hidden_count} more like it") } else { String::new() };
+        let caption = format_args!("{}{hidden_note}", self.caption);
+        let font_size = if width < 240.0 { 12.0 } else { 14.0 };
+        scene.add_label(Point::new(top.x, top.y + 10.0), Role::InkSoft, Anchor::Middle, caption).size =
+            font_size;
+        let Some(status) = &self.status else { return };
+        let failures = match (status.failing, status.query.service == Availability::Fails) {
+            (AffectedStreams::Some, true) => "queries and some pushes fail",
+            (AffectedStreams::Some, false) => "some pushes fail",
+            (pushes, queries_fail) => describe_failures(pushes == AffectedStreams::All, queries_fail),
+        };
+        let label = scene.add_label(
+            Point::new(top.x, top.y + 28.0),
+            Role::Bad,
+            Anchor::Middle,
+            format_args!("{failures}"),
+        );
+        (label.size, label.strong) = (font_size, width >= 240.0);
     }
 }
 

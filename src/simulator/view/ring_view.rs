@@ -224,7 +224,7 @@ impl RingViewBuilder {
                 sender,
                 is_acknowledged: status.push.service != Availability::Fails,
             }),
-            cloud: None,
+            ..Overlays::default()
         }
     }
 

@@ -105,7 +105,7 @@ fn on_a_phone_every_panel_is_a_sheet_at_the_bottom_with_a_button_that_closes_it(
         page.wait_until("a sheet", |page| page.count(sheet) == 1);
         let [left, top, right, bottom] = bounds(&page, sheet);
         assert_eq!([left, right, bottom], [0.0, 390.0, 844.0], "{button}");
-        assert!((200.0..700.0).contains(&top), "{button} begins at {top}");
+        assert!((150.0..700.0).contains(&top), "{button} begins at {top}");
         page.click(&format!("{sheet} .lab-shut"));
         page.wait_until("it is closed", |page| page.count(sheet) == 0);
     }

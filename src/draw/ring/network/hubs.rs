@@ -43,6 +43,8 @@ struct Hub {
     is_down: bool,
 }
 
+/// The font size in a ring that has room for a second line in a box.
+const LARGE_FONT_SIZE: f64 = 13.0;
 /// Kinds of processes beyond this many share one box.
 const MAX_PROCESS_HUBS: usize = 3;
 
@@ -52,6 +54,9 @@ impl Hub {
         match self.kind {
             HubKind::Store => vec![TextLine::bold(&self.title, font_size + 2.0, role)],
             HubKind::Processes => vec![TextLine::plain(&self.title, font_size, role)],
+            HubKind::Sender(_) if font_size < LARGE_FONT_SIZE => {
+                vec![TextLine::bold(&self.title, font_size, role)]
+            }
             HubKind::Sender(push) => vec![
                 TextLine::bold(&self.title, font_size, role),
                 if push.is_acknowledged {
@@ -126,9 +131,13 @@ pub(in crate::draw::ring) fn paint(
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> PaintedHubs {
-    let font_size = if layout.radius > 180.0 { 13.0 } else { 12.0 };
+    /// A smaller ring has room for the store only.
+    const MIN_RADIUS_FOR_PROCESSES: f64 = 125.0;
+
+    let font_size = if layout.radius > 200.0 { LARGE_FONT_SIZE } else { 12.0 };
     let mut placed = Vec::new();
-    for hub in hubs(view, store, push) {
+    let has_room = |hub: &Hub| hub.kind == HubKind::Store || layout.radius >= MIN_RADIUS_FOR_PROCESSES;
+    for hub in hubs(view, store, push).into_iter().filter(has_room) {
         let Some(bounds) = find_room(&hub, font_size, layout, occupancy) else { continue };
         match hub.kind {
             HubKind::Store => paint_store_links(bounds, hub.is_down, layout, scene),

@@ -56,7 +56,7 @@ impl StreamCloud {
         shades: &[Shade],
         scene: &mut Scene,
     ) {
-        let Shade { role, opacity } = shades[stream.owner as usize];
+        let Shade { role, opacity } = shades[stream.owner as usize].saturated();
         let opacity = if self.has_changed && !stream.has_moved { opacity * 0.45 } else { opacity };
         scene.add_layer(role, Style::Fill).with_opacity(opacity).disc(center, radius);
         if stream.has_moved {
@@ -94,10 +94,13 @@ impl StreamCloud {
         scene: &mut Scene,
     ) {
         let modulo = modulo.map(|region| region.split_at_y(TITLE_HEIGHT));
-        for (title, row) in self.titles().zip([header, modulo.map(|(row, _)| row)].into_iter().flatten()) {
-            let width_per_point = TextLine::bold(&title, 1.0, Role::Ink).width();
-            let font_size = (row.width() / width_per_point).floor().clamp(12.0, 16.0);
-            draw_lines(&[TextLine::bold(&title, font_size, Role::Ink)], row.center(), Anchor::Middle, scene);
+        let titles: Vec<_> =
+            self.titles().zip([header, modulo.map(|(row, _)| row)].into_iter().flatten()).collect();
+        let fitting_sizes =
+            titles.iter().map(|(title, row)| row.width() / TextLine::bold(title, 1.0, Role::Ink).width());
+        let font_size = fitting_sizes.fold(16.0, f64::min).floor().max(12.0);
+        for (title, row) in &titles {
+            draw_lines(&[TextLine::bold(title, font_size, Role::Ink)], row.center(), Anchor::Middle, scene);
         }
         if let Some((_, region)) = modulo {
             self.paint_modulo(view, region, shades, scene);
@@ -138,12 +141,16 @@ impl StreamCloud {
             if has_discs {
                 let (owner, center, radius) =
                     (pile[0].owner as usize, Point::new(x, base + spacing * 1.4), spacing);
-                let shade = shades[owner];
+                let shade = shades[owner].saturated();
                 scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity).disc(center, radius);
                 let name = &view.ingesters[owner].name[prefix_len..];
                 if let Some(font_size) = font_size_in_disc(name, radius) {
-                    let label =
-                        scene.add_label(center, shade.text_role(), Anchor::Middle, format_args!("{name}"));
+                    let label = scene.add_label(
+                        center,
+                        shade.role.text_role(),
+                        Anchor::Middle,
+                        format_args!("{name}"),
+                    );
                     (label.size, label.strong) = (font_size, true);
                 }
             }

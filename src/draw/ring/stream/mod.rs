@@ -30,8 +30,6 @@ use crate::draw::scene::{Scene, Style};
 
 /// From this zoom on, the lines to the replicas are omitted, because the ingesters are far outside the canvas.
 const MAX_ZOOM_FOR_LINES: f64 = 1.5;
-/// Around a smaller ring, a stop’s number would be too small to read.
-const MIN_RADIUS_FOR_WALK: f64 = 76.0;
 
 /// What the user is doing with the stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -50,6 +48,8 @@ pub(super) struct StreamPainter<'a> {
     header: Option<Rect>,
     arc: Option<WalkArc>,
     strip: Option<WalkStrip>,
+    /// Whether lines lead to the replicas, which then need no numbers.
+    has_lines: bool,
 }
 
 impl<'a> StreamPainter<'a> {
@@ -59,13 +59,14 @@ impl<'a> StreamPainter<'a> {
         regions: &Regions,
         layout: &RingLayout,
     ) -> Self {
-        let has_room_for_arc = band::shows_tokens(view, layout) && layout.radius >= MIN_RADIUS_FOR_WALK;
+        let is_explained = walk.is_some() && regions.around_ring.width() >= regions::MIN_WIDTH;
+        let has_room_for_arc = is_explained && band::shows_tokens(view, layout);
         let arc = walk
             .filter(|_| has_room_for_arc)
             .map(|walk| WalkArc::new(walk, stream.key, interaction.elapsed, layout));
         let strip =
             walk.zip(regions.strip).map(|(walk, region)| WalkStrip::new(walk, interaction.elapsed, region));
-        Self { view, stream, interaction, header: regions.header, arc, strip }
+        Self { view, stream, interaction, header: regions.header, arc, strip, has_lines: false }
     }
 
     /// The stops that are drawn; `None` if there is no room for a walk.
@@ -80,10 +81,9 @@ impl<'a> StreamPainter<'a> {
         &self.stream.copies[..count.min(self.stream.copies.len())]
     }
 
-    /// While the user handles the stream, the tokens of its walk, so that the rest of the band can fade.
+    /// The tokens of a walk on the ring, so that the rest of the band can fade.
     pub(super) fn emphasized_tokens(&self) -> Option<Vec<u32>> {
-        let is_active = self.interaction.is_held || self.interaction.elapsed.is_some();
-        Some(self.arc.as_ref().filter(|_| is_active)?.reached().iter().map(|stop| stop.token).collect())
+        Some(self.arc.as_ref()?.reached().iter().map(|stop| stop.token).collect())
     }
 
     /// Whether the strip names the replicas, so that their discs need no names.
@@ -93,7 +93,7 @@ impl<'a> StreamPainter<'a> {
 
     /// Draws a line to each replica: from its token, or from the stream if the walk isn’t on the ring. Among
     /// many discs, lines would be a tangle, and the numbers on the discs are enough.
-    pub(super) fn paint_lines(&self, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+    pub(super) fn paint_lines(&mut self, layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
         if layout.scale != DetailLevel::Few || layout.zoom >= MAX_ZOOM_FOR_LINES {
             return;
         }
@@ -101,17 +101,15 @@ impl<'a> StreamPainter<'a> {
             (Some(arc), _) => {
                 arc.reached().iter().filter(|stop| stop.is_replica()).map(|stop| stop.token).collect()
             }
-            (None, Some(_)) => Vec::new(),
+            (None, Some(_)) => return,
             (None, None) => vec![self.stream.key; self.stream.copies.len()],
         };
+        self.has_lines = true;
         for (rank, (key, &(index, is_available))) in starts.into_iter().zip(self.replicas()).enumerate() {
             let lane = (rank + 1) as f64 / (self.stream.copies.len() + 1) as f64;
             let line = routing::route_to_replica(layout, occupancy, key, index as usize, lane);
-            let (role, style) = if is_available {
-                (Role::InkSoft, Style::Stroke(1.2))
-            } else {
-                (Role::Bad, Style::Dashed(1.5))
-            };
+            let (role, style) =
+                if is_available { (Role::Ink, Style::Stroke(1.3)) } else { (Role::Bad, Style::Dashed(1.5)) };
             let layer = scene.add_layer(role, style);
             layer.move_to(line[0]);
             line[1..].iter().for_each(|point| layer.line_to(*point));
@@ -145,7 +143,7 @@ impl<'a> StreamPainter<'a> {
             scene,
         );
         occupancy.reserve_outside_band(layout.lane_radius() + layout.stop_radius());
-        if layout.radius >= MIN_RADIUS_FOR_WALK {
+        if !self.has_lines {
             self.number_replicas(layout, occupancy, scene);
         }
     }
@@ -157,9 +155,16 @@ impl<'a> StreamPainter<'a> {
             let outwards = angle_at(layout.center, disc);
             let center = match layout.scale {
                 // The upper right corner is taken by the badge of a process that is down.
-                DetailLevel::Few => polar(disc, -PI / 4.0, layout.disc + radius * 0.55),
+                DetailLevel::Few => polar(disc, -PI / 4.0, layout.disc + radius * 0.8),
                 // To the sides, the number could belong to a neighbour.
-                DetailLevel::Numbered => polar(disc, outwards, layout.disc + radius * 0.8),
+                DetailLevel::Numbered => {
+                    let meets_badge = !is_available && (-0.2..1.8).contains(&outwards);
+                    polar(
+                        disc,
+                        if meets_badge { outwards + PI } else { outwards },
+                        layout.disc + radius * 0.8,
+                    )
+                }
                 DetailLevel::Dots => {
                     let role = if is_available { Role::Ink } else { Role::Bad };
                     scene.add_layer(role, Style::Stroke(2.0)).disc(disc, layout.disc + 2.0);
@@ -179,6 +184,7 @@ impl<'a> StreamPainter<'a> {
         scene: &mut Scene,
     ) -> Option<Rect> {
         let label_box = match self.header {
+            None if occupancy.viewport.width() < regions::MIN_WIDTH => None,
             Some(row) => Some(card::paint_in_row(self.stream, row, scene)),
             None => card::paint_beside(self.stream, layout, occupancy, scene),
         };

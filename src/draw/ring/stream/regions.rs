@@ -16,7 +16,7 @@ const SIDE_ROOM: f64 = 120.0;
 /// The ring keeps at least this much of its size for the sake of such room.
 const MIN_SIZE_FRACTION: f64 = 0.84;
 /// On a smaller canvas, the ring is all there is room for.
-const MIN_WIDTH: f64 = 300.0;
+pub(super) const MIN_WIDTH: f64 = 310.0;
 const MIN_HEIGHT_FOR_ROW: f64 = 260.0;
 const MIN_RING_ABOVE_STRIP: f64 = 230.0;
 

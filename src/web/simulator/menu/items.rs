@@ -220,7 +220,12 @@ fn PromptForm(question: MenuPrompt, on_close: Callback<bool>) -> impl IntoView {
 #[component]
 pub(crate) fn FaultPanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let on_done = Callback::new(|()| ());
+    // On a narrow screen the panel covers the picture, where the effect is to be seen.
+    let on_done = Callback::new(move |()| {
+        if browser::matches_media("(max-width: 1180px)") {
+            session.side_tab.set(None);
+        }
+    });
     let zones = Memo::new(move |_| {
         let zones = session.with_tracked(|state| {
             let named = state.snapshot.zones.iter().zip(0_u16..).filter(|(zone, _)| !zone.is_empty());

@@ -595,6 +595,7 @@ impl SimulatorState {
             simulation: branch.simulation(),
             merged_ring: builder.merged_ring(),
             steps: branch.steps(),
+            is_comparing: self.simulator.compared().is_some(),
             diverges_at: self.diverges_at,
         }
     }

@@ -93,6 +93,8 @@ pub(crate) struct PaneContent<'a> {
     pub(crate) merged_ring: &'a Desc,
     /// The run's commands, both executed and scheduled.
     pub(crate) steps: &'a [TimedCommand],
+    /// Whether two runs are shown side by side.
+    pub(crate) is_comparing: bool,
     /// When this run and the compared one start to differ.
     pub(crate) diverges_at: Option<Instant>,
 }
@@ -142,6 +144,7 @@ impl Pane {
             self.start_walk();
         }
         stream.tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
+        self.cluster_diagram.is_beside_another = content.is_comparing;
         self.cluster_diagram.stream_handle.position = stream.position;
         let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
         self.cluster_diagram.update_from_merged_ring(

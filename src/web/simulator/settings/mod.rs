@@ -107,7 +107,9 @@ fn PendingChanges() -> impl IntoView {
     let draft_error = move || panel.with(|cluster| cluster.draft_error.clone());
     let compare = move |_| {
         if panel.compare() {
-            panel.session.announce("The cluster runs with and without the change.");
+            // Two rings need the room.
+            panel.session.side_tab.set(None);
+            panel.session.announcement.set("The cluster runs with and without the change.".into());
         }
     };
     let restart = move |_| {

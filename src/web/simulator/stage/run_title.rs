@@ -9,8 +9,7 @@ use crate::simulator::playback::compare::titles;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::session::pane::cluster_pane;
 
-/// A run's header, shown only during a comparison. Only the compared run gets status badges, because the
-/// verdict bar already has those of the current run.
+/// A run's header, shown only during a comparison.
 #[component]
 pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -22,8 +21,10 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
     });
     let badges = Memo::new(move |_| {
         let statuses = session.with_tracked(|state| {
-            let pane = cluster_pane(&state.panes, true).filter(|_| is_compared)?;
-            let chips = request_chips(state.simulator.compared()?, pane.diagram());
+            let pane = cluster_pane(&state.panes, is_compared)?;
+            let compared = state.simulator.compared()?;
+            let chips =
+                request_chips(if is_compared { compared } else { state.simulator.current() }, pane.diagram());
             Some(chips.map(|chip| (chip.verdict.service, chip.verdict.word)))
         });
         statuses.flatten().map_or_else(Vec::new, Vec::from)
@@ -35,7 +36,7 @@ pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
                 <p class="lab-chips">
                     {move || badges.get().into_iter().enumerate().map(|(index, (availability, label))| view! {
                         <span class=format!("lab-verdict {}", badge_class(index, availability))
-                            data-testid=format!("other-verdict-{index}")>
+                            data-testid=is_compared.then(|| format!("other-verdict-{index}"))>
                             {label}
                         </span>
                     }).collect_view()}
