@@ -133,7 +133,7 @@ fn paint_slices(
 /// Marks each token with a dot in its owner’s colour, at the end of the slice that it owns. A dot that the
 /// next would hide pushes that one on by a few pixels.
 fn paint_tokens(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
-    let radius = (layout.band * 0.25).min(token_spacing(view, layout) * 0.14).max(1.8);
+    let radius = (layout.band * 0.25).min(token_spacing(view, layout) * 0.14).max(2.4);
     let band_radius = layout.radius - layout.band / 2.0;
     let mut previous = (0, f64::MIN);
     for slice in visible_slices(view, layout) {

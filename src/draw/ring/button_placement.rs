@@ -2,12 +2,14 @@
 
 use super::area::Rect;
 use super::layout::RingLayout;
-use super::occupancy::Occupancy;
+use super::occupancy::{Occupancy, bent_curve};
 use crate::draw::geometry::{Point, Size};
-use crate::draw::scene::Scene;
+use crate::draw::palette::Role;
+use crate::draw::scene::{Scene, Style};
 use crate::draw::text_width::text_width;
 
-/// Finds positions that avoid discs, bands and text. A button may cover thin lines.
+/// Finds positions that avoid discs, bands and text. A button may cover thin lines, unless they show
+/// a failure.
 #[derive(Debug)]
 pub struct ButtonPlacer {
     occupancies: Vec<Occupancy>,
@@ -39,9 +41,14 @@ impl ButtonPlacer {
             Rect::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
         let text_rects: Vec<_> = text_rects.into_iter().collect();
+        let failure_layers =
+            scene.layers().filter(|layer| layer.role == Role::Bad && matches!(layer.style, Style::Dashed(_)));
+        let segments = failure_layers.flat_map(|layer| layer.lines()).flat_map(|line| line.windows(2));
+        let failure_lines: Vec<_> = segments.map(|ends| bent_curve(ends[0], ends[1], 0.0)).collect();
         let to_occupancy = |layout| {
             let mut occupancy = Occupancy::new(layout, canvas);
             occupancy.text_bounds.clone_from(&text_rects);
+            occupancy.lines.clone_from(&failure_lines);
             occupancy
         };
         Self { occupancies: layouts.map(to_occupancy).collect(), canvas }
@@ -89,6 +96,14 @@ impl ButtonPlacer {
                 [offset, -offset].map(|offset| Point::new(middle.x + dx * offset, middle.y + dy * offset))
             });
         candidates.find(|center| self.has_room_for_button(*center, text))
+    }
+
+    /// The centre for a button with this text in a free corner of the canvas.
+    pub(crate) fn place_in_corner(&self, text: &str) -> Option<Point> {
+        let (dx, dy) = (button_bounds(Point::default(), text).width() / 2.0 + 8.0, BUTTON_HEIGHT / 2.0 + 8.0);
+        let Rect { from, to } = self.canvas;
+        let corners = [to.y - dy, from.y + dy].map(|y| [from.x + dx, to.x - dx].map(|x| Point::new(x, y)));
+        corners.into_iter().flatten().find(|center| self.has_room_for_button(*center, text))
     }
 
     fn has_room_for_button(&self, center: Point, text: &str) -> bool {

@@ -23,7 +23,7 @@ impl Shade {
 
     /// A stronger version for discs, because a pale disc looks as if its process had stopped.
     pub(super) fn saturated(self) -> Self {
-        Self { opacity: 1.0 - (1.0 - self.opacity) * 0.4, ..self }
+        Self { opacity: 1.0 - (1.0 - self.opacity) * 0.55, ..self }
     }
 }
 

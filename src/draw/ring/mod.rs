@@ -223,19 +223,20 @@ impl<'a> RingPainter<'a> {
         if let Some(followed) = &view.followed {
             annotations::label_heartbeat_progress(view, followed, &layout, occupancy, scene);
         }
-        layout.zones = zones::label(view, &layout, occupancy, scene);
         let other_processes = links::paint_other_processes(view, &layout, occupancy, scene);
-        let hubs = if view.followed.is_none() {
-            let push = overlays.push.filter(|_| stream.is_some());
-            hubs::paint(view, (overlays.store, push), &layout, timing, occupancy, scene)
-        } else {
-            hubs::PaintedHubs::default()
-        };
-        // Lines from the band would run through the boxes in the middle.
-        if let Some(stream) = stream.as_mut().filter(|_| hubs.count == 0 && other_processes.is_empty()) {
+        // Lines from the band would run through whatever stands in the middle.
+        let is_middle_free = view.others.is_empty() && overlays.store.is_none() && other_processes.is_empty();
+        if let Some(stream) = stream.as_mut().filter(|_| is_middle_free) {
             stream.paint_lines(&layout, occupancy, scene);
         }
         links::paint(view, &layout, occupancy, scene);
+        layout.zones = zones::label(view, &layout, occupancy, scene);
+        let store = if view.followed.is_none() {
+            let push = overlays.push.filter(|_| stream.is_some());
+            hubs::paint(view, (overlays.store, push), &layout, timing, occupancy, scene)
+        } else {
+            None
+        };
         let outlined = selected.or(view.followed.as_ref().map(|followed| followed.of));
         discs::paint((view, &shades), &layout, outlined, hovered_ingester, scene);
         if let Some(stream) = &stream {
@@ -254,7 +255,7 @@ impl<'a> RingPainter<'a> {
         let stream_label =
             stream.filter(|_| !is_compact).and_then(|stream| stream.label(&layout, occupancy, scene));
         annotations::label_slices(view, &layout, occupancy, scene);
-        PaintedRing { layout, stream_label, store: hubs.store, free_area: regions.around_ring }
+        PaintedRing { layout, stream_label, store, free_area: regions.around_ring }
     }
 }
 

@@ -72,7 +72,11 @@ impl TimelineDiagram {
             let is_partial =
                 partial.map(|stretch| stretch.to.since(stretch.from)).sum::<std::time::Duration>() * 5
                     > to.since(from);
-            let duration = DurationStyle::Short.format(to.since(from)).replace('\u{202f}', " ");
+            let duration = match to.since(from).as_secs() {
+                // Rounded minutes would disagree with the axis above the bar.
+                seconds @ 120..600 if seconds % 60 > 0 => format!("{} min {} s", seconds / 60, seconds % 60),
+                _ => DurationStyle::Short.format(to.since(from)).replace('\u{202f}', " "),
+            };
             let text = format!("{}fail for {duration}", if is_partial { "some " } else { "" });
             let inside_role = match run {
                 [only] if only.value == ServiceLevel::Fails => Role::Surface,

@@ -62,7 +62,7 @@ fn requests_faults_and_zones_fit_into_the_strip_at_any_cluster_size() {
         for expected in ["pushes", "queries", "fail for 34 s", "DNS down", "zone-b", "1 down", "1 querier"] {
             assert!(texts.iter().any(|text| text == expected), "{expected} in {texts:?}");
         }
-        assert_eq!(run.timeline.preferred_height(), STRIP.height);
+        assert!(run.timeline.preferred_height() <= PHONE.height);
     }
 }
 

@@ -69,9 +69,7 @@ pub fn idle_hint_for(view: &RingView, has_acted: bool) -> &'static str {
 }
 
 const fn cloud_legend(cloud: &StreamCloud) -> &'static str {
-    if cloud.has_changed && cloud.shows_modulo {
-        "Streams with a rim changed owner. `hash mod N` moves most of them, unless N is multiplied or divided evenly. A ring moves only what it has to."
-    } else if cloud.has_changed {
+    if cloud.has_changed {
         "Each dot is a stream, in its owner’s colour. Those with a rim changed owner when ingesters last joined or left."
     } else {
         "Each dot is a stream, in its owner’s colour. None has changed owner, because no ingester has joined or left."

@@ -133,10 +133,13 @@ impl OwnershipHistory {
             };
             current.streams.iter().enumerate().filter_map(to_assignment).collect()
         };
+        let counts =
+            [current.members.len(), current.baseline.map_or(0, |index| self.changes[index].members.len())];
         (!current.streams.is_empty()).then(|| StreamCloud {
             on_ring: assignments(|stream| &stream.on_ring),
             by_modulo: assignments(|stream| &stream.by_modulo),
             has_changed: !before.is_empty(),
+            is_whole_factor: counts[0].is_multiple_of(counts[1]) || counts[1].is_multiple_of(counts[0]),
             shows_modulo: mode == CloudMode::Modulo,
         })
     }

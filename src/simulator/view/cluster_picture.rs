@@ -356,10 +356,14 @@ impl ClusterDiagram {
         let Some(pod) = pod else {
             let mut centers = painted().map(|painted| painted.bounds.center());
             let first = centers.next()?;
-            return placer.place_between(first, centers.next().unwrap_or(first), text);
+            return placer
+                .place_between(first, centers.next().unwrap_or(first), text)
+                .or_else(|| placer.place_in_corner(text));
         };
         painted().find_map(|PaintedRing { layout, view, .. }| {
-            placer.place_beside(layout, view.ingester_index(pod)?, text)
+            placer
+                .place_beside(layout, view.ingester_index(pod)?, text)
+                .or_else(|| placer.place_in_corner(text))
         })
     }
 
@@ -440,6 +444,7 @@ impl PartitionView {
             font_size;
         let Some(status) = &self.status else { return };
         let failures = match (status.failing, status.query.service == Availability::Fails) {
+            (AffectedStreams::Some | AffectedStreams::All, true) if width < 260.0 => "requests fail",
             (AffectedStreams::Some, true) => "queries and some pushes fail",
             (AffectedStreams::Some, false) => "some pushes fail",
             (pushes, queries_fail) => describe_failures(pushes == AffectedStreams::All, queries_fail),

@@ -28,7 +28,7 @@ impl SimulatorPage {
     pub(crate) fn open(site: &Site) -> Self {
         let page = Self::open_at(&site.address, "#/simulate?scenario=healthy-3&t=0s", Screen::DESKTOP);
         page.eval("document.querySelector('[data-testid=show-nodes]').click()", &[]);
-        page.wait_until("the drawer has the focus", |page| page.count(".lab-drawer:focus") == 1);
+        page.wait_until("the drawer has the focus", |page| page.is_focus_in(".lab-drawer"));
         page
     }
 
@@ -140,6 +140,11 @@ impl SimulatorPage {
         self.wait_until("the groups", |page| page.count(".lab-scenario summary") > 0);
         self.eval("document.querySelectorAll('.lab-scenario details:not([open]) > summary').forEach(one => one.click())", &[]);
         self.click(&format!("[data-testid=scenario-{name}]"));
+    }
+
+    /// Unlike `:focus-within`, this also holds in a window that is in the background.
+    pub(crate) fn is_focus_in(&self, selector: &str) -> bool {
+        self.eval("return document.activeElement.closest(arguments[0]) !== null", &[selector.into()]) == true
     }
 
     pub(crate) fn focus(&self, selector: &str) {

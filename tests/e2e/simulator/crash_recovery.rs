@@ -44,9 +44,10 @@ fn figure_reports_a_crash_and_resumes_without_a_reload() {
     page.eval(script, &[json!({ "scenario": "healthy-3", "t": "1m", "play": "click" })]);
     page.wait_for_text("ringside-figure >> .figure-sentence", "loki-1 was killed");
     page.eval(BREAK_CANVAS_SCRIPT, &[]);
-    page.eval("document.querySelector('ringside-figure').play()", &[]);
-    page.eval("return new Promise(done => setTimeout(done, 200))", &[]);
-    page.eval("return document.querySelector('ringside-figure').pause().catch(() => {})", &[]);
+    // Whichever call follows the first broken frame meets the fault. A call after that would start a new run.
+    let play_script = "const figure = document.querySelector('ringside-figure');
+        return !!figure.shadowRoot.querySelector('[role=alert]') || figure.play().then(() => false, () => true)";
+    page.wait_until("the fault", |page| page.eval(play_script, &[]) == true);
     page.wait_for_text("ringside-figure >> [role=alert]", "a fault");
     page.eval("CanvasRenderingContext2D.prototype.stroke = drawn", &[]);
     page.click("ringside-figure >> [role=alert] button");

@@ -44,7 +44,7 @@ fn a_reload_keeps_what_was_done_to_a_linked_run() {
     for _ in 0..2 {
         load_new_document(&page, "location.reload()");
         wait_for_the_killed_pod(&page);
-        page.wait_for_text("[data-testid=inspector-title]", "loki-0");
+        page.wait_for_text("[data-testid=nodes] tr[aria-selected=true]", "loki-0");
     }
     page.assert_console_is_clean();
 }

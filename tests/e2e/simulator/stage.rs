@@ -61,7 +61,7 @@ fn ring_diameter(page: &SimulatorPage) -> f64 {
         const { data } = copy.getImageData(0, 0, 1, canvas.height);
         const rows = [...Array(canvas.height).keys()].filter(row => {
             const colour = data.slice(row * 4, row * 4 + 3);
-            return Math.max(...colour) - Math.min(...colour) > 60;
+            return Math.max(...colour) - Math.min(...colour) > 36;
         });
         return rows.length ? (rows.at(-1) - rows[0] + 1) / devicePixelRatio : 0";
     from_json(page.eval(script, &[]))
@@ -86,7 +86,7 @@ fn no_panel_shrinks_the_ring_below_320_pixels_and_escape_closes_each() {
     let page = open_six(&site, Screen { width: 1280, height: 720, ..Screen::DESKTOP });
     for button in PANEL_BUTTONS {
         page.click(&format!("[data-testid={button}]"));
-        page.wait_until("the panel has the focus", |page| page.count(".lab-panel:focus-within") == 1);
+        page.wait_until("the panel has the focus", |page| page.is_focus_in(".lab-panel"));
         page.wait_until(&format!("a ring beside {button}"), |page| ring_diameter(page) >= 320.0);
         page.press("Escape");
         page.wait_until("the focus is back", |page| page.focused_test_id() == button);
@@ -158,7 +158,7 @@ fn five_clicks_build_twelve_ingesters_in_three_zones_and_lose_one() {
         page.click(&format!("[data-testid={button}]"));
     }
     page.wait_for_text(WALK, "zone-c");
-    page.press(" ");
+    page.click("[data-testid=play]");
     // The topmost target is the edge of a zone’s area.
     let zone = points_over(&page, "target")[0];
     send_mouse(&page, "mousePressed", zone);

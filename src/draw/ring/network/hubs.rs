@@ -52,7 +52,10 @@ impl Hub {
     fn lines(&self, font_size: f64) -> Vec<TextLine<'_>> {
         let role = if self.is_down { Role::Bad } else { Role::Ink };
         match self.kind {
-            HubKind::Store => vec![TextLine::bold(&self.title, font_size + 2.0, role)],
+            HubKind::Store if font_size >= LARGE_FONT_SIZE => {
+                vec![TextLine::bold(&self.title, font_size + 2.0, role)]
+            }
+            HubKind::Store => vec![TextLine::bold(&self.title, font_size, role)],
             HubKind::Processes => vec![TextLine::plain(&self.title, font_size, role)],
             HubKind::Sender(_) if font_size < LARGE_FONT_SIZE => {
                 vec![TextLine::bold(&self.title, font_size, role)]
@@ -100,7 +103,8 @@ fn find_room(hub: &Hub, font_size: f64, layout: &RingLayout, occupancy: &Occupan
     const DIRECTIONS: [u8; 12] = [6, 0, 5, 7, 1, 11, 4, 8, 2, 10, 3, 9];
 
     let lines = hub.lines(font_size);
-    let padding = if hub.kind == HubKind::Store { font_size } else { font_size / 2.0 };
+    let padding =
+        if hub.kind == HubKind::Store && font_size >= LARGE_FONT_SIZE { font_size } else { font_size / 2.0 };
     let width = lines.iter().map(TextLine::width).fold(0.0, f64::max) + padding * 1.5;
     let height = lines.iter().map(|line| line.font_size * LINE_HEIGHT).sum::<f64>() + padding;
     let around = (3..8).flat_map(|step| {
@@ -110,19 +114,16 @@ fn find_room(hub: &Hub, font_size: f64, layout: &RingLayout, occupancy: &Occupan
         [(0.0, 0.0)].into_iter().chain(around).map(|(angle, distance)| polar(layout.center, angle, distance));
     let mut boxes =
         centers.map(|Point { x, y }| Rect::new(Point::new(x - width / 2.0, y - height / 2.0), width, height));
+    // A store that is left out would look like memberlist, so it is drawn even where it is cramped.
+    if hub.kind == HubKind::Store && occupancy.lines.is_empty() && occupancy.text_bounds.is_empty() {
+        return boxes.next();
+    }
     boxes.find(|bounds| {
         bounds.center().distance(layout.center) < layout.radius * 0.45 && occupancy.is_free(bounds)
     })
 }
 
-/// Where the hubs were drawn.
-#[derive(Debug, Default)]
-pub(in crate::draw::ring) struct PaintedHubs {
-    pub store: Option<Rect>,
-    pub count: usize,
-}
-
-/// Draws as many hubs as fit between the ingesters.
+/// Draws as many hubs as fit between the ingesters. Returns the store’s box.
 pub(in crate::draw::ring) fn paint(
     view: &RingView,
     (store, push): (Option<Store>, Option<Push>),
@@ -130,7 +131,7 @@ pub(in crate::draw::ring) fn paint(
     timing: FlightTiming,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
-) -> PaintedHubs {
+) -> Option<Rect> {
     /// A smaller ring has room for the store only.
     const MIN_RADIUS_FOR_PROCESSES: f64 = 125.0;
 
@@ -140,7 +141,7 @@ pub(in crate::draw::ring) fn paint(
     for hub in hubs(view, store, push).into_iter().filter(has_room) {
         let Some(bounds) = find_room(&hub, font_size, layout, occupancy) else { continue };
         match hub.kind {
-            HubKind::Store => paint_store_links(bounds, hub.is_down, layout, scene),
+            HubKind::Store => paint_store_links(bounds, hub.is_down, layout, occupancy, scene),
             HubKind::Sender(_) if !hub.is_down => paint_push(view, bounds, layout, timing, occupancy, scene),
             HubKind::Sender(_) | HubKind::Processes => {}
         }
@@ -161,8 +162,7 @@ pub(in crate::draw::ring) fn paint(
             scene.add_layer(Role::Ground, Style::Stroke(1.8)).cross(corner, 3.2);
         }
     }
-    let store = placed.iter().find(|(hub, _)| hub.kind == HubKind::Store).map(|(_, bounds)| *bounds);
-    PaintedHubs { store, count: placed.len() }
+    placed.iter().find(|(hub, _)| hub.kind == HubKind::Store).map(|(_, bounds)| *bounds)
 }
 
 /// The straight line from a hub’s edge to an ingester’s rim.
@@ -174,7 +174,13 @@ fn spoke(hub: Rect, disc: Point, layout: &RingLayout) -> Vec<Point> {
     line
 }
 
-fn paint_store_links(store: Rect, is_down: bool, layout: &RingLayout, scene: &mut Scene) {
+fn paint_store_links(
+    store: Rect,
+    is_down: bool,
+    layout: &RingLayout,
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) {
     /// More lines than this would fill the middle of the ring.
     const MAX_LINKS: usize = 36;
 
@@ -185,8 +191,13 @@ fn paint_store_links(store: Rect, is_down: bool, layout: &RingLayout, scene: &mu
     };
     layer.with_opacity(if layout.scale == DetailLevel::Few { 1.0 } else { 0.5 });
     for disc in layout.discs.iter().step_by(layout.discs.len().div_ceil(MAX_LINKS).max(1)) {
-        if let [from, .., to] = spoke(store, *disc, layout)[..] {
+        let line = spoke(store, *disc, layout);
+        if let [from, .., to] = line[..] {
             layer.line(from, to);
+        }
+        // Between more lines than these, no name would find room.
+        if layout.scale == DetailLevel::Few {
+            occupancy.lines.push(line);
         }
     }
 }
@@ -211,7 +222,13 @@ fn paint_push(
         let [from, .., to] = line[..] else { continue };
         let (role, style) =
             if is_available { (Role::Ink, Style::Stroke(1.4)) } else { (Role::Bad, Style::Dashed(1.4)) };
-        scene.add_layer(role, style).line(from, to);
+        // The line passes behind a zone’s name.
+        let layer = scene.add_layer(role, style);
+        for part in line.split(|point| occupancy.text_bounds.iter().any(|text| text.distance(*point) < 2.0)) {
+            if let [start, .., end] = part {
+                layer.line(*start, *end);
+            }
+        }
         let point_at = |t: f64| Point::new(from.x + (to.x - from.x) * t, from.y + (to.y - from.y) * t);
         match phase {
             Some(phase @ ..1.0) => scene.add_layer(Role::Ink, Style::Fill).disc(point_at(phase), 4.5),

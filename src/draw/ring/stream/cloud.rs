@@ -22,6 +22,8 @@ pub(crate) struct StreamCloud {
     pub by_modulo: Vec<Assignment>,
     /// Whether any ingester has joined or left since the cluster started.
     pub has_changed: bool,
+    /// Whether that change multiplied or divided their number by a whole factor, as in 3 to 6.
+    pub is_whole_factor: bool,
     pub shows_modulo: bool,
 }
 
@@ -102,7 +104,21 @@ impl StreamCloud {
         for (title, row) in &titles {
             draw_lines(&[TextLine::bold(title, font_size, Role::Ink)], row.center(), Anchor::Middle, scene);
         }
-        if let Some((_, region)) = modulo {
+        if let Some((_, mut region)) = modulo {
+            if self.has_changed && self.is_whole_factor {
+                let row;
+                (row, region) = region.split_at_y(32.0);
+                let note = [
+                    "This is its best case: N changed by a whole",
+                    "factor. With any other step, most streams move.",
+                ];
+                draw_lines(
+                    &note.map(|line| TextLine::plain(line, 12.0, Role::InkSoft)),
+                    row.center(),
+                    Anchor::Middle,
+                    scene,
+                );
+            }
             self.paint_modulo(view, region, shades, scene);
         }
     }

@@ -37,7 +37,9 @@ pub(super) fn StreamField() -> impl IntoView {
     };
     // The field’s text is the user’s while they type.
     Effect::new(move || {
-        (input_ref.track(), session.traced_labels.track(), session.stream_position.track());
+        input_ref.track();
+        session.traced_labels.track();
+        session.stream_position.track();
         if editing.with(Option::is_none) {
             show_stream();
         }
