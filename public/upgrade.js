@@ -47,7 +47,7 @@ const start = () =>
 let turn = 0;
 let isBusy = false;
 
-const compute = async (plan = question()) => {
+const compute = async (plan = question(), fix = false) => {
   const mine = ++turn;
   const is = () => mine === turn;
   complain();
@@ -65,12 +65,12 @@ const compute = async (plan = question()) => {
     if (!is()) return;
     isBusy = true;
     const request = { plan, address: site };
-    const first = await ask(own, { ...request, first: true });
+    const first = await ask(own, { ...request, first: true, fix });
     if (!is()) return;
     show(first);
     if (first.is_first) {
       element("progress").textContent = "Simulating the rollout\u2026";
-      const whole = await ask(own, request);
+      const whole = await ask(own, fix ? { ...request, plan: first.asked } : request);
       if (!is()) return;
       show({ html: whole.html });
     }
@@ -87,7 +87,7 @@ const compute = async (plan = question()) => {
 const EMPTY = {
   html: {
     headline: "Will anything fail if you merge?",
-    reason: "Paste the values file of your Loki cluster, and what it is to become. A single file is explained.",
+    reason: "Paste the values file of your Loki cluster, and the new values. A single file is explained.",
     "old-what": "",
     "new-what": "",
     changes: "",
@@ -130,7 +130,14 @@ const complain = (message = "") => {
   const field = name && main.querySelector(`[name="${name === "new" ? (alone() ?? name) : name}"]`);
   if (!field) return void (element("refused").textContent = text);
   field.setAttribute("aria-invalid", "true");
-  field.closest(".part").querySelector(".error").textContent = text;
+  const error = field.closest(".part").querySelector(".error");
+  error.textContent = text;
+  // A field has no line numbers, so a button leads to the line. In a diff, they would be those of another text.
+  const line = /^line (\d+)\b/.exec(why)?.[1];
+  if (!line || !fields.includes(field) || fields.some(({ value }) => /^@@ /m.test(value))) return;
+  const button = Object.assign(document.createElement("button"), { type: "button", textContent: "Show the line" });
+  button.addEventListener("click", () => select(field, line - 1));
+  error.append(" ", button);
 };
 
 // Fields take what is typed, pasted, dropped or chosen.
@@ -211,8 +218,7 @@ const reveal = () => {
   const [field, place] = change ? find(Number(change.value)) : [];
   if (field && field !== document.activeElement) scroll(field, place);
 };
-const select = (line) => {
-  const [field, place] = find(line);
+const select = (field, place) => {
   const rows = field.value.split("\n");
   const from = rows.slice(0, place).reduce((sum, row) => sum + row.length + 1, 0);
   field.focus();
@@ -235,8 +241,15 @@ const copy = async (text) => {
   }
 };
 main.addEventListener("click", async ({ target }) => {
+  if (target.id !== "apply-fix") return;
+  isExample = false;
+  await compute(question(), true);
+  // The button is gone, so the keyboard moves to the new answer.
+  Object.assign(element("headline"), { tabIndex: -1 }).focus();
+});
+main.addEventListener("click", async ({ target }) => {
   const button = target.closest(".line, .copy");
-  if (button?.matches(".line")) select(Number(button.value));
+  if (button?.matches(".line")) select(...find(Number(button.value)));
   if (!button?.matches(".copy")) return;
   const isCopied = await copy(button.value.replaceAll(main.dataset.site, site));
   button.focus();

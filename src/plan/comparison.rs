@@ -3,6 +3,7 @@
 use super::deployment::{
     DeployedCluster, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, members_from_page, resize_members,
 };
+use super::gate::Gate;
 use super::restarts::RestartEffect;
 use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
 use super::settings::PlanSettings;
@@ -23,6 +24,7 @@ pub(crate) struct ClusterComparison {
     /// A description of the first difference between the files that the plan can't analyze.
     pub(super) unanalyzed_change: Option<String>,
     pub(super) settings: PlanSettings,
+    pub(super) gate: Gate,
     /// The cluster's real `/ring` response, if the user supplied one.
     pub(super) ring_page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
@@ -107,6 +109,7 @@ impl ClusterComparison {
             changes,
             unanalyzed_change,
             settings,
+            gate: Gate::default(),
             ring_page,
             upgrade,
             rings_before,
@@ -125,7 +128,31 @@ impl ClusterComparison {
 
     /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
     pub(super) fn worst_impact_during_upgrade(&self, cluster: &DeployedCluster) -> LossImpact {
-        let is_down = self.upgrade.worst_case_down_filter(cluster);
+        Self::worst_impact(&self.upgrade, cluster)
+    }
+
+    /// Whether a plain restart of today's cluster makes at least as many requests fail as this upgrade.
+    pub(super) fn fails_like_any_restart(&self) -> bool {
+        let (current, new) = (self.current(), &self.new);
+        let restart = Upgrade::between(None, current, &[]);
+        let (usual, this) = (Self::worst_impact(&restart, current), self.worst_impact_during_upgrade(new));
+        let is_no_worse =
+            this.unwritable_share <= usual.unwritable_share && (usual.queries_fail || !this.queries_fail);
+        // A gap of a few seconds only shows in the simulation. It is the usual one if the ring works as before.
+        let replication =
+            |cluster: &DeployedCluster| (cluster.options.replication_factor, cluster.is_zoned());
+        let is_same_rollout = restart.strategy == self.upgrade.strategy
+            && replication(current) == replication(new)
+            && current.options.lifecycler == new.options.lifecycler;
+        let (old_count, new_count) = self.upgrade.ingester_counts;
+        matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
+            && new_count >= old_count
+            && (is_same_rollout && new_count == old_count
+                || is_no_worse && (is_same_rollout || usual.queries_fail || usual.unwritable_share > 0.0))
+    }
+
+    fn worst_impact(upgrade: &Upgrade, cluster: &DeployedCluster) -> LossImpact {
+        let is_down = upgrade.worst_case_down_filter(cluster);
         let members = cluster.members();
         let impact_while_stopped = cluster.build_rings(&members).impact_of_losing(&is_down);
         if !cluster.options.lifecycler.unregister_on_shutdown {

@@ -7,6 +7,7 @@ use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
+use super::gate::Scope;
 use super::report::format::{describe_failing_requests, describe_share};
 use super::report::table;
 use super::report::table::{LOAD_WARNING_FACTOR, describe_loss};
@@ -28,6 +29,9 @@ use crate::sim::experiment::rolling_update::RequestKind;
 /// A reason not to merge, or a reason why the outcome is uncertain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Concern {
+    /// The name for `--accept`. Users have it in their CI jobs, so it never changes.
+    pub(super) key: &'static str,
+    pub(super) scope: Scope,
     pub(super) verdict: PlanVerdict,
     /// The clause that follows "Don't merge yet" in the headline.
     pub(super) summary: String,
@@ -41,9 +45,15 @@ pub(super) struct Concern {
 }
 
 /// Creates a concern with the verdict that the change makes the cluster worse.
-fn regression(summary: impl Into<String>, explanation: impl Into<String>) -> Concern {
+pub(super) fn regression(
+    key: &'static str,
+    summary: impl Into<String>,
+    explanation: impl Into<String>,
+) -> Concern {
     let (summary, explanation) = (summary.into(), explanation.into());
     Concern {
+        key,
+        scope: Scope::Change,
         verdict: PlanVerdict::Worse,
         summary,
         explanation,
@@ -53,12 +63,27 @@ fn regression(summary: impl Into<String>, explanation: impl Into<String>) -> Con
     }
 }
 
+/// Creates a concern about something that the input doesn't show.
+pub(super) fn open_question(
+    key: &'static str,
+    summary: impl Into<String>,
+    explanation: impl Into<String>,
+) -> Concern {
+    Concern { verdict: PlanVerdict::Unknown, ..regression(key, summary, explanation) }
+}
+
 impl Concern {
-    fn with_steps(self, steps: &[&str]) -> Self {
+    /// Marks this as a cost of every restart. It gets a key of its own, so that accepting the cost doesn't
+    /// accept a change that causes the same.
+    pub(super) fn on_every_restart(self, key: &'static str) -> Self {
+        Self { key, scope: Scope::Restart, ..self }
+    }
+
+    pub(super) fn with_steps(self, steps: &[&str]) -> Self {
         Self { steps: steps.iter().map(|step| (*step).to_owned()).collect(), ..self }
     }
 
-    fn without_simulation(self) -> Self {
+    pub(super) fn without_simulation(self) -> Self {
         Self { can_simulate: false, ..self }
     }
 }
@@ -67,9 +92,15 @@ impl Concern {
 const HEADLESS_SERVICES_SINCE: Version = Version::new(6, 34, 0);
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
-    // If the upgrade is rejected, nothing else happens to the cluster.
-    if let Some(concern) = blocking_finding(comparison) {
-        return vec![concern];
+    // If the upgrade is rejected, nothing else happens to the cluster. An accepted finding must not hide
+    // the others, though.
+    let mut found = Vec::new();
+    for concern in blocking_findings(comparison) {
+        let is_accepted = comparison.gate.accepts(concern.key);
+        found.push(concern);
+        if !is_accepted {
+            return found;
+        }
     }
     let concerns = [
         immutable_field_changed(comparison),
@@ -87,23 +118,29 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         templated_values(comparison).or_else(|| unanalyzed_difference(comparison)),
         load_increased(comparison),
     ];
-    concerns.into_iter().flatten().collect()
+    found.extend(concerns.into_iter().flatten());
+    found
 }
 
-/// A configuration finding that the change introduces, and that stops Helm or Loki or makes every request
+/// The configuration findings that the change introduces, and that stop Helm or Loki or make every request
 /// fail.
-fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
+fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
     let blocking_findings = |cluster: &DeployedCluster| {
         let findings =
             cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act).cloned();
         findings.into_iter().collect::<Vec<ConfigFinding>>()
     };
     let existing_findings = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
-    let finding = blocking_findings(&comparison.new)
+    let to_concern = |finding: ConfigFinding| {
+        let explanation = finding.why.split_inclusive(". ").next().unwrap_or_default().trim();
+        regression(finding.rule, finding.what, format!("{explanation} {}", finding.advice))
+            .without_simulation()
+    };
+    blocking_findings(&comparison.new)
         .into_iter()
-        .find(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))?;
-    let explanation = finding.why.split_inclusive(". ").next().unwrap_or_default().trim();
-    Some(regression(finding.what, format!("{explanation} {}", finding.advice)).without_simulation())
+        .filter(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))
+        .map(to_concern)
+        .collect()
 }
 
 /// A change to a StatefulSet field that Kubernetes treats as immutable.
@@ -131,8 +168,11 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
     let delete_step =
         format!("Run kubectl delete statefulset --cascade=orphan {set_names}: the pods keep running.");
-    let concern =
-        regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
+    let concern = regression(
+        "refused",
+        summary,
+        format!("Kubernetes refuses to change {field} of a StatefulSet that exists."),
+    );
     let merge_step = "Merge. The new StatefulSets take over the pods and update them.";
     Some(if comparison.loses_volumes() {
         concern.with_steps(&[&delete_step, FLUSH_STEP, merge_step])
@@ -155,7 +195,7 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
     }
     let (names, verb) = (format_short_list(&inactive_ids, 3), is_or_are(inactive_ids.len()));
     Some(
-        regression(
+        regression("not-active", 
             format!("{names} {verb} not ACTIVE in the ring"),
             "An ingester that restarts becomes Ready only when all others in the ring are healthy, so the upgrade would \
              get stuck.",
@@ -168,6 +208,10 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
 /// Changed settings that keep old and new pods from seeing each other.
 fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
+    // The only pod stops before its successor starts.
+    if new.ingester_component() == "singleBinary" && comparison.upgrade.ingester_counts == (1, 1) {
+        return None;
+    }
     let findings = compare(&[("old", &old.report), ("new", &new.report)]);
     let rules = ["FILES-STORE", "FILES-LABEL", "FILES-TLS", "FILES-HEARTBEAT"];
     let finding = findings.into_iter().find(|finding| rules.contains(&finding.rule))?;
@@ -189,7 +233,7 @@ fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
         ],
         _ => &[],
     };
-    Some(regression(summary, explanation).with_steps(steps).without_simulation())
+    Some(regression("split", summary, explanation).with_steps(steps).without_simulation())
 }
 
 /// New StatefulSets replace the existing ones.
@@ -220,7 +264,9 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
         && old.ingester_component() == "ingester";
     let steps: &[&str] =
         if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
-    Some(regression("this replaces all ingesters at the same time", explanation).with_steps(steps))
+    Some(
+        regression("replaced", "this replaces all ingesters at the same time", explanation).with_steps(steps),
+    )
 }
 
 /// The steps for migrating to zone-aware ingesters without an outage.
@@ -242,10 +288,8 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         Some(ZoneMigration { pushes: false, queries: true, .. }) => None,
         Some(migration) => Some(1 + u8::from(migration.pushes) + u8::from(migration.queries)),
     };
-    let unknown_concern = |summary: &str, explanation: &str| Concern {
-        verdict: PlanVerdict::Unknown,
-        ..regression(summary, explanation)
-    };
+    let unknown_concern =
+        |summary: &str, explanation: &str| open_question("zone-step-unknown", summary, explanation);
     match (migration_stage(old), migration_stage(new)) {
         (Some(1), Some(2)) => {
             let are_all_active = |ring_response: &RingPage| {
@@ -273,7 +317,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
             "The files don’t show which ingesters have the recent logs. Take back one step at a time.",
         )),
         (from, _) => Some(
-            regression(
+            regression("zone-step-skipped", 
                 "this skips a step of the move to zones",
                 "Pushes can fail, and queries can miss recent logs, until copies are spread over the zones.",
             )
@@ -297,7 +341,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         count => ("the removed ingesters stop", format!("their {count} entries")),
     };
     Some(
-        regression(
+        regression("stale-entries", 
             format!("{subject} {} until you forget {entries_text}", describe_failing_requests(loss)),
             "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
         )
@@ -338,10 +382,15 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
         if explanation.is_empty() { explanation } else { format!("The reason is {explanation}.") };
     Some(match describe_loss(loss) {
         Some(_) => regression(
+            "less-tolerance",
             format!("afterwards, losing 1 {unit} stops {}", describe_failing_requests(loss)),
             explanation,
         ),
-        None => regression(format!("afterwards, you may lose 1 {unit} instead of a whole zone"), explanation),
+        None => regression(
+            "less-tolerance",
+            format!("afterwards, you may lose 1 {unit} instead of a whole zone"),
+            explanation,
+        ),
     })
 }
 
@@ -389,7 +438,15 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     // A single ingester can't be restarted without an outage.
     let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
     let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
-    Some(Concern { is_unavoidable, ..regression(format!("{upgrade_phrase} stops {summary}"), explanation) })
+    let concern = Concern {
+        is_unavoidable,
+        ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
+    };
+    Some(if comparison.fails_like_any_restart() {
+        concern.on_every_restart("restart-outage")
+    } else {
+        concern
+    })
 }
 
 /// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing
@@ -469,6 +526,7 @@ fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
     Some(Concern {
         is_unavoidable: true,
         ..regression(
+            "mixed-settings",
             format!("{} may fail at the start of this upgrade", describe_failing_requests(loss)),
             "Until all distributors and queriers have restarted, some still use the old settings.",
         )
@@ -493,6 +551,7 @@ fn rollout_stuck(comparison: &ClusterComparison) -> Option<Concern> {
     let run = comparison.simulation.as_ref().filter(|run| !run.outcome.finished)?;
     let duration = DurationStyle::Words.format(run.outcome.lasts);
     Some(regression(
+        "stuck",
         format!("this upgrade is not done after {duration}"),
         "An ingester becomes Ready only when all others in the ring are healthy, and here one stays away.",
     ))
@@ -512,7 +571,12 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
         let volumes_sentence =
             "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
-        return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
+        let concern = regression("lost-logs", summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]);
+        return Some(if comparison.current().is_persistent() {
+            concern
+        } else {
+            concern.on_every_restart("restart-loses-logs")
+        });
     }
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
     if comparison.current().flushes_on_shutdown()
@@ -532,7 +596,8 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     let flush_step = format!("POST /ingester/prepare_shutdown to {names}: {flush_effect}.");
     let summary = format!("afterwards, recent logs of {} are missing", describe_share(lost_share, "streams"));
     let explanation = format!("{names} {explanation}, and no other ingester has a copy of these.");
-    (lost_share > 0.0).then(|| regression(summary, explanation).with_steps(&[&flush_step, "Merge."]))
+    (lost_share > 0.0)
+        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, "Merge."]))
 }
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.
@@ -547,6 +612,7 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
     let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
     let changed_key = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
     Some(regression(
+        "short-timeout",
         format!(
             "an ingester that hangs for more than {} can count as dead",
             DurationStyle::Words.format(max_tolerated_pause)
@@ -571,7 +637,7 @@ fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
             plural_without_separators(ring_ingester_count, "ingester"),
             current.ingester_count()
         ),
-        ..regression("", "Give the ring page of the cluster that runs with the old file.")
+        ..regression("ring-mismatch", "", "Give the ring page of the cluster that runs with the old file.")
     })
 }
 
@@ -586,7 +652,7 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!("a template decides {key}"),
-        ..regression("", "Give the values as Helm gets them, with all variables replaced.")
+        ..regression("template", "", "Give the values as Helm gets them, with all variables replaced.")
     })
 }
 
@@ -596,7 +662,11 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let explanation = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
-        ..regression(format!("the files differ in {difference}, which the plan doesn’t read"), explanation)
+        ..regression(
+            "unread",
+            format!("the files differ in {difference}, which the plan doesn’t read"),
+            explanation,
+        )
     })
 }
 
@@ -612,6 +682,10 @@ fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
             share_after / share_before
         ),
         steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
-        ..regression("", "The files don’t say whether it has the memory and the processors for them.")
+        ..regression(
+            "more-load",
+            "",
+            "The files don’t say whether it has the memory and the processors for them.",
+        )
     })
 }

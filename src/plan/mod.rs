@@ -8,6 +8,7 @@ mod comparison;
 mod concerns;
 mod deployment;
 mod example_runs;
+mod gate;
 mod patch;
 mod remedy;
 mod report;
@@ -23,10 +24,12 @@ use std::collections::BTreeMap;
 
 use comparison::ClusterComparison;
 use deployment::{DeployedCluster, examine_for_chart};
+pub use gate::{FailOn, Gate};
 pub use patch::PatchError;
 pub use remedy::Remedy;
 pub use report::html::PlanHtml;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
+pub use report::review::PlanReview;
 pub use report::table::PlanRow;
 pub use request::respond;
 use serde::{Deserialize, Serialize};
@@ -110,11 +113,26 @@ impl PlanRequest {
 
     /// The complete plan, including the simulation and a fix.
     pub fn plan(&self) -> Result<Plan, PlanError> {
+        Ok(self.review(&Gate::default())?.plan)
+    }
+
+    /// The complete plan, and which of its findings `gate` lets pass.
+    pub fn review(&self, gate: &Gate) -> Result<PlanReview, PlanError> {
         let mut comparison = self.build_comparison()?;
+        comparison.gate = gate.clone();
         comparison.simulate();
-        let has_concerns = !concerns::find_concerns(&comparison).is_empty();
-        let remedy = has_concerns.then(|| remedy::find_remedy(&comparison)).flatten();
-        Ok(Plan { link: self.to_link(), ..Plan::new(&comparison, remedy, false) })
+        let concerns = concerns::find_concerns(&comparison);
+        let remedy = (!concerns.is_empty()).then(|| remedy::find_remedy(&comparison)).flatten();
+        let plan = Plan { link: self.to_link(), ..Plan::new(&comparison, remedy, false) };
+        // A single file is only explained, so its concerns don't decide the verdict.
+        Ok(PlanReview::new(plan, if comparison.old.is_some() { &concerns } else { &[] }, gate))
+    }
+
+    /// This request with the plan's fix applied to the new file; unchanged if there is no fix.
+    fn with_fix(self) -> Result<Self, PlanError> {
+        let comparison = self.build_comparison()?;
+        let Some(new) = remedy::fixed_text(&comparison) else { return Ok(self) };
+        Ok(Self { old: comparison.old.map(|old| old.text).unwrap_or_default(), new, ..self })
     }
 
     /// The texts of the old and the new file. If one input is a diff, they are reconstructed from it.

@@ -31,8 +31,17 @@ pub struct Remedy {
     pub order: Vec<String>,
 }
 
-/// Tries the candidate fixes, and returns the first that resolves all concerns.
 pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
+    find_fix(comparison).map(|(fix, with_fix)| build_remedy(comparison, &with_fix, &fix))
+}
+
+/// The new file with the fix applied. The fix's patch can't be used for this, because it leaves out comments.
+pub(super) fn fixed_text(comparison: &ClusterComparison) -> Option<String> {
+    find_fix(comparison).map(|(_, with_fix)| with_fix.new.text)
+}
+
+/// Tries the candidate fixes, and returns the first that resolves all concerns, with its result.
+fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> {
     let text = &comparison.new.text;
     candidate_fixes(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
         let changed = fix.apply(text);
@@ -43,7 +52,7 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
             return None;
         }
         with_fix.simulate();
-        concerns::find_concerns(&with_fix).is_empty().then(|| build_remedy(comparison, &with_fix, &fix))
+        concerns::find_concerns(&with_fix).is_empty().then_some((fix, with_fix))
     })
 }
 
@@ -95,10 +104,6 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
     };
     let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
     let patch = fix.diff(&old.file_name);
-    // Count the patch's lines instead of the changed values, because one value may take several lines.
-    let added_line_count =
-        patch.lines().filter(|line| line.starts_with('+') && !line.starts_with("+++")).count();
-    let subject = if added_line_count == 1 { "this line" } else { "this change" };
     let fails_without_fix = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
     let is_timeout_short =
         table::tolerated_pause_if_short(&comparison.new).is_some_and(|pause| !pause.is_zero());
@@ -106,16 +111,16 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
     let headline = match (&with_fix.simulation, pause) {
         (_, Some(pause)) => {
             let pause = DurationStyle::Words.format(pause);
-            format!("With {subject}, an ingester may hang for {pause} before it counts as dead.")
+            format!("With this fix, an ingester may hang for {pause} before it counts as dead.")
         }
         (Some(run), None) => {
             let result = if fails_without_fix { "nothing fails" } else { "nothing gets worse" };
             format!(
-                "With {subject} {result}, and the upgrade takes {}.",
+                "With this fix, {result} and the upgrade takes {}.",
                 DurationStyle::Words.format(run.outcome.lasts)
             )
         }
-        (None, None) => format!("With {subject} nothing gets worse."),
+        (None, None) => "With this fix, nothing gets worse.".to_owned(),
     };
     let mut manual_steps = Vec::new();
     let (old_count, new_count) = comparison.upgrade.ingester_counts;

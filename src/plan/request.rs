@@ -5,6 +5,7 @@
 //! | `{"plan": {"old", "new", …}, "address"?}` | the plan, with links to the site at `address` |
 //! | that request plus `"first": true` | the preliminary plan, which needs no simulation |
 //! | `{"plan": {"link": "…"}}` | the plan for the link's request, and that request in `asked` |
+//! | a request plus `"fix": true` | the plan with the fix applied, and its request in `asked` |
 //! | an invalid input | `{"error"}` |
 //!
 //! A response with a plan also contains the HTML fragments from `Plan::to_html`.
@@ -23,6 +24,9 @@ struct PlanWorkerRequest {
     /// The site's base URL, for links in the response.
     #[serde(default)]
     address: String,
+    /// Whether to apply the plan's fix to the new file first.
+    #[serde(default)]
+    fix: bool,
 }
 
 #[derive(Deserialize)]
@@ -42,15 +46,18 @@ pub fn respond(request: &str) -> String {
 }
 
 fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
-    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url } = request;
-    let (plan_request, is_from_link) = match plan {
+    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url, fix: applies_fix } = request;
+    let (mut plan_request, is_from_link) = match plan {
         PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
         PlanInput::Files(plan_request) => (plan_request, false),
     };
+    if applies_fix {
+        plan_request = plan_request.with_fix()?;
+    }
     let plan = if is_preliminary { plan_request.preliminary_plan()? } else { plan_request.plan()? };
     let mut response = plan.to_json();
     response["markdown"] = plan.to_markdown(&site_url).into();
-    if is_from_link {
+    if is_from_link || applies_fix {
         response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
     response["html"] = plan.to_html(&site_url).to_json();

@@ -566,6 +566,16 @@ fn worker_request_returns_the_plan_as_json() {
 }
 
 #[test]
+fn worker_applies_the_fix_and_keeps_comments() {
+    let old = zoned_values(&[THREE_REPLICAS, ("  enabled: false", "  enabled: false # Why")]);
+    let plan = plan_request(&old, &apply_edits(&old, &[NEW_IMAGE]));
+    let request = serde_json::json!({ "plan": plan, "first": true, "fix": true });
+    let response: serde_json::Value = serde_json::from_str(&respond(&request.to_string())).unwrap();
+    assert_eq!((&response["verdict"], &response["asked"]["old"]), (&"safe".into(), &old.into()));
+    assert!(response["asked"]["new"].as_str().unwrap().contains("enabled: true # Why"), "{response}");
+}
+
+#[test]
 fn linked_simulations_show_the_failures_that_their_rows_predict() {
     let plan =
         plan_request(ZONED_VALUES, &apply_edits(ZONED_VALUES, &[NEW_IMAGE])).preliminary_plan().unwrap();

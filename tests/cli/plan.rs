@@ -57,6 +57,28 @@ fn the_exit_status_says_whether_to_merge() {
 }
 
 #[test]
+fn the_gate_lets_the_cost_of_every_restart_pass_but_not_a_change_that_causes_it() {
+    let folder = empty_folder("gate");
+    let one_copy = VALUES.replace("loki:\n", "loki:\n  commonConfig: {replication_factor: 1}\n");
+    let restarted = one_copy.replace("loki:\n", "loki:\n  image: {tag: 3.7.6}\n");
+    fs::write(folder.join("three-copies.yaml"), VALUES).unwrap();
+    fs::write(folder.join("one-copy.yaml"), one_copy).unwrap();
+    for (arguments, status, expected) in [
+        ("one-copy.yaml -", 1, "  restart-outage (every restart): "),
+        ("one-copy.yaml - --fail-on worse", 0, "No worse than any restart: "),
+        ("one-copy.yaml - --accept restart-outage --json", 0, "\"passes\":true"),
+        ("three-copies.yaml - --fail-on worse --accept restart-outage", 1, "  outage (worse): "),
+        ("three-copies.yaml - --accept outage --markdown", 1, "- `less-tolerance` (worse): "),
+    ] {
+        let arguments = format!("{arguments} --set flush=5 --set wal_replay=5 --set chart=18.11.0");
+        let output = run_plan(&folder, &arguments.split(' ').collect::<Vec<_>>(), &restarted);
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(output.status.code(), Some(status), "{arguments}: {text}");
+        assert!(text.contains(expected), "{arguments}: {text}");
+    }
+}
+
+#[test]
 fn plan_reads_a_diff_from_standard_input_and_prints_json() {
     let folder = empty_folder("diff");
     fs::write(folder.join("values.yaml"), VALUES).unwrap();

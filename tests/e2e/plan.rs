@@ -101,12 +101,26 @@ fn assumption_can_be_edited_and_a_copied_link_restores_everything() {
 }
 
 #[test]
+fn applying_the_fix_changes_the_new_file_and_the_answer() {
+    let site = Site::start();
+    let page = open_plan_page(&site);
+    page.click("#apply-fix");
+    page.wait_for_text("#headline", "Safe to merge");
+    assert!(wait_for_final_headline(&page).contains("the upgrade takes"));
+    assert!(field_value(&page, "#new").as_str().unwrap().contains("OnDelete"));
+    assert_eq!(field_value(&page, "#old"), VALUES);
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn invalid_file_shows_the_line_of_its_error() {
     let site = Site::start();
     let page = open_plan_page(&site);
     page.drop_files(".file", &[("now.yaml", VALUES), ("after.yaml", "ingester:\n  replicas: [3\nloki: {}")]);
     page.wait_for_text(".file:has(#new) .error", "Line ");
     assert_eq!(page.eval("return document.querySelector('#new').ariaInvalid", &[]), "true");
+    page.click(".file:has(#new) .error button");
+    assert_eq!(page.eval("return document.activeElement.id", &[]), "new");
     page.upload("#new-file", "after.yaml", VALUES);
     page.wait_for_text("#new-what", "no change");
     assert_eq!(page.text(".file:has(#new) .error"), "");

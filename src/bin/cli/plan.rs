@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config::MAX_BYTES;
-use ringside::plan::{PlanRequest, PlanVerdict};
+use ringside::plan::{FailOn, Gate, PlanRequest, PlanVerdict};
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
@@ -16,10 +16,10 @@ use crate::simulator::run::parse_setting;
 /// Exit status: 0 safe, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
-    /// The file as it is; `-` reads standard input. Alone, it is explained
+    /// The current file; `-` reads standard input. Alone, it is explained
     #[arg(value_name = "OLD")]
     old: PathBuf,
-    /// The file as it is to become, or a unified diff
+    /// The new file, or a diff
     #[arg(value_name = "NEW")]
     new: Option<PathBuf>,
     /// The cluster's /ring page, saved as JSON
@@ -28,6 +28,12 @@ pub(crate) struct PlanCommand {
     /// Change an assumption, such as wal_replay=120; repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
+    /// The findings that make the exit status 1
+    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOnArg::Any)]
+    fail_on: FailOnArg,
+    /// Let the finding with this key pass; repeatable. The answer ends with the keys
+    #[arg(long, value_name = "KEY", value_delimiter = ',')]
+    accept: Vec<String>,
     /// Print one JSON object
     #[arg(long, conflicts_with = "markdown")]
     json: bool,
@@ -39,7 +45,23 @@ pub(crate) struct PlanCommand {
     address: String,
 }
 
+#[derive(Clone, Copy, ValueEnum)]
+enum FailOnArg {
+    /// Only what this change makes worse
+    Worse,
+    /// Also what every restart of this cluster costs
+    Any,
+}
+
 impl PlanCommand {
+    fn gate(&self) -> Gate {
+        let fail_on = match self.fail_on {
+            FailOnArg::Worse => FailOn::Worse,
+            FailOnArg::Any => FailOn::Any,
+        };
+        Gate::new(fail_on, self.accept.clone())
+    }
+
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let new_path = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
@@ -55,9 +77,10 @@ impl PlanCommand {
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let plan =
-            request.plan().map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))?;
-        let outcome = match plan.verdict {
+        let plan = request
+            .review(&self.gate())
+            .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))?;
+        let outcome = match plan.gated_verdict() {
             PlanVerdict::Safe => CommandOutcome::Healthy,
             PlanVerdict::Worse => CommandOutcome::Unhealthy,
             PlanVerdict::Unknown => CommandOutcome::Unknown,

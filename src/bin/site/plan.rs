@@ -53,7 +53,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     let new = FileField {
         name: "new",
         label: "After",
-        placeholder: "Paste what it is to become, or a diff",
+        placeholder: "Paste the new values, or a diff",
         text: &request.new,
         summary: Some(&plan_html.new_summary),
         changes: Some(&plan_html.changes),
@@ -67,7 +67,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     html! {
         section class="asked" aria-label="Your files" {
             nav class="note" aria-label="Questions" { a href="index.html" { "What if…" } " Before you merge" }
-            p class="lead" { "Your values file, and what it is to become" }
+            p class="lead" { "Your current values and your new values" }
             (old)
             (new)
             div class="part" {

@@ -90,7 +90,7 @@ fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
     Ok(examine_file(&file))
 }
 
-/// Returns a report whose only finding is that Loki won't start with this file. `None` unless `error` is a
+/// Returns a report whose only finding is that this file isn't valid YAML. `None` unless `error` is a
 /// syntax error.
 pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigReport> {
     let finding = rules::build_finding("YAML", None, &[("name", &name), ("error", error)]);

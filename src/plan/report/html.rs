@@ -144,7 +144,10 @@ fn render_advice(fix: Option<&Remedy>, steps: &[String]) -> Markup {
                 h2 { (fix.headline) }
                 pre tabindex="0" { code { (fix.lines.join("\n")) } }
                 (steps_list)
-                (copy_button("copy-patch", "Copy the patch", &fix.patch))
+                p class="row" {
+                    button type="button" id="apply-fix" { "Apply the fix" }
+                    (copy_button("copy-patch", "Copy the patch", &fix.patch))
+                }
             }
         } @else if !steps.is_empty() {
             section class="fix" { h2 { "What to do, in this order" } (steps_list) }
@@ -291,7 +294,7 @@ fn assumption_field(assumption: &Assumption) -> Option<Markup> {
         input name=(key) id={ "assume-" (key) } value=(value) size=(value.chars().count().max(1))
             placeholder="?" autocomplete="off";
     };
-    // A number goes before its label ("30 seconds"), and any other value after it ("release 18.11.0").
+    // A number goes before its label ("30 seconds"), and any other value after it ("version 18.11.0").
     let is_number = value.chars().all(|c| c.is_ascii_digit());
     Some(html! {
         label { @if is_number { (input) " " (assumption.label) } @else { (assumption.label) " " (input) } }
@@ -359,7 +362,7 @@ mod tests {
             reason: "One ingester of each zone restarts at the same time.".into(),
             files: vec![file(Vec::new()), file(vec![change])],
             fix: Some(Remedy {
-                headline: "With this line nothing fails.".into(),
+                headline: "With this fix, nothing fails.".into(),
                 lines: vec!["a: <b>\u{7}".into()],
                 patch: "-a\n+\"b\"".into(),
                 order: Vec::new(),

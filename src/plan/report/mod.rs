@@ -4,5 +4,6 @@ pub(super) mod format;
 pub(super) mod html;
 mod link;
 pub(super) mod output;
+pub(super) mod review;
 pub(super) mod table;
 pub(super) mod verdict;

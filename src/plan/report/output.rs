@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::table::{PlanRow, build_rows};
-use super::verdict::evaluate_plan;
+use super::verdict::{evaluate_plan, main_concern};
 use crate::base::markdown;
 use crate::base::text::format_short_list;
 use crate::doctor::config::ConfigChange;
@@ -99,8 +99,9 @@ impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
         let (verdict, headline, reason) = evaluate_plan(comparison, &concerns);
-        let top_concern_steps =
-            concerns.first().map(|top_concern| top_concern.steps.clone()).unwrap_or_default();
+        let top_concern_steps = main_concern(&concerns, &comparison.gate)
+            .map(|top_concern| top_concern.steps.clone())
+            .unwrap_or_default();
         let manual_steps = match &fix {
             Some(fix) => fix.order.clone(),
             None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
@@ -407,8 +408,8 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         assumptions.push(overridable("ingesters", "ingesters", new.ingester_count().to_string()));
     }
     let chart_versions = [
-        ("old_chart", "release of the chart now", comparison.old.as_ref()),
-        ("chart", "release of the chart", Some(new)),
+        ("old_chart", "current chart version", comparison.old.as_ref()),
+        ("chart", if comparison.old.is_some() { "new chart version" } else { "chart version" }, Some(new)),
     ];
     for (key, label, cluster) in chart_versions {
         let settings_with_assumed_version = cluster

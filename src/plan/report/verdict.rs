@@ -6,6 +6,7 @@ use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
 use crate::plan::deployment::DeployedCluster;
+use crate::plan::gate::{Gate, Scope, worst_verdict};
 use crate::plan::restarts::RestartEffect;
 use crate::plan::rollout::RolloutStrategy;
 use crate::plan::{PlanVerdict, restarts};
@@ -18,9 +19,7 @@ pub(crate) fn evaluate_plan(
     if comparison.old.is_none() {
         return evaluate_single_file(comparison, concerns);
     }
-    let Some(main_concern) =
-        concerns.iter().find(|concern| concern.verdict == PlanVerdict::Worse).or(concerns.first())
-    else {
+    let Some(main_concern) = main_concern(concerns, &comparison.gate) else {
         let (headline, reason) = describe_safe_change(comparison);
         return (
             PlanVerdict::Safe,
@@ -28,15 +27,43 @@ pub(crate) fn evaluate_plan(
             join_sentences([&*reason, &*ineffective_store_note(comparison)]),
         );
     };
+    judge_concerns(main_concern, concerns, &comparison.gate)
+}
+
+/// The concern for the headline: the first of those that matter most to the gate.
+pub(in crate::plan) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
+    concerns.iter().min_by_key(|concern| {
+        (
+            gate.lets_pass(concern.key, concern.scope),
+            concern.verdict != PlanVerdict::Worse,
+            concern.scope == Scope::Restart,
+        )
+    })
+}
+
+/// Returns the verdict, the headline and the reason for a change with at least one concern.
+pub(in crate::plan) fn judge_concerns(
+    main_concern: &Concern,
+    concerns: &[Concern],
+    gate: &Gate,
+) -> (PlanVerdict, String, String) {
     let prefix = match main_concern.verdict {
+        _ if gate.accepts(main_concern.key) => "Accepted",
+        _ if gate.lets_pass(main_concern.key, main_concern.scope) => "No worse than any restart",
         PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
     };
     let other_concerns = concerns.iter().filter(|other| *other != main_concern).take(2);
-    let other_sentences = other_concerns.map(|other| format!(" Also, {}.", other.summary));
-    let reason = format!("{}{}", main_concern.explanation, other_sentences.collect::<String>());
-    (main_concern.verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
+    let other_sentences =
+        other_concerns.map(|other| format!(" Also, {}.", other.summary.trim_end_matches('.')));
+    let scope_note = match main_concern.scope {
+        Scope::Restart => " Every restart of this cluster costs this, whatever the change.",
+        Scope::Change => "",
+    };
+    let reason = format!("{}{scope_note}{}", main_concern.explanation, other_sentences.collect::<String>());
+    let verdict = worst_verdict(concerns.iter().map(|concern| concern.verdict));
+    (verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
 }
 
 /// Joins the two parts of a headline. The separator is a period if the summary is a whole sentence (as with

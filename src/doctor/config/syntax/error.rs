@@ -12,7 +12,8 @@ pub const MAX_DEPTH: usize = 64;
 pub const MAX_SCALAR_BYTES: usize = 512 << 10;
 
 /// Why an input cannot be examined as a configuration. The messages quote nothing from the input except the
-/// names of its first keys.
+/// names of its first keys. They don't say what a syntax error stops, because the text may be for Loki, for Helm
+/// or for another tool.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// Empty, or only white space and comments.
@@ -42,10 +43,7 @@ pub enum ConfigError {
         bytes: usize,
     },
     /// A tab where YAML needs spaces.
-    #[error(
-        "line {line}: YAML doesn’t allow tabs here, and Loki won’t start until you replace this one with \
-         {spaces} spaces"
-    )]
+    #[error("line {line}: YAML doesn’t allow tabs here; replace this one with {spaces} spaces")]
     Tab {
         line: usize,
         /// The number of spaces that would match the lines above.
@@ -53,8 +51,7 @@ pub enum ConfigError {
     },
     /// A line whose indentation matches none of the levels above it.
     #[error(
-        "line {line} is indented by {}, but the keys above it by {}: Loki won’t start until you align it with the key it \
-         belongs to", plural_without_separators(*.found, "space"), join_with_or(.wanted)
+        "line {line} is indented by {}, but the keys above it by {}: align it with the key it belongs to", plural_without_separators(*.found, "space"), join_with_or(.wanted)
     )]
     Indent {
         line: usize,
@@ -64,10 +61,10 @@ pub enum ConfigError {
         wanted: Vec<usize>,
     },
     /// A key and its value without a colon between them.
-    #[error("line {line}: there is no colon between the key and its value, and Loki won’t start without one")]
+    #[error("line {line}: there is no colon between the key and its value")]
     Colon { line: usize },
     /// Not valid YAML for another reason.
-    #[error("line {line}, column {column}: this isn’t valid YAML, so Loki won’t start: {message}{}", syntax_hint(.message))]
+    #[error("line {line}, column {column}: this isn’t valid YAML: {message}{}", syntax_hint(.message))]
     Syntax {
         /// The 1-based line number.
         line: usize,
