@@ -25,11 +25,24 @@ impl Backoff {
             return self.next_delay_max;
         }
         let delay = prng.between(self.next_delay_min, self.next_delay_max);
+        self.advance();
+        delay
+    }
+
+    /// The lower bound of each delay in turn.
+    pub(crate) fn shortest_delays(mut self) -> impl Iterator<Item = Duration> {
+        std::iter::repeat_with(move || {
+            let delay = self.next_delay_min.min(self.next_delay_max);
+            self.advance();
+            delay
+        })
+    }
+
+    fn advance(&mut self) {
         if self.next_delay_max < self.max_delay {
             self.next_delay_min = (self.next_delay_min * 2).min(self.max_delay);
             self.next_delay_max = (self.next_delay_max * 2).min(self.max_delay);
         }
-        delay
     }
 }
 

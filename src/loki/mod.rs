@@ -10,6 +10,7 @@ mod labels;
 pub mod odds;
 pub mod partitions;
 mod push;
+pub(crate) mod query_retry;
 pub mod service;
 mod stream;
 pub mod tally;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::base::time::Instant;
+use crate::loki::query_retry::{MAX_BACKOFF, retry_window};
 use crate::sim::{
     Command, GoDuration, Pod, Scenario, Simulation, SimulationError, TimedCommand, WorkloadChange,
     WorkloadOptions,
@@ -147,6 +148,28 @@ impl RolloutOutcome {
     pub fn failure_duration(&self, kind: RequestKind) -> Duration {
         self.failing.iter().filter(|period| period.what == kind).map(|period| period.to - period.from).sum()
     }
+
+    /// Removes the query failures that a query frontend hides by trying each query `tries` times, which the
+    /// engine doesn't do. Returns for how long queries are slow instead.
+    ///
+    /// A query succeeds if its last try comes after the gap, so the end of each gap only delays queries.
+    pub(crate) fn apply_query_retries(&mut self, tries: u8) -> Duration {
+        let window = Duration::from_secs(retry_window(tries).as_secs());
+        let without_retries = self.failure_duration(RequestKind::Queries);
+        // A rollout that was cut off may end in the middle of a gap.
+        let mut next_gap = (!self.finished).then_some((self.lasts, Duration::MAX));
+        for period in self.failing.iter_mut().rev().filter(|period| period.what == RequestKind::Queries) {
+            // All tries can miss a recovery that is shorter than one wait.
+            let gap_end = match next_gap {
+                Some((start, end)) if start.saturating_sub(period.to) < MAX_BACKOFF => end,
+                _ => period.to,
+            };
+            next_gap = Some((period.from, gap_end));
+            period.to = gap_end.saturating_sub(window).clamp(period.from, period.to);
+        }
+        self.failing.retain(|period| period.from < period.to);
+        without_retries.saturating_sub(self.failure_duration(RequestKind::Queries))
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -275,6 +298,36 @@ mod tests {
         rollout.limit = Duration::from_secs(400);
         let outcome = rollout.run(1).unwrap();
         assert!(!outcome.finished && outcome.lasts == rollout.limit, "{outcome:?}");
+    }
+
+    /// Applies retries to gaps of queries. Returns what is left of the gaps, and the seconds of slow queries.
+    fn with_retries(gaps: &[(u64, u64)], tries: u8, finished: bool) -> (Vec<(u64, u64)>, u64) {
+        let secs = Duration::from_secs;
+        let to_period = |&(from, to): &(u64, u64)| FailurePeriod {
+            what: RequestKind::Queries,
+            from: secs(from),
+            to: secs(to),
+            share: 1.0,
+        };
+        let mut outcome =
+            RolloutOutcome { lasts: secs(100), failing: gaps.iter().map(to_period).collect(), finished };
+        let slow = outcome.apply_query_retries(tries);
+        (
+            outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs())).collect(),
+            slow.as_secs(),
+        )
+    }
+
+    #[test]
+    fn retries_turn_the_last_ten_seconds_of_each_gap_into_slow_queries() {
+        assert_eq!(with_retries(&[(0, 7), (30, 66)], 5, true), (vec![(30, 56)], 17));
+    }
+
+    #[test]
+    fn retries_hide_nothing_without_a_second_try_or_a_lasting_recovery() {
+        assert_eq!(with_retries(&[(0, 7)], 1, true), (vec![(0, 7)], 0));
+        assert_eq!(with_retries(&[(0, 7), (10, 30)], 5, true), (vec![(0, 7), (10, 20)], 10));
+        assert_eq!(with_retries(&[(95, 100)], 5, false), (vec![(95, 100)], 0));
     }
 
     #[test]

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::time::DurationStyle;
+use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::sim::Scenario;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutRun};
 use crate::whatif::counting::replica_sets::share_without_replicas;
@@ -73,14 +74,15 @@ fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'
 }
 
 /// Simulates one rollout. The first five numbers match those of `store_outage::ScenarioJob::run`. They are
-/// followed by the rollout's duration in seconds, and by the share of streams that can't be written while
-/// pushes fail.
+/// followed by the rollout's duration in seconds, by the share of streams that can't be written while pushes
+/// fail, and by the seconds in which the query frontend's retries make queries slow instead of failing.
 pub(crate) fn simulate_rollout(
     rollout: &RolloutRun,
     seed: u64,
     run_index: u32,
 ) -> Result<Vec<f64>, WhatifError> {
-    let outcome = rollout.run(seed.wrapping_add(u64::from(run_index)))?;
+    let mut outcome = rollout.run(seed.wrapping_add(u64::from(run_index)))?;
+    let slow_queries = outcome.apply_query_retries(DEFAULT_TRIES);
     let duration_secs = outcome.lasts.as_secs_f64().max(1.0);
     let failure_seconds = |kind: RequestKind| {
         let periods = outcome.failing.iter().filter(|period| period.what == kind);
@@ -99,6 +101,7 @@ pub(crate) fn simulate_rollout(
         query_failure_secs,
         duration_secs,
         weighted_pushes / push_failure_secs.max(1.0),
+        slow_queries.as_secs_f64(),
     ])
 }
 
@@ -106,6 +109,7 @@ fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
     let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
     let mut metrics = store_outage::failure_metrics(runs);
     metrics.splice(3..3, [("lasts", median_of(5)), ("streams_refused", median_of(6))]);
+    metrics.push(("queries_slow_for", median_of(7)));
     metrics
 }
 
@@ -329,6 +333,12 @@ fn describe_failures(point: &DataPoint) -> String {
                 describe_share(point.value("runs_with_failures"), "run", "runs")
             )
         }
+        (false, false) if point.value("queries_slow_for") > 0.0 => {
+            format!(
+                "queries are slow for {}, but nothing fails",
+                describe_measured_time(point.value("queries_slow_for"))
+            )
+        }
         (false, false) => "nothing fails".into(),
         (true, false) => format!("queries fail for {}", describe_measured_time(query_failure_secs)),
         (false, true) => {
@@ -348,6 +358,22 @@ fn describe_failures(point: &DataPoint) -> String {
 /// For example, `nothing fails; it takes about 4 minutes`.
 fn describe_rollout(point: &DataPoint) -> String {
     format!("{}; it takes {}", describe_failures(point), describe_measured_time(point.value("lasts")))
+}
+
+/// Sentences about what clients notice besides the counted failures. Each begins with a space.
+fn describe_caveats(point: &DataPoint, plan: RestartPlan<'_>) -> String {
+    let mut caveats = String::new();
+    if point.value("pushes_fail_for") > 0.0 {
+        caveats += " A push with many streams fails if one of them can’t be written.";
+    }
+    if point.value("queries_slow_for") > 0.0 {
+        caveats += " The query frontend retries, so in the last 10 seconds of a gap, queries are only slow.";
+    }
+    if plan.zone_count == 0 {
+        caveats +=
+            " Requests that a Service sends to the restarting pod itself also fail, and aren’t counted.";
+    }
+    caveats
 }
 
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
@@ -399,9 +425,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             describe_rollout(&points[0])
         ),
     };
-    if selected_point.value("pushes_fail_for") > 0.0 {
-        detail += " A push with many streams fails if one of them can’t be written.";
-    }
+    detail += &describe_caveats(selected_point, plan);
     let requested_count = query.number_value("ingesters");
     if plan.total_ingesters() != requested_count {
         let total = plan.total_ingesters();

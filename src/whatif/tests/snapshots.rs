@@ -13,10 +13,10 @@ use crate::whatif::{WhatIfAnswer, WhatIfQuery};
 const HEALTHY_RUN: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 0.0, 150.0, 90_000.0];
 const FAILING_RUN: &[f64] = &[0.12, 0.31, 58.0, 30.0, 31.0, 20.0, 170.0, 99_000.0];
 // Results in the format of `simulate_rollout`: the first five numbers as above, followed by the rollout's
-// duration and the share of streams that can't be written.
-const CLEAN_ROLLOUT: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 252.0, 0.0];
-const FAILING_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5];
-const STUCK_ROLLOUT: &[f64] = &[0.02, 0.0, 3.0, 80.0, 0.0, 3600.0, 0.03];
+// duration, the share of streams that can't be written, and the seconds of slow queries.
+const CLEAN_ROLLOUT: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 252.0, 0.0, 0.0];
+const FAILING_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5, 20.0];
+const STUCK_ROLLOUT: &[f64] = &[0.02, 0.0, 3.0, 80.0, 0.0, 3600.0, 0.03, 0.0];
 const GOSSIP_TIMES: &[f64] = &[0.4, 1.2, 5.0, 14.0, 41.0];
 // Results in the format of `RingGrowth::sample`, for one and for three added ingesters.
 const GROWTH_BY_ONE: &[f64] = &[0.4, 0.14, 0.6, 0.5];
