@@ -67,7 +67,7 @@ fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
     let fingerprints = fingerprints.collect::<Vec<_>>().join("\n");
     assert_eq!(
         hex::encode(Sha256::digest(&fingerprints)),
-        "d2a955e432e08ba7567befe4e8e81c47c570a760dcdaf609316abe2018148274",
+        "51c349f3532739fe2d76e2ab36a18156087725c916be2cf6e43d5ec2bb3dcd10",
         "{fingerprints}"
     );
 }

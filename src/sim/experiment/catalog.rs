@@ -68,6 +68,7 @@ catalog! {
         "scale-6-to-3",
         "scale-down-leaves-entries",
         "three-zones-at-once",
+        "leave-simple-scalable",
         "forget-a-living-ingester",
         "autoforget-does-nothing",
     ],

@@ -207,6 +207,11 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
         "The upgrade restarted an ingester in every zone at once: too many for queries.",
         ROLLOUT_LESSON,
     ),
+    (
+        "leave-simple-scalable",
+        "New ingesters joined the ring before the old ones left, and nothing failed.",
+        ROLLOUT_LESSON,
+    ),
     ("forget-a-living-ingester", "Forget removes an entry, not an ingester.", ROLLOUT_LESSON),
     (
         "autoforget-does-nothing",

@@ -154,7 +154,8 @@ impl<'r> Narrator<'r> {
             return None;
         }
         let text = text.unwrap_or_else(|| {
-            let count = self.view.ingesters.len();
+            let count =
+                self.view.ingesters.iter().filter(|ingester| ingester.process == ProcessState::Up).count();
             self.with_impact(&format!("{} {} running.", format_ingester_count(count), is_or_are(count)))
         });
         Some(join_sentences([&*text, &announcement.unwrap_or_default()]))

@@ -115,6 +115,7 @@ mod tests {
         ("scale-6-to-3", 25),
         ("scale-down-leaves-entries", 25),
         ("three-zones-at-once", 25),
+        ("leave-simple-scalable", 25),
         ("forget-a-living-ingester", 25),
         ("autoforget-does-nothing", 25),
         ("consul-outage", 55),
