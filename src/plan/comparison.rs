@@ -1,9 +1,11 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
+use super::concerns::doubt::Doubt;
 use super::deployment::{
     DeployedCluster, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, members_from_page, resize_members,
 };
 use super::gate::Gate;
+use super::kubernetes::transition::Transition;
 use super::restarts::RestartEffect;
 use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
 use super::settings::PlanSettings;
@@ -23,8 +25,14 @@ pub(crate) struct ClusterComparison {
     pub(super) changes: Vec<ConfigChange>,
     /// A description of the first difference between the files that the plan can't analyze.
     pub(super) unanalyzed_change: Option<String>,
+    /// What Kubernetes does; `None` unless two sets of manifests are compared.
+    pub(super) transition: Option<Transition>,
     pub(super) settings: PlanSettings,
     pub(super) gate: Gate,
+    /// Why the values don't settle the plan.
+    pub(super) doubts: Vec<Doubt>,
+    /// The other files of a diff that seem to have nothing to do with Loki.
+    pub(super) unrelated_files: Vec<String>,
     /// The cluster's real `/ring` response, if the user supplied one.
     pub(super) ring_page: Option<RingPage>,
     pub(super) upgrade: Upgrade,
@@ -49,23 +57,18 @@ impl ClusterComparison {
         settings: PlanSettings,
         ring_page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
-        let mut changes = old
-            .as_ref()
-            .map_or_else(Vec::new, |old| diff_configs((&old.text, &old.report), (&new.text, &new.report)));
-        let chart_version =
-            |cluster: &DeployedCluster| cluster.rollout_settings().map(|rollout| rollout.release.clone());
-        let (old_version, new_version) = (old.as_ref().and_then(chart_version), chart_version(&new));
-        if old_version.is_some() && old_version != new_version {
-            changes.insert(
-                0,
-                ConfigChange { key: "chart".into(), was: old_version, is: new_version, line: None },
-            );
-        }
-        let unanalyzed_change = old.as_ref().and_then(|old| {
-            find_unexplained_change(&old.text, &new.text, &changes)
-                .or_else(|| find_unreadable_change(old, &new, &changes))
-        });
-        let upgrade = Upgrade::between(old.as_ref(), &new, &changes);
+        let installations =
+            old.as_ref().and_then(|old| old.installation.as_ref()).zip(new.installation.as_ref());
+        let transition = installations.map(|(old, new)| Transition::between(old, new, &settings.recreated));
+        let (changes, unanalyzed_change) = match (&transition, &old) {
+            (Some(transition), _) => (transition.changes.clone(), None),
+            (None, Some(old)) => diff_files(old, &new),
+            (None, None) => (Vec::new(), None),
+        };
+        let upgrade = match transition.as_ref().zip(old.as_ref()) {
+            Some((transition, old)) => Upgrade::from_transition(old, &new, transition),
+            None => Upgrade::between(old.as_ref(), &new, &changes),
+        };
         let current = old.as_ref().unwrap_or(&new);
         let real_members = ring_page.as_ref().map(members_from_page);
         if real_members.as_ref().is_some_and(|members| members.iter().all(|member| member.tokens.is_empty()))
@@ -108,8 +111,11 @@ impl ClusterComparison {
             new,
             changes,
             unanalyzed_change,
+            transition,
             settings,
             gate: Gate::default(),
+            doubts: Vec::new(),
+            unrelated_files: Vec::new(),
             ring_page,
             upgrade,
             rings_before,
@@ -124,6 +130,14 @@ impl ClusterComparison {
     /// The cluster as it runs today: the old one, or the new one if only one file was given.
     pub(super) fn current(&self) -> &DeployedCluster {
         self.old.as_ref().unwrap_or(&self.new)
+    }
+
+    /// Whether the files describe the cluster well enough to show figures about it.
+    pub(super) fn is_cluster_known(&self) -> bool {
+        let describes_nothing = |doubt: &Doubt| {
+            matches!(doubt, Doubt::Blind(_) | Doubt::Kafka | Doubt::MixedModes | Doubt::CountChanges)
+        };
+        !self.doubts.iter().any(describes_nothing)
     }
 
     /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
@@ -198,7 +212,31 @@ impl ClusterComparison {
     /// yet.
     pub(super) fn loses_volumes(&self) -> bool {
         let current = self.current();
-        !(current.flushes_on_shutdown() || current.is_persistent() && self.new.is_persistent())
+        !current.flushes_on_shutdown() && self.loses_wal()
+    }
+
+    /// Whether a restarting ingester doesn't find its WAL again.
+    pub(super) fn loses_wal(&self) -> bool {
+        let from_values = !(self.current().is_persistent() && self.new.is_persistent());
+        self.transition.as_ref().map_or(from_values, |transition| transition.loses_wal)
+    }
+
+    /// A change that is sure to alter the ingesters' volume claims, which Kubernetes refuses. A key that was
+    /// added or removed may only spell out the chart's default, so it doesn't count.
+    pub(super) fn refused_volume_change(&self) -> Option<&ConfigChange> {
+        let (old, new) = (self.old.as_ref()?, &self.new);
+        let (component, switch) = (new.ingester_component(), &new.rollout_settings()?.persistence.key);
+        if old.is_persistent() != new.is_persistent() {
+            return self.changes.iter().find(|change| change.key == *switch);
+        }
+        let claim_keys: &[&str] =
+            if component == "ingester" { &["claims"] } else { &["size", "storageClass"] };
+        let alters_claim = |change: &&ConfigChange| {
+            change.was.is_some()
+                && change.is.is_some()
+                && claim_keys.iter().any(|key| change.key == format!("{component}.persistence.{key}"))
+        };
+        self.changes.iter().filter(|_| new.is_persistent()).find(alters_claim)
     }
 
     /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
@@ -250,6 +288,19 @@ impl ClusterComparison {
             .map(|effective| effective.key.as_str())
             .collect()
     }
+}
+
+/// The changed values, and the first difference between the files that isn't among them.
+fn diff_files(old: &DeployedCluster, new: &DeployedCluster) -> (Vec<ConfigChange>, Option<String>) {
+    let mut changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
+    let [was, is] =
+        [old, new].map(|cluster| cluster.rollout_settings().map(|rollout| rollout.release.clone()));
+    if was.is_some() && was != is {
+        changes.insert(0, ConfigChange { key: "chart".into(), was, is, line: None });
+    }
+    let unanalyzed_change = find_unexplained_change(&old.text, &new.text, &changes)
+        .or_else(|| find_unreadable_change(old, new, &changes));
+    (changes, unanalyzed_change)
 }
 
 /// The key of the first change whose old or new value couldn't be parsed, such as `replicas: 1.0`.

@@ -1,13 +1,16 @@
-//! `DeployedCluster`: the cluster that a Helm values file or a Loki configuration deploys.
+//! `DeployedCluster`: the cluster that manifests, a Helm values file or a Loki configuration deploy.
+
+use std::sync::Arc;
 
 use super::PlanError;
+use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
 use crate::base::text::plural_without_separators;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config;
 use crate::doctor::config::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, DeploymentMode, EffectiveValue,
-    RolloutSettings, Severity, ValueOrigin, ZoneMigration,
+    RequestPath, RolloutSettings, Severity, ValueOrigin, ZoneMigration,
 };
 use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
 use crate::sim::{Options, PodGroup, Target};
@@ -17,16 +20,20 @@ pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_aware
 pub(super) const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
 pub(super) const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
-/// A values file or Loki configuration, and the cluster that it deploys.
+/// A file, and the cluster that it deploys.
 #[derive(Debug, Clone)]
 pub(super) struct DeployedCluster {
     pub(super) file_name: String,
+    /// Empty for manifests, which no fix edits.
     pub(super) text: String,
+    /// The Kubernetes objects; `None` unless the file is rendered manifests.
+    pub(super) installation: Option<Arc<Installation>>,
     pub(super) report: ConfigReport,
     /// The simulator options that model the cluster, including all its pod groups.
     pub(super) options: Options,
     /// Whether the file specifies the number of ingesters.
     pub(super) has_replica_count: bool,
+    pub(super) request_path: RequestPath,
 }
 
 /// Analyzes `text` as values for the given chart version, unless the text names another version.
@@ -36,6 +43,14 @@ pub(super) fn examine_for_chart(
 ) -> Result<ConfigReport, ConfigError> {
     let annotated = chart_version.map(|version| format!("{text}\n# helm.sh/chart: loki-{version}\n"));
     annotated.and_then(|annotated| config::examine(&annotated).ok()).map_or_else(|| config::examine(text), Ok)
+}
+
+/// Spreads `count` ingesters over the groups that run them.
+fn assume_ingesters(options: &mut Options, count: Option<usize>) {
+    let Some(count) = count else { return };
+    let set_count = options.groups.iter().filter(|group| group.target.has_ingester()).count();
+    let ingester_groups = options.groups.iter_mut().filter(|group| group.target.has_ingester());
+    ingester_groups.for_each(|group| group.count = count.div_ceil(set_count.max(1)));
 }
 
 impl DeployedCluster {
@@ -53,12 +68,43 @@ impl DeployedCluster {
         if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
             options.groups.retain(|group| !group.target.has_ingester());
         }
-        if let Some(ingesters) = assumed_ingesters.filter(|_| !has_replica_count) {
-            let set_count = options.groups.iter().filter(|group| group.target.has_ingester()).count();
-            let ingester_groups = options.groups.iter_mut().filter(|group| group.target.has_ingester());
-            ingester_groups.for_each(|group| group.count = ingesters.div_ceil(set_count.max(1)));
-        }
-        Ok(Self { file_name: name.to_owned(), text, report, options, has_replica_count })
+        assume_ingesters(&mut options, assumed_ingesters.filter(|_| !has_replica_count));
+        let request_path = RequestPath::read(&text, &report);
+        Ok(Self {
+            file_name: name.to_owned(),
+            text,
+            installation: None,
+            report,
+            options,
+            has_replica_count,
+            request_path,
+        })
+    }
+
+    /// Builds the cluster from manifests. `assumed_ingesters` only applies if an autoscaler decides.
+    pub(super) fn from_installation(
+        name: &str,
+        installation: Installation,
+        assumed_ingesters: Option<usize>,
+    ) -> Result<Self, PlanError> {
+        let report = installation.to_report();
+        let mut options = installation.to_options(&report)?;
+        let has_replica_count = report.topology.as_ref().is_some_and(|topology| topology.ingesters.is_some());
+        assume_ingesters(&mut options, assumed_ingesters.filter(|_| !has_replica_count));
+        Ok(Self {
+            file_name: name.to_owned(),
+            text: String::new(),
+            request_path: installation.to_request_path(),
+            installation: Some(Arc::new(installation)),
+            report,
+            options,
+            has_replica_count,
+        })
+    }
+
+    /// The StatefulSets with ingesters that `other` doesn't have.
+    pub(super) fn sets_missing_from<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a PodGroup> {
+        self.stateful_sets().filter(|set| other.stateful_sets().all(|other| other.name != set.name))
     }
 
     /// The StatefulSets that run ingesters.
@@ -174,15 +220,18 @@ impl DeployedCluster {
     /// A one-line description of the cluster, such as `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
     pub(super) fn summary(&self) -> String {
         let mut parts = Vec::new();
-        match (self.report.flavour, self.rollout_settings()) {
-            (ConfigFlavour::Helm, Some(rollout)) => {
+        match (&self.installation, self.report.flavour, self.rollout_settings()) {
+            (Some(installation), ..) => parts.extend(installation.summary_parts()),
+            (None, ConfigFlavour::Helm, Some(rollout)) => {
                 let version = &rollout.release;
                 parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
                 parts.extend(self.effective_value("deploymentMode").map(|mode| mode.value.to_string()));
             }
-            (flavour, _) => parts.push(flavour.title()),
+            (None, flavour, _) => parts.push(flavour.title()),
         }
-        let zones = if self.is_zoned() { " in 3 zones" } else { "" };
+        let zones = self.stateful_sets().flat_map(|set| &set.zones).filter(|zone| *zone != "zone-default");
+        let zone_count = zones.collect::<std::collections::BTreeSet<_>>().len();
+        let zones = if self.is_zoned() { format!(" in {zone_count} zones") } else { String::new() };
         parts.push(format!("{}{zones}", plural_without_separators(self.ingester_count(), "ingester")));
         parts.join(" · ")
     }
@@ -210,7 +259,7 @@ fn last_segment(key: &str) -> &str {
 
 /// The ingesters in a `/ring` response.
 pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
-    let to_member = |(id, instance): &(std::sync::Arc<str>, InstanceDesc)| {
+    let to_member = |(id, instance): &(Arc<str>, InstanceDesc)| {
         let is_healthy = page.shown_state(id) == DisplayedState::ACTIVE;
         RingMember::with_tokens(
             id.to_string(),

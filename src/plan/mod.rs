@@ -1,14 +1,15 @@
-//! The "Before you merge" feature: what a change to a Helm values file does to a cluster, during the rollout
-//! and afterwards.
+//! The "Before you merge" feature: what a change to rendered manifests or to a Helm values file does to a
+//! cluster, during the rollout and afterwards.
 //!
-//! The old and the new file are both analyzed as configurations. The cluster's fault tolerance is computed
-//! from its ring, the rollout is simulated, and a fix is tested before it is offered.
+//! Manifests are compared by Kubernetes' rules, and values are analyzed as configurations. Then the cluster's
+//! fault tolerance is computed from its ring, the rollout is simulated, and a fix is tested before it is offered.
 
 mod comparison;
 mod concerns;
 mod deployment;
 mod example_runs;
 mod gate;
+mod kubernetes;
 mod patch;
 mod remedy;
 mod report;
@@ -23,11 +24,19 @@ mod tolerance;
 use std::collections::BTreeMap;
 
 use comparison::ClusterComparison;
+use concerns::doubt::Doubt;
+use concerns::guessed_version::find_version_doubt;
+use concerns::values_alone::find_doubts;
 use deployment::{DeployedCluster, examine_for_chart};
 pub use gate::{FailOn, Gate};
+pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
+pub use kubernetes::installation::MAX_MANIFEST_BYTES;
+use kubernetes::installation::read_installations;
 pub use patch::PatchError;
+use patch::Patched;
 pub use remedy::Remedy;
 pub use report::html::PlanHtml;
+pub use report::obstacle::HelmObstacle;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
 pub use report::review::PlanReview;
 pub use report::table::PlanRow;
@@ -38,7 +47,7 @@ use settings::PlanSettings;
 use crate::base::version::Version;
 use crate::cluster::endpoints::ring;
 use crate::cluster::endpoints::ring::PageError;
-use crate::doctor::config::{ConfigError, ConfigFlavour, ConfigReport};
+use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour, ConfigReport};
 use crate::sim::OptionsError;
 use crate::simulator::share::LinkError;
 
@@ -50,7 +59,7 @@ const DEFAULT_STREAMS_PER_PUSH: usize = 20;
 pub struct PlanRequest {
     /// The current file. If it is empty, the new file is explained on its own.
     pub old: String,
-    /// The new file, or a unified diff.
+    /// The new file, or a diff.
     pub new: String,
     pub old_name: String,
     pub new_name: String,
@@ -108,7 +117,10 @@ pub enum PlanError {
 impl PlanRequest {
     /// The plan without the parts that need a simulation.
     pub fn preliminary_plan(&self) -> Result<Plan, PlanError> {
-        Ok(Plan::new(&self.build_comparison()?, None, true))
+        match self.build_comparison() {
+            Ok(comparison) => Ok(Plan::new(&comparison, None, true)),
+            Err(error) => Ok(self.review_unreadable(error, &Gate::default())?.plan),
+        }
     }
 
     /// The complete plan, including the simulation and a fix.
@@ -118,14 +130,48 @@ impl PlanRequest {
 
     /// The complete plan, and which of its findings `gate` lets pass.
     pub fn review(&self, gate: &Gate) -> Result<PlanReview, PlanError> {
-        let mut comparison = self.build_comparison()?;
+        let mut comparison = match self.build_comparison() {
+            Ok(comparison) => comparison,
+            Err(error) => return self.review_unreadable(error, gate),
+        };
         comparison.gate = gate.clone();
         comparison.simulate();
         let concerns = concerns::find_concerns(&comparison);
-        let remedy = (!concerns.is_empty()).then(|| remedy::find_remedy(&comparison)).flatten();
+        // A fix is an edit of the user's file, which manifests aren't.
+        let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
+        let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
         let plan = Plan { link: self.to_link(), ..Plan::new(&comparison, remedy, false) };
         // A single file is only explained, so its concerns don't decide the verdict.
         Ok(PlanReview::new(plan, if comparison.old.is_some() { &concerns } else { &[] }, gate))
+    }
+
+    /// Answers "can't tell" if `error` is about a valid way to deploy Loki that has too little to compare.
+    /// Any other error is the user's to fix.
+    fn review_unreadable(&self, error: PlanError, gate: &Gate) -> Result<PlanReview, PlanError> {
+        let texts = self.resolve_diff().ok().filter(|texts| !texts.before.trim().is_empty());
+        let doubt = match (&error, texts) {
+            _ if self.has_manifest_diff() => Some(Doubt::ManifestDiff),
+            (PlanError::Old(cause), Some(texts)) => {
+                BlindSpot::of_unreadable(&texts.before, cause).map(Doubt::Blind)
+            }
+            (PlanError::New(cause), Some(texts)) => {
+                BlindSpot::of_unreadable(&texts.after, cause).map(Doubt::Blind)
+            }
+            _ => None,
+        };
+        let question = doubt.as_ref().and_then(concerns::questions::to_question).ok_or(error)?;
+        Ok(PlanReview::new(Plan::unanswered(&question, gate), &[question], gate))
+    }
+
+    /// Whether the input is a diff that also changes other files of the cluster, and `gate` doesn't accept that.
+    /// Rendering one file would then hide the rest of the change.
+    pub fn needs_other_files(&self, gate: &Gate) -> bool {
+        !gate.accepts(concerns::questions::OTHER_FILES_KEY)
+            && self.resolve_diff().is_ok_and(|patched| !patched.related_files.is_empty())
+    }
+
+    fn has_manifest_diff(&self) -> bool {
+        patch::is_manifest_diff(&self.old) || patch::is_manifest_diff(&self.new)
     }
 
     /// This request with the plan's fix applied to the new file; unchanged if there is no fix.
@@ -136,25 +182,49 @@ impl PlanRequest {
     }
 
     /// The texts of the old and the new file. If one input is a diff, they are reconstructed from it.
-    fn resolve_texts(&self) -> Result<(String, String), PlanError> {
+    pub fn resolve_texts(&self) -> Result<(String, String), PlanError> {
+        self.resolve_diff().map(|patched| (patched.before, patched.after))
+    }
+
+    fn resolve_diff(&self) -> Result<Patched, PlanError> {
         let (old, new) = (&self.old, &self.new);
+        if let Some((name, _)) =
+            [("old", old), ("new", new)].into_iter().find(|(_, text)| text.len() > MAX_MANIFEST_BYTES)
+        {
+            let size = format!("{} MiB", MAX_MANIFEST_BYTES >> 20);
+            return Err(PlanError::Value {
+                name,
+                value: format!("more than {size}"),
+                allowed: format!("at most {size}"),
+            });
+        }
         let is_empty = |text: &String| text.trim().is_empty();
         match (patch::is_diff(old), patch::is_diff(new)) {
+            _ if self.has_manifest_diff() => Err(PatchError::Shape { at: 1 }.into()),
             (false, true) if is_empty(old) => Err(PatchError::Alone.into()),
             (true, false) if is_empty(new) => Err(PatchError::Alone.into()),
             (true, true) => Err(PatchError::Alone.into()),
-            (false, true) => Ok(patch::before_and_after(old, &self.old_name, new)?),
-            (true, false) => Ok(patch::before_and_after(new, &self.new_name, old)?),
-            (false, false) => Ok((old.clone(), new.clone())),
+            (false, true) => Ok(patch::apply(old, &self.old_name, new)?),
+            (true, false) => Ok(patch::apply(new, &self.new_name, old)?),
+            (false, false) => Ok(Patched { before: old.clone(), after: new.clone(), ..Patched::default() }),
         }
     }
 
     fn build_comparison(&self) -> Result<ClusterComparison, PlanError> {
+        let Patched { before, after, related_files, unrelated_files } = self.resolve_diff()?;
+        let mut comparison = self.compare_texts(before, after)?;
+        comparison.doubts = find_doubts(&comparison);
+        let version_doubt = find_version_doubt(&comparison);
+        comparison.doubts.extend(version_doubt);
+        comparison.doubts.extend((!related_files.is_empty()).then_some(Doubt::OtherFiles(related_files)));
+        comparison.unrelated_files = unrelated_files;
+        Ok(comparison)
+    }
+
+    fn compare_texts(&self, old: String, new: String) -> Result<ClusterComparison, PlanError> {
         let settings = PlanSettings::parse(&self.settings)?;
-        let (old, new) = self.resolve_texts()?;
         let page = self.ring.as_deref().filter(|ring| !ring.trim().is_empty());
         let page = page.map(ring::parse).transpose()?;
-        let new_report = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
         let name = |preferred: &str, fallback: &str| {
             let name = [preferred, fallback].into_iter().find(|name| !name.is_empty());
             name.unwrap_or("values.yaml").to_owned()
@@ -163,6 +233,12 @@ impl PlanRequest {
             (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
         let assumed_ingesters =
             settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
+        if let Some((old, new)) = read_installations(&old, &new)? {
+            let old = old.map(|old| DeployedCluster::from_installation(&old_name, old, assumed_ingesters));
+            let new = DeployedCluster::from_installation(&new_name, new, assumed_ingesters)?;
+            return ClusterComparison::new(old.transpose()?, new, settings, page);
+        }
+        let new_report = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
         if old.trim().is_empty() {
             reject_other_products(&new_report)?;
             let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
@@ -268,6 +344,8 @@ impl ClusterComparison {
         let assumed_ingesters = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
         let new =
             DeployedCluster::new(&self.new.file_name, text.to_owned(), report, assumed_ingesters).ok()?;
-        Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()
+        let comparison =
+            Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()?;
+        Some(Self { doubts: find_doubts(&comparison), ..comparison })
     }
 }

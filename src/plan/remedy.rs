@@ -5,6 +5,8 @@ use serde::Serialize;
 
 use super::comparison::ClusterComparison;
 use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY};
+use super::gate::Scope;
+use super::report::side_effects::describe_availability;
 use super::report::table;
 use super::report::verdict::evaluate_plan;
 use super::rollout::RolloutStrategy;
@@ -42,18 +44,32 @@ pub(super) fn fixed_text(comparison: &ClusterComparison) -> Option<String> {
 
 /// Tries the candidate fixes, and returns the first that resolves all concerns, with its result.
 fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> {
+    if ring_concerns(comparison).is_empty() {
+        return None;
+    }
+    if comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Restart)) {
+        return None;
+    }
     let text = &comparison.new.text;
     candidate_fixes(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
         let changed = fix.apply(text);
         let mut with_fix = comparison.with_new_file(&changed)?;
-        let is_safe = evaluate_plan(&with_fix, &concerns::find_concerns(&with_fix)).0 == PlanVerdict::Safe;
+        let is_safe = evaluate_plan(&with_fix, &ring_concerns(&with_fix)).0 == PlanVerdict::Safe;
         let reverts_change = with_fix.old.is_some() && with_fix.changes.is_empty();
         if reverts_change || !is_safe {
             return None;
         }
         with_fix.simulate();
-        concerns::find_concerns(&with_fix).is_empty().then_some((fix, with_fix))
+        ring_concerns(&with_fix).is_empty().then_some((fix, with_fix))
     })
+}
+
+/// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring.
+fn ring_concerns(comparison: &ClusterComparison) -> Vec<concerns::Concern> {
+    let pod_gap = concerns::pods_unreachable(comparison);
+    let mut found = concerns::find_concerns(comparison);
+    found.retain(|concern| Some(concern) != pod_gap.as_ref());
+    found
 }
 
 fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
@@ -114,7 +130,8 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
             format!("With this fix, an ingester may hang for {pause} before it counts as dead.")
         }
         (Some(run), None) => {
-            let result = if fails_without_fix { "nothing fails" } else { "nothing gets worse" };
+            let result =
+                if fails_without_fix { describe_availability(with_fix) } else { "nothing gets worse" };
             format!(
                 "With this fix, {result} and the upgrade takes {}.",
                 DurationStyle::Words.format(run.outcome.lasts)

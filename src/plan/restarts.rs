@@ -1,11 +1,14 @@
 //! Determines from the changed keys which pods a Helm upgrade restarts. This follows the chart's templates: a
-//! value restarts a pod only if it ends up in the pod's spec or in Loki's configuration.
+//! value restarts a pod only if it ends up in the pod's spec or in Loki's configuration. The effect of a key that
+//! isn't listed here is unknown.
 
-use crate::doctor::config::{ConfigChange, known_component};
+use crate::doctor::config::{ConfigChange, is_loki_value, known_component};
 
 /// The effect of a changed chart value on running pods, ordered from the weakest to the strongest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RestartEffect {
+    /// The key may do anything. It sorts first, so that it never counts as a restart: the plan can't tell.
+    Unknown,
     Nothing,
     /// The pods of one component (such as `querier`) restart.
     Restarts(&'static str),
@@ -15,14 +18,10 @@ pub(super) enum RestartEffect {
 }
 
 /// The keys in a component's section that don't affect the component's pod spec.
-const NON_POD_KEYS: [&str; 20] = [
+const NON_POD_KEYS: [&str; 13] = [
     "replicas",
-    "autoscaling",
-    "kedaAutoscaling",
     "podDisruptionBudget",
     "maxUnavailable",
-    "strategy",
-    "updateStrategy",
     "annotations",
     "labels",
     "service",
@@ -33,13 +32,41 @@ const NON_POD_KEYS: [&str; 20] = [
     "trafficDistribution",
     "statefulSetRecreateJob",
     "enabled",
-    "zoneAwareReplication",
-    "rolloutGroupPrefix",
-    "kind",
+];
+
+/// The keys that the chart copies into a pod template, in whichever section they are.
+const POD_KEYS: [&str; 27] = [
+    "image",
+    "imageRegistry",
+    "imagePullSecrets",
+    "resources",
+    "affinity",
+    "nodeSelector",
+    "tolerations",
+    "topologySpreadConstraints",
+    "priorityClassName",
+    "terminationGracePeriodSeconds",
+    "lifecycle",
+    "dnsConfig",
+    "hostAliases",
+    "initContainers",
+    "readinessProbe",
+    "livenessProbe",
+    "startupProbe",
+    "podAnnotations",
+    "podLabels",
+    "podSecurityContext",
+    "containerSecurityContext",
+    "extraArgs",
+    "extraEnv",
+    "extraEnvFrom",
+    "extraContainers",
+    "extraVolumes",
+    "extraVolumeMounts",
 ];
 
 /// The top-level keys that don't affect Loki's pods.
-const UNRELATED_KEYS: [&str; 22] = [
+const UNRELATED_KEYS: [&str; 21] = [
     "rollout_operator",
     "gateway",
     "ingress",
@@ -50,7 +77,6 @@ const UNRELATED_KEYS: [&str; 22] = [
     "networkPolicy",
     "rbac",
     "podDisruptionBudget",
-    "memberlist",
     "memcached",
     "memcachedExporter",
     "extraObjects",
@@ -64,8 +90,7 @@ const UNRELATED_KEYS: [&str; 22] = [
     "selfMonitoring",
 ];
 
-/// The keys under `chunksCache` and `resultsCache` whose values end up in Loki's configuration. The other
-/// keys only affect the cache's own pods.
+/// The keys under `chunksCache` and `resultsCache` whose values end up in Loki's configuration.
 const CACHE_CLIENT_KEYS: [&str; 10] = [
     "enabled",
     "addresses",
@@ -81,61 +106,71 @@ const CACHE_CLIENT_KEYS: [&str; 10] = [
 
 /// The effect of changing the chart value at `key`.
 pub(super) fn effect_of_key(key: &str) -> RestartEffect {
-    let mut segments = key.split('.');
-    let (first, second, third) = (
-        segments.next().unwrap_or_default(),
-        segments.next().unwrap_or_default(),
-        segments.next().unwrap_or_default(),
-    );
-    if let Some(component) = known_component(first) {
-        return match (second, third) {
-            // Distributors and queriers get this value as a command-line argument.
-            ("zoneAwareReplication", "enabled") => RestartEffect::Restarts("distributor"),
-            ("zoneAwareReplication", "migration") => match segments.next() {
-                Some("readPath") => RestartEffect::Restarts("querier"),
-                _ => RestartEffect::Restarts("distributor"),
-            },
-            ("zoneAwareReplication", "zoneA" | "zoneB" | "zoneC")
-                if segments.next() != Some("annotations") =>
-            {
-                RestartEffect::Restarts(component)
-            }
-            ("persistence", "whenDeleted" | "whenScaled" | "enableStatefulSetAutoDeletePVC") => {
-                RestartEffect::Nothing
-            }
-            ("persistence", _) | ("podManagementPolicy", _) => RestartEffect::Rejected(component),
-            // The ruler's rules and storage are part of the configuration that all pods share.
-            ("enabled" | "directories", _) if component == "ruler" => RestartEffect::RestartsAll,
-            (second, _) if NON_POD_KEYS.contains(&second) => RestartEffect::Nothing,
-            _ => RestartEffect::Restarts(component),
-        };
+    let segments: Vec<_> = key.split('.').collect();
+    if let Some(component) = known_component(segments[0]) {
+        return effect_in_component(component, &segments[1..]);
     }
-    match (first, second) {
-        ("loki", "runtimeConfig" | "service" | "serviceAnnotations" | "serviceLabels" | "annotations") => {
+    match segments[..] {
+        [
+            "loki",
+            "runtimeConfig" | "service" | "serviceAnnotations" | "serviceLabels" | "annotations",
+            ..,
+        ]
+        | ["loki", "tenants" | "revisionHistoryLimit", ..]
+        | ["defaults", "annotations" | "labels" | "service", ..]
+        | ["memberlist", "service", "publishNotReadyAddresses" | "annotations", ..] => RestartEffect::Nothing,
+        ["deploymentMode"] => RestartEffect::RestartsAll,
+        ["loki", section, ..] if is_loki_value(section) => RestartEffect::RestartsAll,
+        ["loki" | "global" | "defaults", key, ..] if POD_KEYS.contains(&key) => RestartEffect::RestartsAll,
+        ["chunksCache" | "resultsCache", key, ..] if CACHE_CLIENT_KEYS.contains(&key) => {
+            RestartEffect::RestartsAll
+        }
+        ["chunksCache" | "resultsCache" | "minio", key, ..]
+            if POD_KEYS.contains(&key) || key == "replicas" || key.starts_with("allocated") =>
+        {
             RestartEffect::Nothing
         }
-        ("loki", "tenants" | "revisionHistoryLimit") => RestartEffect::Nothing,
-        ("chunksCache" | "resultsCache", second) if !CACHE_CLIENT_KEYS.contains(&second) => {
-            RestartEffect::Nothing
-        }
-        ("deploymentMode" | "fullnameOverride" | "nameOverride" | "namespaceOverride", _) => {
-            RestartEffect::Nothing
-        }
-        ("sidecar", _) => RestartEffect::Restarts("backend"),
-        ("defaults", "replicas" | "annotations" | "labels" | "service" | "strategy") => {
-            RestartEffect::Nothing
-        }
-        (first, _) if UNRELATED_KEYS.contains(&first) => RestartEffect::Nothing,
-        _ => RestartEffect::RestartsAll,
+        ["sidecar", ..] => RestartEffect::Restarts("backend"),
+        // By convention, keys that start with `x-` only hold anchors.
+        [first, ..] if UNRELATED_KEYS.contains(&first) || first.starts_with("x-") => RestartEffect::Nothing,
+        _ => RestartEffect::Unknown,
     }
+}
+
+/// The effect of changing the value at `path` in a component's section.
+fn effect_in_component(component: &'static str, path: &[&str]) -> RestartEffect {
+    let has_ingester = matches!(component, "ingester" | "write" | "singleBinary");
+    match path {
+        // Distributors and queriers get these values as command-line arguments.
+        ["zoneAwareReplication", "migration", "readPath"] => RestartEffect::Restarts("querier"),
+        ["zoneAwareReplication", "enabled" | "migration", ..] => RestartEffect::Restarts("distributor"),
+        ["zoneAwareReplication", _, key, ..] if POD_KEYS.contains(key) => RestartEffect::Restarts(component),
+        ["zoneAwareReplication", "maxUnavailablePct"]
+        | ["zoneAwareReplication", _, "annotations", ..]
+        | ["persistence", "whenDeleted" | "whenScaled" | "enableStatefulSetAutoDeletePVC"] => {
+            RestartEffect::Nothing
+        }
+        ["persistence", "enabled" | "volumeClaimsEnabled"] => RestartEffect::Rejected(component),
+        // The ruler's rules and storage are part of the configuration that all pods share.
+        ["enabled" | "directories", ..] if component == "ruler" => RestartEffect::RestartsAll,
+        ["strategy" | "updateStrategy", "type"] if component == "ingester" => RestartEffect::Nothing,
+        ["autoscaling" | "kedaAutoscaling", ..] if !has_ingester => RestartEffect::Nothing,
+        [key, ..] if NON_POD_KEYS.contains(key) => RestartEffect::Nothing,
+        [key, ..] if POD_KEYS.contains(key) => RestartEffect::Restarts(component),
+        _ => RestartEffect::Unknown,
+    }
+}
+
+/// Whether the chart value at `key` leaves Loki's pods and their number alone, whatever the other values are.
+pub(super) fn is_unrelated_to_loki(key: &str) -> bool {
+    let section = key.split('.').next().unwrap_or(key);
+    effect_of_key(key) == RestartEffect::Nothing && known_component(section).is_none()
 }
 
 /// Whether the chart value at `key` is part of Loki's configuration, which all Loki pods share.
 pub(super) fn is_loki_config_key(key: &str) -> bool {
-    const NON_CONFIG_SECTIONS: [&str; 3] = ["image", "podAnnotations", "podLabels"];
-
     let section = key.strip_prefix("loki.").map(|rest| rest.split('.').next().unwrap_or(rest));
-    section.is_some_and(|section| !NON_CONFIG_SECTIONS.contains(&section))
+    section.is_some_and(|section| !POD_KEYS.contains(&section))
         && effect_of_key(key) == RestartEffect::RestartsAll
 }
 
@@ -144,11 +179,16 @@ pub(super) fn effect_on_component<'a>(
     component: &str,
     changes: impl IntoIterator<Item = &'a ConfigChange>,
 ) -> RestartEffect {
-    let effects =
-        changes.into_iter().map(|change| effect_of_key(&change.key)).filter(|effect| match effect {
-            RestartEffect::Restarts(affected) | RestartEffect::Rejected(affected) => *affected == component,
-            RestartEffect::Nothing | RestartEffect::RestartsAll => true,
-        });
+    let effect_of = |change: &ConfigChange| match component {
+        // A single binary also runs the backend's sidecar.
+        "singleBinary" if change.key.starts_with("sidecar.") => RestartEffect::Restarts("singleBinary"),
+        _ => effect_of_key(&change.key),
+    };
+    let effects = changes.into_iter().map(effect_of).filter(|effect| match effect {
+        RestartEffect::Restarts(affected) | RestartEffect::Rejected(affected) => *affected == component,
+        RestartEffect::Nothing | RestartEffect::RestartsAll => true,
+        RestartEffect::Unknown => false,
+    });
     effects.max().unwrap_or(RestartEffect::Nothing)
 }
 
@@ -169,6 +209,8 @@ mod tests {
             ("ingester.resources.limits.memory", RestartEffect::Restarts("ingester")),
             ("ingester.persistence.enabled", RestartEffect::Rejected("ingester")),
             ("chunksCache.allocatedMemory", RestartEffect::Nothing),
+            ("chunksCache.suffix", RestartEffect::Unknown),
+            ("write.selectorLabels.a", RestartEffect::Unknown),
             ("chunksCache.enabled", RestartEffect::RestartsAll),
             ("global.image.registry", RestartEffect::RestartsAll),
             ("monitoring.dashboards.enabled", RestartEffect::Nothing),

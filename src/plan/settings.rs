@@ -20,6 +20,8 @@ const VERSION_SETTINGS: [&str; 2] = ["chart", "old_chart"];
 pub(super) struct PlanSettings {
     numbers: BTreeMap<&'static str, f64>,
     chart_versions: BTreeMap<&'static str, String>,
+    /// The StatefulSets, by name or component, that a job recreates when an immutable field changes.
+    pub(super) recreated: Vec<String>,
 }
 
 impl PlanSettings {
@@ -46,8 +48,14 @@ impl PlanSettings {
                     return Err(invalid_value(name, "a release of the chart, such as 18.11.0".into()));
                 }
                 settings.chart_versions.insert(name, version.to_owned());
+            } else if key == "recreated" {
+                settings.recreated = value.split(',').map(|name| name.trim().to_owned()).collect();
             } else {
-                let valid_names = NUMERIC_SETTINGS.iter().map(|(name, _)| *name).chain(VERSION_SETTINGS);
+                let valid_names = NUMERIC_SETTINGS
+                    .iter()
+                    .map(|(name, _)| *name)
+                    .chain(VERSION_SETTINGS)
+                    .chain(["recreated"]);
                 let valid_names_text =
                     crate::base::text::format_list(&valid_names.into_iter().collect::<Vec<_>>());
                 return Err(PlanError::Setting {

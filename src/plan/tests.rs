@@ -32,7 +32,7 @@ rollout_operator:
   enabled: false
 distributor: {replicas: 2}
 querier: {replicas: 2}
-queryFrontend: {replicas: 1}
+queryFrontend: {replicas: 2}
 write: {replicas: 0}
 read: {replicas: 0}
 backend: {replicas: 0}
@@ -567,7 +567,8 @@ fn worker_request_returns_the_plan_as_json() {
 
 #[test]
 fn worker_applies_the_fix_and_keeps_comments() {
-    let old = zoned_values(&[THREE_REPLICAS, ("  enabled: false", "  enabled: false # Why")]);
+    let old = zoned_values(&[THREE_REPLICAS, ("  enabled: false", "  enabled: false # Why")])
+        + "# helm.sh/chart: loki-18.11.0\n";
     let plan = plan_request(&old, &apply_edits(&old, &[NEW_IMAGE]));
     let request = serde_json::json!({ "plan": plan, "first": true, "fix": true });
     let response: serde_json::Value = serde_json::from_str(&respond(&request.to_string())).unwrap();
@@ -609,9 +610,9 @@ fn terraform_release() -> String {
 fn unanalyzed_difference_is_reported_and_never_safe() {
     for (old, edit, expected_location) in [
         (
-            format!("{SCALABLE_VALUES}---\nwrite: {{replicas: 5}}\n"),
+            format!("{SCALABLE_VALUES}---\nkind: A\nspec: {{replicas: 5}}\n"),
             ("5}", "1}"),
-            "write.replicas in document 2",
+            "spec.replicas in document 2",
         ),
         (format!("{SCALABLE_VALUES}---\na: b\n"), ("---\na: b\n", ""), "document 2 of the old file"),
         (flux_release("loki", "6.55.0"), ("suspend: false", "suspend: true"), "spec.suspend"),
@@ -623,16 +624,16 @@ fn unanalyzed_difference_is_reported_and_never_safe() {
             "line 10",
         ),
         (format!("{SCALABLE_VALUES}gateway:\n  replicas: ${{A}}\n"), ("${A}", "${B}"), "gateway.replicas"),
-        (SCALABLE_VALUES.to_owned(), ("  replicas: 3", "  replicas: 1.0"), "write.replicas"),
+        (SCALABLE_VALUES.to_owned(), ("  replicas: 3", "  replicas: 0x1"), "write.replicas"),
     ] {
         let new = apply_edits(&old, &[edit]);
         for new in [apply_edits(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
             let plan = plan_request(&old, &new).preliminary_plan().unwrap();
             assert_eq!(plan.verdict, PlanVerdict::Unknown, "{new}");
-            assert!(plan.headline.contains("the files differ in"), "{}", plan.headline);
+            assert!(plan.unknown.iter().any(|note| note.contains("wasn’t read")), "{:?}", plan.unknown);
         }
         let plan = plan_request(&old, &apply_edits(&old, &[edit])).preliminary_plan().unwrap();
-        assert!(plan.headline.contains(expected_location), "{expected_location}: {}", plan.headline);
+        assert!(plan.to_text().contains(expected_location), "{expected_location}: {}", plan.to_text());
     }
     let command =
         "helm upgrade loki grafana/loki --set deploymentMode=SimpleScalable,write.replicas=3,write.kind=A\n";
@@ -682,7 +683,7 @@ fn loki_values_are_found_among_those_of_other_charts() {
 #[test]
 fn names_with_shell_syntax_are_kept_out_of_commands() {
     let old = format!("{ZONED_VALUES}fullnameOverride: a$(b)\n");
-    let new = apply_edits(&old, &[("persistence: {", "persistence: {size: 20Gi, ")]);
+    let new = apply_edits(&old, &[("persistence: {enabled: true", "persistence: {enabled: false")]);
     let manual_steps = plan_request(&old, &new).preliminary_plan().unwrap().order;
     assert!(manual_steps[0].contains("--cascade=orphan STATEFULSET"), "{manual_steps:?}");
 }

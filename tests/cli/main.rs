@@ -6,7 +6,9 @@ mod check;
 mod command;
 mod config;
 mod credentials;
+mod helm;
 mod plan;
+mod plan_values;
 
 use std::path::Path;
 use std::process::{Command, Output};

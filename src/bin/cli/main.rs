@@ -7,6 +7,7 @@ mod doctor;
 mod figure;
 #[path = "../site/hashed.rs"]
 mod hashed;
+mod helm;
 mod input;
 mod listen;
 mod plan;

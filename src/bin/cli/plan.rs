@@ -4,14 +4,16 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::doctor::config::MAX_BYTES;
-use ringside::plan::{FailOn, Gate, PlanRequest, PlanVerdict};
+use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
 
 use crate::CommandOutcome;
+use crate::helm::{HelmArgs, RenderFailure};
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 
-/// Say what a change of Loki's Helm values does to the cluster, before it is merged.
+/// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
+///
+/// Values alone give an estimate. Rendered manifests, or values with --chart, show what Kubernetes gets.
 ///
 /// Exit status: 0 safe, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
@@ -43,6 +45,8 @@ pub(crate) struct PlanCommand {
     /// The address of a Ringside page, for links in the Markdown
     #[arg(long, value_name = "URL", default_value = "", requires = "markdown", hide_default_value = true)]
     address: String,
+    #[command(flatten)]
+    helm: HelmArgs,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -68,7 +72,7 @@ impl PlanCommand {
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
-        let read_values = |path: &Path| input::read(path, MAX_BYTES);
+        let read_values = |path: &Path| input::read(path, MAX_MANIFEST_BYTES);
         let request = PlanRequest {
             old: if new_path.is_some() { read_values(&self.old)? } else { String::new() },
             new: read_values(new_path.unwrap_or(&self.old))?,
@@ -77,9 +81,7 @@ impl PlanCommand {
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let plan = request
-            .review(&self.gate())
-            .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))?;
+        let plan = self.review(request)?;
         let outcome = match plan.gated_verdict() {
             PlanVerdict::Safe => CommandOutcome::Healthy,
             PlanVerdict::Worse => CommandOutcome::Unhealthy,
@@ -94,6 +96,20 @@ impl PlanCommand {
             _ => plan.to_text(),
         };
         Ok((text, outcome))
+    }
+
+    fn review(&self, mut request: PlanRequest) -> Result<PlanReview, InputError> {
+        let renders = self.helm.is_requested() && !request.needs_other_files(&self.gate());
+        if let Some(new_path) = self.new.as_deref().filter(|_| renders) {
+            request = match self.helm.render(request, [&self.old, new_path]) {
+                Ok(rendered) => rendered,
+                Err(RenderFailure::Obstacle(obstacle)) => return Ok(obstacle.review(&self.gate())),
+                Err(RenderFailure::Input(error)) => return Err(error),
+            };
+        }
+        request
+            .review(&self.gate())
+            .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
     }
 
     /// Replaces the `PlanRequest` field name (`old`, `new` or `ring`) at the start of `error` with the name

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::doctor::config::{diff_configs, examine, redact_config};
 use crate::plan::PlanRequest;
+use crate::plan::kubernetes::object::mentions_workload;
 use crate::simulator::share::{LinkError, MAX_LINK_BYTES, pack, unpack};
 
 impl PlanRequest {
@@ -13,6 +14,10 @@ impl PlanRequest {
     /// if the plan depends on data that is left out of links: secrets and the `/ring` response.
     pub fn to_link(&self) -> Option<String> {
         let (old, new) = self.resolve_texts().ok()?;
+        // Manifests can have credentials in any argument, variable or annotation.
+        if mentions_workload(&old) || mentions_workload(&new) {
+            return None;
+        }
         let mut changed_lines = BTreeSet::new();
         if !old.trim().is_empty() {
             let reports = (examine(&old).ok()?, examine(&new).ok()?);
@@ -25,13 +30,14 @@ impl PlanRequest {
             ring: None,
             ..self.clone()
         };
+        let packed = Some(pack(&serde_json::to_string(&redacted).ok()?))
+            .filter(|packed| packed.len() <= MAX_LINK_BYTES)?;
         let (original_plan, redacted_plan) =
             (self.preliminary_plan().ok()?, redacted.preliminary_plan().ok()?);
         if original_plan.headline != redacted_plan.headline || original_plan.rows != redacted_plan.rows {
             return None;
         }
-        let packed = pack(&serde_json::to_string(&redacted).ok()?);
-        (packed.len() <= MAX_LINK_BYTES).then_some(packed)
+        Some(packed)
     }
 
     /// Decodes the request from a link's fragment.

@@ -3,7 +3,9 @@
 pub(super) mod format;
 pub(super) mod html;
 mod link;
+pub(super) mod obstacle;
 pub(super) mod output;
 pub(super) mod review;
+pub(super) mod side_effects;
 pub(super) mod table;
 pub(super) mod verdict;

@@ -5,15 +5,19 @@ use std::fmt::Write as _;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::side_effects::describe_side_effects;
 use super::table::{PlanRow, build_rows};
-use super::verdict::{evaluate_plan, main_concern};
+use super::verdict::{evaluate_plan, judge_concerns, main_concern};
 use crate::base::markdown;
-use crate::base::text::format_short_list;
-use crate::doctor::config::ConfigChange;
+use crate::base::text::{format_short_list, join_sentences};
+use crate::doctor::config::{ConfigChange, ConfigFlavour};
 use crate::plan::comparison::ClusterComparison;
+use crate::plan::concerns::Concern;
 use crate::plan::deployment::DeployedCluster;
+use crate::plan::gate::Gate;
+use crate::plan::kubernetes::transition::Transition;
 use crate::plan::remedy::Remedy;
-use crate::plan::rollout::RolloutStrategy;
+use crate::plan::rollout::{RolloutStrategy, service_gaps};
 use crate::plan::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns, rollout};
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -79,7 +83,7 @@ pub struct PlanFailurePeriod {
     pub what: &'static str,
     pub from: u64,
     pub to: u64,
-    /// The share of queries that fail, or of streams that can't be written.
+    /// The share of queries that fail, or of streams that can't be written, or of pushes that reach no pod.
     pub share: f64,
 }
 
@@ -93,12 +97,16 @@ pub struct Assumption {
 
 /// The maximum number of changes listed in Markdown and text. The JSON lists all of them.
 const MAX_LISTED_CHANGES: usize = 8;
+const ESTIMATE_NOTE: &str = "Values alone give an estimate; ringside plan OLD NEW --chart CHART settles it.";
 const LIMITS_NOTE: &str = "Limits of machines, object storage and a service mesh are not in the values.";
 
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
         let (verdict, headline, reason) = evaluate_plan(comparison, &concerns);
+        let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
+        let side_effects = if can_simulate { describe_side_effects(comparison) } else { String::new() };
+        let reason = join_sentences([&*reason, &*side_effects]);
         let top_concern_steps = main_concern(&concerns, &comparison.gate)
             .map(|top_concern| top_concern.steps.clone())
             .unwrap_or_default();
@@ -113,9 +121,15 @@ impl Plan {
             comparison.templated_keys().into_iter().map(|key| format!("{key} is a template."));
         let unanalyzed_note =
             comparison.unanalyzed_change.iter().map(|part| format!("The change in {part} wasn’t read."));
+        let unrelated_note =
+            Some(&comparison.unrelated_files).filter(|names| !names.is_empty()).map(|names| {
+                format!(
+                    "The diff also changes {}, which the plan took for unrelated.",
+                    format_short_list(names, 3)
+                )
+            });
         let restarts_pods =
             matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
-        let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
         let simulation_failed =
             !is_preliminary && restarts_pods && can_simulate && comparison.simulation.is_none();
         let simulation_note =
@@ -130,13 +144,34 @@ impl Plan {
             fix,
             order: manual_steps,
             rollout: rollout_summary(comparison),
-            rows: build_rows(comparison),
+            rows: if comparison.is_cluster_known() { build_rows(comparison) } else { Vec::new() },
             assumed: collect_assumptions(comparison),
             unknown: template_notes
                 .chain(unanalyzed_note)
+                .chain(comparison.transition.iter().flat_map(Transition::notes))
+                .chain(unrelated_note)
                 .chain(simulation_note)
                 .chain([LIMITS_NOTE.to_owned()])
                 .collect(),
+            link: None,
+        }
+    }
+
+    /// The plan for an input from which no cluster can be derived.
+    pub(in crate::plan) fn unanswered(question: &Concern, gate: &Gate) -> Self {
+        let (verdict, headline, reason) = judge_concerns(question, std::slice::from_ref(question), gate);
+        Self {
+            verdict,
+            is_first: false,
+            headline,
+            reason,
+            files: Vec::new(),
+            fix: None,
+            order: question.steps.clone(),
+            rollout: None,
+            rows: Vec::new(),
+            assumed: Vec::new(),
+            unknown: Vec::new(),
             link: None,
         }
     }
@@ -151,6 +186,9 @@ impl Plan {
         let mut text = format!("### {}\n\n", markdown::escape(&self.headline));
         if !self.reason.is_empty() {
             let _ = write!(text, "{}\n\n", markdown::escape(&self.reason));
+        }
+        if self.files.is_empty() {
+            return text + &self.numbered_steps();
         }
         if let Some(fix) = &self.fix {
             let _ = write!(
@@ -183,7 +221,10 @@ impl Plan {
                 file.changes.iter().map(|change| markdown::inline_code(&change.describe())).collect();
             let _ = write!(text, "Changed: {}.\n\n", format_short_list(&changes, MAX_LISTED_CHANGES));
         }
-        let _ = writeln!(text, "Assumed: {}", markdown::escape(&self.format_assumptions()));
+        if !self.assumed.is_empty() {
+            let _ = writeln!(text, "Assumed: {}", markdown::escape(&self.format_assumptions()));
+            let _ = writeln!(text, "\nNot known: {}", markdown::escape(&self.unknown.join(" ")));
+        }
         if let Some(link) = self.link.as_ref().filter(|_| !site_url.is_empty()) {
             let _ = writeln!(text, "\n[Change that, or ask again]({site_url}whatif/plan.html#{link})");
         }
@@ -222,6 +263,10 @@ impl Plan {
         if !self.reason.is_empty() {
             let _ = writeln!(text, "{}", self.reason);
         }
+        // Without files, as when Helm refuses them, there is only the next step to show.
+        if self.files.is_empty() {
+            return text + &self.numbered_steps();
+        }
         for file in &self.files {
             let _ = write!(text, "\n{}: {}\n", file.name, file.what);
             for change in file.changes.iter().take(MAX_LISTED_CHANGES) {
@@ -249,7 +294,9 @@ impl Plan {
         };
         let header =
             if self.files.len() == 1 { format_values("", now[0]) } else { format_values(now[0], after[0]) };
-        let _ = write!(text, "\n{}\n", format!("{:label_width$}  {header}", "").trim_end());
+        if !self.rows.is_empty() {
+            let _ = write!(text, "\n{}\n", format!("{:label_width$}  {header}", "").trim_end());
+        }
         for row in &self.rows {
             let (now, after) = (row.now.as_deref().unwrap_or("-"), row.after.as_deref().unwrap_or("-"));
             let line = row.line.map_or_else(String::new, |line| format!(" (line {line})"));
@@ -260,12 +307,24 @@ impl Plan {
         if let Some(fix) = &self.fix {
             let _ = write!(text, "\n{}\n{}", fix.headline, fix.patch);
         }
+        text.push_str(&self.numbered_steps());
+        if !self.assumed.is_empty() {
+            let _ = write!(
+                text,
+                "\nAssumed: {}\nNot known: {}\n",
+                self.format_assumptions(),
+                self.unknown.join(" ")
+            );
+        }
+        text
+    }
+
+    fn numbered_steps(&self) -> String {
+        let mut text = String::new();
         for (index, step) in self.order.iter().enumerate() {
             let separator = if index == 0 { "\n" } else { "" };
             let _ = writeln!(text, "{separator}{}. {step}", index + 1);
         }
-        let _ =
-            write!(text, "\nAssumed: {}\nNot known: {}\n", self.format_assumptions(), self.unknown.join(" "));
         text
     }
 
@@ -321,7 +380,7 @@ fn manual_restart_steps(comparison: &ClusterComparison) -> Vec<String> {
 fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
     let to_plan_file = |cluster: &DeployedCluster, changes| PlanFile {
         name: cluster.file_name.clone(),
-        what: cluster.summary(),
+        what: if comparison.is_cluster_known() { cluster.summary() } else { cluster.report.flavour.title() },
         changes,
     };
     let to_value_change = |ConfigChange { key, was: old_value, is: new_value, line }: &ConfigChange| {
@@ -374,7 +433,7 @@ fn rollout_summary(comparison: &ClusterComparison) -> Option<RolloutSummary> {
     };
     Some(RolloutSummary {
         seconds: run.outcome.lasts.as_secs(),
-        failing: run.outcome.failing.iter().map(to_period).collect(),
+        failing: service_gaps::all_failure_periods(comparison).iter().map(to_period).collect(),
         watch: run.simulator_link.clone(),
     })
 }
@@ -423,6 +482,9 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
     let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };
     if comparison.ring_page.is_none() {
         assumptions.push(fixed_assumption("The cluster is healthy now."));
+    }
+    if new.report.flavour == ConfigFlavour::Helm {
+        assumptions.push(fixed_assumption(ESTIMATE_NOTE));
     }
     if new.rollout_settings().is_none() {
         assumptions.push(fixed_assumption("Pods restart one at a time, each when the one before is Ready."));

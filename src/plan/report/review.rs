@@ -61,6 +61,9 @@ impl PlanReview {
     pub fn to_json(&self) -> Value {
         let mut json = self.plan.to_json();
         json["findings"] = json!(self.findings);
+        if self.plan.link.is_none() {
+            json["no_link"] = "A link would be too long, or the answer depends on what links leave out: masked values, manifests, other files or the ring.".into();
+        }
         json["passes"] = (self.gated_verdict() == PlanVerdict::Safe).into();
         json
     }

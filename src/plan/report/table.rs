@@ -6,6 +6,7 @@ use std::time::Duration;
 use serde::Serialize;
 
 use super::format::describe_share;
+use super::side_effects::describe_gaps;
 use crate::base::text::format_whole_percent;
 use crate::base::time::DurationStyle;
 use crate::doctor::config::{ConfigValue, EffectiveValue};
@@ -15,7 +16,7 @@ use crate::plan::deployment::{
     describe_origin,
 };
 use crate::plan::example_runs;
-use crate::plan::rollout::RolloutStrategy;
+use crate::plan::rollout::{RolloutStrategy, service_gaps};
 use crate::plan::tolerance::{LossImpact, Rings};
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -245,6 +246,7 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
             }
             _ => simulated_failures,
         };
+    let failure_text = with_service_gaps(comparison, failure_text);
     let simulator_link = simulation.and_then(|run| run.simulator_link.clone());
     let is_worse = failure_text.as_ref().is_some_and(|text| text != "nothing");
     let is_stuck = simulation.is_some_and(|run| !run.outcome.finished);
@@ -260,6 +262,17 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
             ..new_row("failing", "Failing during the rollout", (None, failure_text), cause)
         },
     ]
+}
+
+/// Adds the requests that fail before they reach the ring to the text about those that fail in it.
+fn with_service_gaps(comparison: &ClusterComparison, ring_failures: Option<String>) -> Option<String> {
+    let gaps = describe_gaps(&service_gaps::find_gaps(comparison), DurationStyle::Short);
+    let fails_in_ring = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty())
+        || initial_loss_impact(comparison).is_some();
+    match (ring_failures, gaps) {
+        (Some(ring_failures), Some(gaps)) if fails_in_ring => Some(format!("{ring_failures}; {gaps}")),
+        (ring_failures, gaps) => gaps.or(ring_failures),
+    }
 }
 
 /// The peak share of this kind of request that fails during the simulated upgrade.

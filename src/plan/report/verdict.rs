@@ -1,5 +1,6 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
+use super::side_effects::{describe_availability, describe_client_retries};
 use super::table;
 use crate::base::text::{capitalize, format_whole_percent, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
@@ -24,7 +25,11 @@ pub(crate) fn evaluate_plan(
         return (
             PlanVerdict::Safe,
             headline,
-            join_sentences([&*reason, &*ineffective_store_note(comparison)]),
+            join_sentences([
+                &*reason,
+                &*ineffective_store_note(comparison),
+                &*describe_client_retries(comparison),
+            ]),
         );
     };
     judge_concerns(main_concern, concerns, &comparison.gate)
@@ -70,7 +75,8 @@ pub(in crate::plan) fn judge_concerns(
 /// configuration findings), and a colon otherwise.
 fn join_headline(prefix: &str, summary: &str) -> String {
     let summary = summary.trim_end_matches('.');
-    let is_sentence = summary.starts_with(char::is_uppercase) && !summary.starts_with("Helm")
+    let is_sentence = summary.starts_with(char::is_uppercase)
+        && !["Helm", "Kubernetes"].iter().any(|name| summary.starts_with(name))
         || summary.starts_with(char::is_numeric);
     format!("{prefix}{} {summary}.", if is_sentence { "." } else { ":" })
 }
@@ -99,6 +105,10 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
         RolloutStrategy::NoRestart if new_count < old_count => {
             ("Safe to merge: no request fails while ingesters leave.".into(), tolerance_note)
         }
+        RolloutStrategy::NoRestart if comparison.changes.is_empty() && comparison.transition.is_some() => (
+            "Safe to merge: nothing changes in the cluster.".into(),
+            "The objects differ at most in their metadata.".into(),
+        ),
         RolloutStrategy::NoRestart if comparison.changes.is_empty() => {
             ("Safe to merge: nothing changes in the cluster.".into(), "All values are the same.".into())
         }
@@ -114,10 +124,14 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
                 duration.map(|duration| format!(", and the upgrade takes {duration}")).unwrap_or_default();
             let strategy_note = match comparison.upgrade.strategy {
                 RolloutStrategy::Operator => "The rollout operator restarts one zone after the other.",
+                _ if comparison.new.sets_missing_from(comparison.current()).next().is_some() => {
+                    "The current ingesters stay and restart one at a time, and the new ones join their ring."
+                }
                 _ => "Ingesters restart one at a time, and the others have enough copies of every stream.",
             };
+            let outcome = describe_availability(comparison);
             (
-                format!("Safe to merge: no request fails{duration_clause}."),
+                format!("Safe to merge: {outcome}{duration_clause}."),
                 join_sentences([&*comparison.restart_reason(), strategy_note, &*tolerance_note]),
             )
         }
@@ -126,6 +140,9 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
 
 /// The noun for "No … restarts": `ingester` if other pods restart, and `pod` if none does.
 fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
+    if let Some(transition) = &comparison.transition {
+        return if transition.restarts_any_pod { "ingester" } else { "pod" };
+    }
     let mut effects = comparison.changes.iter().map(|change| restarts::effect_of_key(&change.key));
     if effects.any(|effect| matches!(effect, RestartEffect::Restarts(_))) { "ingester" } else { "pod" }
 }

@@ -1,9 +1,14 @@
 //! Determines how an upgrade restarts the ingesters' pods, and simulates it from the first restart until all
 //! pods are ready.
 
+#[cfg(test)]
+mod measured_tests;
+pub(super) mod service_gaps;
+
 use std::time::Duration;
 
 use super::deployment::{DeployedCluster, request_path_groups};
+use super::kubernetes::transition::Transition;
 use super::restarts;
 use super::restarts::RestartEffect;
 use super::settings::PlanSettings;
@@ -38,12 +43,37 @@ pub(super) enum RolloutStrategy {
     Replaced,
 }
 
+impl RolloutStrategy {
+    fn choose(new: &DeployedCluster, is_replaced: bool, restarts_pods: bool) -> Self {
+        let settings = new.rollout_settings();
+        let is_on_delete = settings.is_some_and(
+            |rollout| matches!(&rollout.strategy.value, ConfigValue::Text(text) if text == "OnDelete"),
+        );
+        let has_operator = settings.is_some_and(|rollout| rollout.operator.value == ConfigValue::Bool(true));
+        if is_replaced {
+            Self::Replaced
+        } else if !restarts_pods {
+            Self::NoRestart
+        } else if is_on_delete && has_operator && new.has_stateful_set_per_zone() {
+            Self::Operator
+        } else if is_on_delete {
+            Self::Manual
+        } else {
+            Self::Rolling
+        }
+    }
+}
+
 /// How an upgrade affects the ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Upgrade {
     pub(super) strategy: RolloutStrategy,
     /// The number of ingesters before and after.
     pub(super) ingester_counts: (usize, usize),
+    /// The new cluster's StatefulSets that don't restart with the others, because they are new or unchanged.
+    idle_sets: Vec<String>,
+    /// The grace period of the ingesters that go away, if it is known apart from that of the others.
+    pub(super) leaving_grace: Option<GoDuration>,
 }
 
 impl Upgrade {
@@ -56,7 +86,7 @@ impl Upgrade {
         let counts = (old.unwrap_or(new).ingester_count(), new.ingester_count());
         let is_replaced = old.is_some_and(|old| {
             let is_migrating = old.migration().or(new.migration()).is_some();
-            !old.has_same_stateful_sets(new) && !is_migrating && counts.0 > 0
+            old.sets_missing_from(new).count() == old.stateful_sets().count() && !is_migrating && counts.0 > 0
         });
         let chart_changed = old.and_then(DeployedCluster::rollout_settings).map(|rollout| &rollout.release)
             != new.rollout_settings().map(|rollout| &rollout.release);
@@ -70,24 +100,36 @@ impl Upgrade {
             }
             (Some(_), _) => !changes.is_empty(),
         };
-        let is_text =
-            |value: &ConfigValue, text: &str| matches!(value, ConfigValue::Text(actual) if actual == text);
-        let is_on_delete =
-            new.rollout_settings().is_some_and(|rollout| is_text(&rollout.strategy.value, "OnDelete"));
-        let has_operator =
-            new.rollout_settings().is_some_and(|rollout| rollout.operator.value == ConfigValue::Bool(true));
-        let strategy = if is_replaced {
-            RolloutStrategy::Replaced
-        } else if !restarts_pods {
-            RolloutStrategy::NoRestart
-        } else if is_on_delete && has_operator && new.has_stateful_set_per_zone() {
-            RolloutStrategy::Operator
-        } else if is_on_delete {
-            RolloutStrategy::Manual
-        } else {
-            RolloutStrategy::Rolling
-        };
-        Self { strategy, ingester_counts: counts }
+        let added_sets = old.into_iter().flat_map(|old| new.sets_missing_from(old));
+        Self {
+            strategy: RolloutStrategy::choose(new, is_replaced, restarts_pods),
+            ingester_counts: counts,
+            leaving_grace: None,
+            idle_sets: added_sets.map(|set| set.name.clone()).collect(),
+        }
+    }
+
+    /// The upgrade between two sets of manifests, in which nothing has to be guessed from keys.
+    pub(super) fn from_transition(
+        old: &DeployedCluster,
+        new: &DeployedCluster,
+        transition: &Transition,
+    ) -> Self {
+        let names = new.stateful_sets().map(|set| set.name.clone());
+        Self {
+            strategy: RolloutStrategy::choose(
+                new,
+                transition.replaces_ingesters,
+                !transition.updated_sets.is_empty(),
+            ),
+            ingester_counts: (old.ingester_count(), new.ingester_count()),
+            leaving_grace: transition.leaving_grace_seconds.map(GoDuration::secs),
+            idle_sets: names.filter(|name| !transition.updated_sets.contains(name)).collect(),
+        }
+    }
+
+    fn restarting_sets<'a>(&self, cluster: &'a DeployedCluster) -> Vec<&'a PodGroup> {
+        cluster.stateful_sets().filter(|set| !self.idle_sets.contains(&set.name)).collect()
     }
 
     /// Returns a predicate on an ingester's name and zone that matches the ingesters that are down together
@@ -96,7 +138,7 @@ impl Upgrade {
         &self,
         new: &'a DeployedCluster,
     ) -> impl Fn(&str, &str) -> bool + use<'a> {
-        let (strategy, sets) = (self.strategy, new.stateful_sets().collect::<Vec<_>>());
+        let (strategy, sets) = (self.strategy, self.restarting_sets(new));
         let batch_size = operator_batch_size(new, sets.first().map_or(0, |set| set.count));
         move |name: &str, _: &str| {
             let has_ordinal_in = |set: &PodGroup, ordinals: std::ops::Range<usize>| {
@@ -128,11 +170,13 @@ impl Upgrade {
     ) -> Option<Scenario> {
         let (count_before, count_after) = self.ingester_counts;
         let nothing_happens = matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual)
-            && count_before == count_after;
+            && old.members() == new.members();
+        // The old and the new ingesters of a move to zones have different settings, and a run has one set.
+        let is_migrating = old.migration().or(new.migration()).is_some();
         if nothing_happens
             || self.strategy == RolloutStrategy::Replaced
             || count_before == 0
-            || !old.has_same_stateful_sets(new)
+            || is_migrating && !old.has_same_stateful_sets(new)
         {
             return None;
         }
@@ -143,16 +187,21 @@ impl Upgrade {
             if largest_set_size > max_pods { (count * max_pods).div_ceil(largest_set_size) } else { count }
         };
         let mut commands = Vec::new();
-        for (set, old_set) in new.stateful_sets().zip(old.stateful_sets()) {
-            let (group, old_count, count) =
-                (set.name.clone(), scale_down(old_set.count), scale_down(set.count));
+        for set in new.stateful_sets().chain(old.sets_missing_from(new)) {
+            let count_in = |cluster: &DeployedCluster| {
+                cluster
+                    .stateful_sets()
+                    .find(|other| other.name == set.name)
+                    .map_or(0, |set| scale_down(set.count))
+            };
+            let (group, old_count, count) = (set.name.clone(), count_in(old), count_in(new));
             options.groups.push(PodGroup { count: old_count, ..set.clone() });
             if old_count != count {
                 commands.push(Command::Scale { group, count });
             }
         }
         options.groups.extend(request_path_groups(new));
-        let set_names = new.stateful_sets().map(|set| set.name.clone());
+        let set_names = self.restarting_sets(new).into_iter().map(|set| set.name.clone());
         match self.strategy {
             RolloutStrategy::Rolling => commands.extend(set_names.map(|group| Command::Rollout { group })),
             RolloutStrategy::Operator => commands.push(Command::OperatorRollout {
@@ -164,7 +213,7 @@ impl Upgrade {
         let step_at_start =
             |command| TimedCommand { at: GoDuration::secs(UPGRADE_START_SECS), command, note: String::new() };
         let mut steps: Vec<_> = commands.into_iter().map(step_at_start).collect();
-        if count_after < count_before {
+        if count_after < count_before || old.sets_missing_from(new).next().is_some() {
             // Removed ingesters receive requests until they have flushed, so this no-op step keeps the
             // simulation running until then.
             let flush_end_secs = UPGRADE_START_SECS + assumed_duration_secs(settings, "flush", old) + 2;
@@ -233,7 +282,12 @@ impl Upgrade {
             .map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
         let full_scenario = self.scenario(old, new, settings, MAX_PODS_PER_SET)?;
         let simulator_link = rollout_link(full_scenario, link_offset, outcome.lasts);
-        Some(SimulatedUpgrade { outcome, simulator_link })
+        // The query frontend of a single binary stops with its ingester.
+        let keeps_frontend = new.options.groups.iter().any(|group| !group.target.has_ingester())
+            || self.ingester_counts.0.min(self.ingester_counts.1) > 1;
+        let tries = old.request_path.query_tries.min(new.request_path.query_tries);
+        let slow_queries = outcome.apply_query_retries(if keeps_frontend { tries } else { 1 });
+        Some(SimulatedUpgrade { outcome, slow_queries, simulator_link })
     }
 
     fn simulation_options(
@@ -247,6 +301,9 @@ impl Upgrade {
         options.ingester.flush_on_shutdown = old.options.ingester.flush_on_shutdown;
         options.ingester.flush_duration = GoDuration::secs(assumed_duration_secs(settings, "flush", old));
         options.ingester.wal_replay = GoDuration::secs(assumed_duration_secs(settings, "wal_replay", new));
+        // A run has one grace period, and it matters most to the pods that don't come back to leave the ring.
+        let grace = &mut options.deployment.termination_grace_period;
+        *grace = self.leaving_grace.unwrap_or(*grace);
         options.deployment.replacement = GoDuration::secs(POD_REPLACEMENT_SECS);
         // Only the ingester ring matters here, so the other rings are disabled.
         options.lifecycler.rings.clear();
@@ -282,6 +339,8 @@ pub(super) fn assumed_duration_secs(
 #[derive(Debug, Clone)]
 pub(super) struct SimulatedUpgrade {
     pub(super) outcome: RolloutOutcome,
+    /// For how long queries only succeed because the query frontend retries them.
+    pub(super) slow_queries: Duration,
     /// The query string of a link that opens the run in the simulator.
     pub(super) simulator_link: Option<String>,
 }

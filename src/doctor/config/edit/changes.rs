@@ -247,7 +247,8 @@ fn format_value(path: &str, node: &Node) -> String {
 
 /// Whether the value `text` at `path` can be shown without revealing anything confidential.
 pub(crate) fn is_safe_to_show(path: &str, text: &str) -> bool {
-    const NON_SECRET_KEYS: [&str; 13] = [
+    const NON_SECRET_KEYS: [&str; 14] = [
+        "chart",
         "deploymentMode",
         "type",
         "kind",

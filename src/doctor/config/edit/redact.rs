@@ -26,7 +26,7 @@ pub fn redact_config(text: &str, changed_lines: &BTreeSet<usize>) -> Option<Stri
     if !tree.documents.iter().all(|document| tree.node(*document).is_map()) {
         return None;
     }
-    tree.documents.iter().for_each(|document| redactor.visit_node("", *document));
+    tree.documents.iter().for_each(|document| redactor.visit_node("", *document, false));
     redactor.remove_comments();
     let Redactor { mut edits, .. } = redactor;
     edits.sort_by_key(|(range, _)| range.start);
@@ -55,7 +55,8 @@ struct Redactor<'a> {
 }
 
 impl Redactor<'_> {
-    fn visit_node(&mut self, path: &str, id: NodeId) {
+    /// `is_changed` says that the value or list that holds the node is reported as a change, on the line of its key.
+    fn visit_node(&mut self, path: &str, id: NodeId, is_changed: bool) {
         if !self.seen.insert(id) {
             return;
         }
@@ -67,11 +68,16 @@ impl Redactor<'_> {
                     if has_secret_keys(path) {
                         self.edits.push((entry.span.clone(), format!("x{index}")));
                     }
-                    self.visit_node(&format!("{path}.{}", entry.key), entry.value.node);
+                    let is_leaf = !self.tree.node(entry.value.node).is_map();
+                    let is_changed = is_changed || is_leaf && self.changed_lines.contains(&entry.line);
+                    self.visit_node(&format!("{path}.{}", entry.key), entry.value.node, is_changed);
                 }
             }
             NodeKind::Seq { items, .. } => {
-                items.iter().filter(|item| !item.is_alias).for_each(|item| self.visit_node(path, item.node));
+                items
+                    .iter()
+                    .filter(|item| !item.is_alias)
+                    .for_each(|item| self.visit_node(path, item.node, is_changed));
             }
             NodeKind::Scalar { text, .. } => {
                 self.token_spans.push(node.span.clone());
@@ -80,7 +86,7 @@ impl Redactor<'_> {
                     return;
                 }
                 let source = self.text.get(node.span.clone()).unwrap_or_default();
-                let placeholder = match (node.is_template, self.changed_lines.contains(&node.line)) {
+                let placeholder = match (node.is_template, is_changed) {
                     (true, _) => "${x}",
                     (_, true) => "y",
                     _ => "x",

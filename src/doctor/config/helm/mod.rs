@@ -68,6 +68,9 @@ pub struct Topology {
 /// Larger replica counts are ignored, because no Kubernetes cluster runs that many pods.
 const MAX_REPLICAS: usize = 1_000_000;
 
+/// The last chart version without `deploymentMode`.
+const LAST_WITHOUT_MODES: Version = Version::new(5, 48, 0);
+
 /// From this chart version on, `enabled: false` removes the pods of any component.
 const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
 
@@ -127,9 +130,12 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
 }
 
 /// Returns the chart version that the values were most likely written for.
-pub(super) fn guess_chart_version(values: Subtree<'_>) -> Version {
+pub(super) fn guess_chart_version(values: Subtree<'_>, is_copy_of_defaults: bool) -> Version {
     let mode = get_scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
-    versions::guess_from_values(|value| values.entry_at(value).is_some(), mode, image_version(values))
+    let guess =
+        versions::guess_from_values(|value| values.entry_at(value).is_some(), mode, image_version(values));
+    // Since chart 6, its values.yaml has a `deploymentMode`.
+    if is_copy_of_defaults && mode.is_empty() { guess.min(LAST_WITHOUT_MODES) } else { guess }
 }
 
 /// Returns Loki's version from `loki.image.tag`.
@@ -170,7 +176,8 @@ pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usi
     let entry = values.entry_at(&format!("{name}.replicas"));
     match entry.map(|entry| values.tree.node(entry.value.node)) {
         Some(node) if node.is_template => None,
-        Some(node) => node.text()?.parse().ok().filter(|count| *count <= MAX_REPLICAS),
+        // Helm reads every number as a float, and renders `1.0` as 1.
+        Some(node) => node.text()?.trim_end_matches(".0").parse().ok().filter(|count| *count <= MAX_REPLICAS),
         None => versions::find_component(name).map(|component| component.replicas),
     }
 }

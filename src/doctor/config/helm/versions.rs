@@ -163,14 +163,27 @@ pub(crate) fn guess_from_values(
     mode: &str,
     loki_version: Option<(u32, u32)>,
 ) -> Version {
-    let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
-    let mode_versions = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
-    let lower_bound = hints().map(|hint| hint.from).chain(mode_versions).max().unwrap_or_default();
-    let upper_bound = hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest);
+    let (lower_bound, upper_bound) = version_bounds(is_set, mode);
     // Skip the newest Loki version: for it, the newest chart version is the best guess.
     let matching_older_loki =
         TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
     matching_older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
+}
+
+/// The oldest and the newest chart version that has the keys that are set, and the mode.
+fn version_bounds(is_set: impl Fn(&str) -> bool, mode: &str) -> (Version, Version) {
+    let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
+    let mode_versions = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
+    let lower_bound = hints().map(|hint| hint.from).chain(mode_versions).max().unwrap_or_default();
+    (lower_bound, hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest))
+}
+
+/// One chart version for each range of versions that values may be for, newest first. Keys that a version has
+/// dropped set no upper limit, because they stay in values files long after that.
+pub(crate) fn possible_versions(is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
+    let (lower_bound, _) = version_bounds(is_set, mode);
+    let changes = versions_with_changes().chain(TABLES.zone_updates.iter().map(|entry| entry.from));
+    changes.map(|version| version.max(lower_bound)).collect::<BTreeSet<_>>().into_iter().rev().collect()
 }
 
 /// Returns the chart versions that changed a default, a mode or a validation, newest first. Versions from

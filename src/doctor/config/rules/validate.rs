@@ -251,7 +251,8 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_ruler_local = file
         .entry_at("loki.rulerConfig.storage.type")
         .is_some_and(|entry| file.tree.node(entry.value.node).text() == Some("local"));
-    let buckets = [("chunks", has_aws_bucket), ("ruler", is_ruler_local)];
+    let is_ruler_off = chart_bool(context, "ruler.enabled", true) != Some(true);
+    let buckets = [("chunks", has_aws_bucket), ("ruler", is_ruler_local || is_ruler_off)];
     let missing =
         buckets.into_iter().find(|(name, has_alternative)| !has_alternative && !has_bucket_name(name));
     let (name, _) = missing.filter(|_| !needs_no_buckets && is_complete_file(context))?;

@@ -55,7 +55,13 @@ fn check_removed_key(context: &RuleContext<'_>, change: &'static KeyChange) -> V
         None => ("KEY-REMOVED", String::new()),
     };
     let findings = change.paths().filter_map(|path| {
-        let line = context.file.explicit_entry(&path)?.line;
+        let entry = context.file.explicit_entry(&path)?;
+        let node = context.file.tree.node(entry.value.node);
+        // The chart leaves out a section that is empty, as most are in its own values.yaml.
+        if context.is_helm() && !path.contains('.') && node.is_map() && node.entries().is_empty() {
+            return None;
+        }
+        let line = entry.line;
         let args: &TemplateArgs<'_> = &[
             ("release", &change.release),
             ("key", &path),

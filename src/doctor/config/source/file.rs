@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::wrapper::{ChartRef, ConfigLocation};
-use super::{product, recognise, wrapper};
+use super::{layers, product, recognise, wrapper};
 use crate::base::redact::redact;
 use crate::base::text::format_list;
 use crate::base::version::Version;
@@ -29,12 +29,14 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) topology: Option<Topology>,
     /// The names of the command-line flags in the Helm values. Each overrides the key of the same name.
     pub(crate) flags: BTreeSet<String>,
-    /// Whether the Helm values supply Loki's configuration as a template string, which is not examined.
+    /// Whether the Helm values supply Loki's configuration as a template of their own, which is not examined.
     pub(crate) has_config_template: bool,
     /// Whether the rest of the configuration is in another file.
     pub(crate) is_partial: bool,
     /// The number of other non-empty YAML documents in the text.
     pub(crate) other_document_count: usize,
+    /// The list of Argo CD's `parameters`, if they were merged into the values.
+    pub(crate) applied_parameters: Option<NodeId>,
     /// The dotted path to `root`, if it is nested in another document.
     pub(crate) root_path: String,
     /// The chart and its version, if the text names them.
@@ -122,13 +124,15 @@ impl<'a> ConfigFile<'a> {
             name: chart.name.or(chart_from_text.name),
             version: chart.version.or(chart_from_text.version),
         };
-        let is_chart_before_v3 = path == "config"
-            && tree
-                .own_entry(first_document, "persistence")
-                .or(tree.own_entry(first_document, "image"))
-                .is_some();
+        let has_top_key = |key| tree.own_entry(first_document, key).is_some();
+        let is_chart_before_v3 = path == "config" && (has_top_key("persistence") || has_top_key("image"));
         let mut legacy_chart =
             if is_chart_before_v3 { Some(product::CHART_BEFORE_V3) } else { chart.legacy_name() };
+        let mut applied_parameters = None;
+        if flavour == ConfigFlavour::Helm {
+            layers::merge_documents(&mut tree, root);
+            applied_parameters = layers::apply_parameters(&mut tree, root);
+        }
         if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
             let nested = entry.value.node;
             let subchart_keys = ["loki", "deploymentMode", "singleBinary"];
@@ -140,12 +144,7 @@ impl<'a> ConfigFile<'a> {
             legacy_chart = legacy_chart.or_else(|| product::detect_legacy_chart(&tree, root));
         }
         if let (Some(name), ConfigFlavour::Helm) = (legacy_chart, flavour) {
-            let paths = ["loki.config", "config", "loki.structuredConfig"];
-            let entries =
-                paths.iter().filter_map(|path| tree.find(root, &path.split('.').collect::<Vec<_>>()));
-            let config = entries
-                .map(|entry| entry.value.node)
-                .find(|node| recognise::detect_flavour(&tree, *node).is_some());
+            let config = config_in_legacy_values(&tree, root);
             (root, flavour) = (config.ok_or(ConfigError::OldChart { name })?, ConfigFlavour::Loki);
         }
         let other_document_count = non_empty_documents(&tree).len() - 1;
@@ -161,6 +160,7 @@ impl<'a> ConfigFile<'a> {
             has_config_template: false,
             is_partial: excerpt_section.is_some(),
             other_document_count,
+            applied_parameters,
             root_path: path,
             chart,
             chart_version: versions::newest_chart_version(),
@@ -175,13 +175,14 @@ impl<'a> ConfigFile<'a> {
     }
 
     fn read_chart_settings(&mut self) {
-        self.set_chart_version(
-            self.chart.version.unwrap_or_else(|| helm::guess_chart_version(self.values())),
-        );
+        let config = self.entry_at("loki.config").map(|entry| self.tree.node(entry.value.node));
+        let source =
+            config.filter(|node| node.text().is_some()).and_then(|node| self.text.get(node.span.clone()));
+        let is_copy_of_defaults = source.is_some_and(is_charts_own_template);
+        self.has_config_template = source.is_some() && !is_copy_of_defaults;
+        let guess = || helm::guess_chart_version(self.values(), is_copy_of_defaults);
+        self.set_chart_version(self.chart.version.unwrap_or_else(guess));
         self.flags = helm::extra_arg_names(self.values());
-        self.has_config_template = self
-            .entry_at("loki.config")
-            .is_some_and(|entry| self.tree.node(entry.value.node).text().is_some());
     }
 
     /// Reinterprets the values for the given chart version.
@@ -243,6 +244,20 @@ impl<'a> ConfigFile<'a> {
         };
         paths.iter().filter_map(|path| self.entry_at(path)).collect()
     }
+}
+
+/// Whether `loki.config` is the chart's default, as in a copy of its values.yaml. That template passes the
+/// other values on, and has no settings of its own for the ingesters' ring.
+fn is_charts_own_template(source: &str) -> bool {
+    const RING_SETTINGS: [&str; 6] =
+        ["replication_factor", "kvstore", "lifecycler", "ring:", "wal:", "cluster_label:"];
+    source.contains(".Values.loki.commonConfig") && !RING_SETTINGS.iter().any(|key| source.contains(key))
+}
+
+fn config_in_legacy_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
+    let paths = ["loki.config", "config", "loki.structuredConfig"];
+    let entries = paths.iter().filter_map(|path| Subtree { tree, root }.entry_at(path));
+    entries.map(|entry| entry.value.node).find(|node| recognise::detect_flavour(tree, *node).is_some())
 }
 
 fn unrecognised_error(tree: &YamlTree, root: NodeId) -> ConfigError {

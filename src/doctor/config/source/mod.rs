@@ -1,10 +1,12 @@
 //! Finds Loki's settings in an input: in wrapper documents such as ConfigMaps, in Helm values, in
 //! command-line flags and in Docker Compose files.
 
+pub(super) mod blind_spots;
 pub(super) mod compose;
 pub(super) mod file;
 pub(super) mod flags;
 pub(super) mod helm_set;
+mod layers;
 pub(super) mod product;
 pub(super) mod recognise;
 pub(super) mod unread;

@@ -106,3 +106,11 @@ pub(crate) fn is_known_section(key: &str) -> bool {
     let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.only_chart, &KEY_LISTS.loki_and_chart];
     lists.iter().any(|names| names.contains(&key)) && key != "test" && key != "target"
 }
+
+/// Whether the chart writes the value `loki.KEY` into Loki's configuration.
+pub(crate) fn is_loki_value(key: &str) -> bool {
+    let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.loki_and_chart, &KEY_LISTS.below_loki];
+    key.ends_with("Config")
+        || matches!(key, "frontend" | "tracing")
+        || lists.iter().any(|names| names.contains(&key))
+}

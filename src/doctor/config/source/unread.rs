@@ -64,6 +64,7 @@ fn find_change_outside_root(
         documents.first().copied().filter(|_| file.excerpt_section.is_some()).unwrap_or(file.root)
     };
     differ.equal_pairs.insert((examined_root(old, &before), examined_root(new, &after)));
+    differ.equal_pairs.extend(old.applied_parameters.zip(new.applied_parameters));
     if let Some((old_version, new_version)) = chart_versions {
         differ.equal_pairs.extend(version_nodes(old, old_version).zip(version_nodes(new, new_version)));
     }

@@ -29,6 +29,8 @@ impl TemplateMask {
             has_template_branches: false,
         };
         let mut is_in_http_header = body.starts_with("HTTP/");
+        // The indentation of the line that opened the block scalar that the current line is in.
+        let mut block_indent = None;
         for line in body.split_inclusive('\n') {
             let content = line.trim_end_matches(['\n', '\r']);
             let line_ending = &line[content.len()..];
@@ -36,7 +38,13 @@ impl TemplateMask {
                 is_in_http_header = !content.is_empty();
                 mask.push_blanks(content);
             } else {
-                mask.push_masked_line(content);
+                let indent = content.len() - content.trim_start().len();
+                let is_in_block = block_indent.is_some_and(|outer| indent > outer);
+                mask.push_masked_line(content, is_in_block);
+                let is_content = !content.trim().is_empty() && !content.trim_start().starts_with("{{");
+                if !is_in_block && is_content {
+                    block_indent = block_scalar_indent(content);
+                }
             }
             mask.text.push_str(line_ending);
         }
@@ -47,7 +55,7 @@ impl TemplateMask {
         self.text.extend(content.bytes().map(|_| ' '));
     }
 
-    fn push_masked_line(&mut self, content: &str) {
+    fn push_masked_line(&mut self, content: &str, is_in_block: bool) {
         let mut templates = Vec::new();
         // An opening brace after the last closing one can't start a template, so the search for its end is
         // skipped.
@@ -85,7 +93,18 @@ impl TemplateMask {
             cursor = template.end;
         }
         literal_text.push_str(&content[cursor..]);
-        if !templates.is_empty() && literal_text.trim().is_empty() {
+        let has_only_templates = !templates.is_empty() && literal_text.trim().is_empty();
+        if has_only_templates && is_in_block {
+            // Here the template is the text of a string. Blanks would end the string or break its indentation.
+            let indent = templates[0].start;
+            let start = self.offset + self.text.len() + indent;
+            self.text.push_str(&content[..indent]);
+            self.text.push('#');
+            self.text.extend((indent + 1..content.len()).map(|_| 'x'));
+            self.ranges.push(start..self.offset + self.text.len());
+            return;
+        }
+        if has_only_templates {
             self.has_template_branches = true;
             self.push_blanks(content);
             return;
@@ -105,5 +124,19 @@ impl TemplateMask {
     pub(crate) fn overlaps(&self, span: &Range<usize>) -> bool {
         let index = self.ranges.partition_point(|range| range.end <= span.start);
         self.ranges.get(index).is_some_and(|range| range.start < span.end)
+    }
+}
+
+/// If `line` opens a block scalar, as `config: |-` does, the column that the scalar's lines must exceed.
+fn block_scalar_indent(line: &str) -> Option<usize> {
+    let code = line.split(" #").next()?.trim_end();
+    let header = code.trim_end_matches(|c: char| matches!(c, '+' | '-') || c.is_ascii_digit());
+    let before = header.strip_suffix(['|', '>'])?.strip_suffix(' ')?;
+    let key = before.trim_start_matches([' ', '-']);
+    match key {
+        // A list item without a key: `- |`.
+        "" => before.rfind('-'),
+        key if key.starts_with('#') => None,
+        key => Some(before.len() - key.len()),
     }
 }

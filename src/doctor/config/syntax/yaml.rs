@@ -42,7 +42,7 @@ pub(crate) struct NodeRef {
     pub(crate) is_alias: bool,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct MapEntry {
     pub(crate) key: String,
     /// The byte range of the key.
@@ -158,6 +158,53 @@ impl YamlTree {
             self.nodes.push(Node { kind, span: 0..0, line, is_template: true });
             self.nodes.len() - 1
         })
+    }
+
+    /// Merges the mapping `layer` into `base`, as Helm merges values: mappings are combined, and any other
+    /// value replaces the earlier one.
+    pub(crate) fn overlay(&mut self, base: NodeId, layer: NodeId) {
+        let mut pending = vec![(base, layer)];
+        let mut seen = BTreeSet::new();
+        while let Some((base, layer)) = pending.pop() {
+            if base == layer || !seen.insert((base, layer)) {
+                continue;
+            }
+            for entry in self.nodes[layer].entries().to_vec() {
+                let existing = self.get(base, &entry.key).map(|existing| existing.value.node);
+                match existing
+                    .filter(|node| self.nodes[*node].is_map() && self.nodes[entry.value.node].is_map())
+                {
+                    Some(existing) => pending.push((existing, entry.value.node)),
+                    None => self.edit_entries(base, |entries| {
+                        entries.retain(|existing| existing.key != entry.key);
+                        entries.push(entry);
+                    }),
+                }
+            }
+        }
+    }
+
+    /// Drops each key that a later `<<` in its mapping also supplies. YAML says that the key wins, but
+    /// Helm's parser applies entries in the order in which they are written.
+    pub(crate) fn let_later_merges_win(&mut self) {
+        for map in 0..self.nodes.len() {
+            let entries = self.nodes[map].entries();
+            let Some(merge_index) = entries.iter().rposition(|entry| entry.key == "<<") else { continue };
+            let merged = entries[merge_index].value.node;
+            let sources = || self.nodes[merged].items().iter().map(|item| item.node).chain([merged]);
+            let is_overridden = |entry: &&MapEntry| {
+                entry.key != "<<" && sources().any(|source| self.own_entry(source, &entry.key).is_some())
+            };
+            let overridden: BTreeSet<_> =
+                entries[..merge_index].iter().filter(is_overridden).map(|entry| entry.span.start).collect();
+            self.edit_entries(map, |entries| entries.retain(|entry| !overridden.contains(&entry.span.start)));
+        }
+    }
+
+    fn edit_entries(&mut self, map: NodeId, edit: impl FnOnce(&mut Vec<MapEntry>)) {
+        if let NodeKind::Map { entries, .. } = &mut self.nodes[map].kind {
+            edit(entries);
+        }
     }
 
     /// Parses a byte range of `text`, and adds its documents. `lines_before` is the number of lines before

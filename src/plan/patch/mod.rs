@@ -1,45 +1,78 @@
-//! Applies a unified diff. Every line must be exactly where the diff says, because a plan for the wrong file
+//! Applies a diff. Every line must be exactly where the diff says, because a plan for the wrong file
 //! would be worse than no plan.
+
+mod syntax;
 
 use std::fmt::Write as _;
 
-/// Why a diff can't be applied.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum PatchError {
-    /// A line of the diff doesn't match the file.
-    #[error(
-        "line {at} of the diff is not what line {line} of the file is; give the file from which the diff was made, or \
-         the one that it leads to"
-    )]
-    Differs {
-        /// The line number in the diff, starting at 1.
-        at: usize,
-        /// The line number in the file, starting at 1.
-        line: usize,
-    },
-    #[error(
-        "line {at} of the diff is not one of a unified diff; make it with git diff or diff -u, and give all of it"
-    )]
-    /// Line `at` of the diff isn't valid in a unified diff.
-    Shape { at: usize },
-    /// The diff changes several files, and none has the given name.
-    #[error("the diff changes {count} files, and none of them is called {name}; give the diff of one file")]
-    Files { count: usize, name: String },
-    /// A diff was given without the file that it applies to.
-    #[error("this is a diff, so the whole file that it changes is needed as well")]
-    Alone,
-}
+pub use syntax::PatchError;
+use syntax::{FileDiff, Hunk};
+pub(super) use syntax::{is_diff, is_manifest_diff};
 
-pub(super) fn is_diff(text: &str) -> bool {
-    text.lines().any(|line| parse_hunk_header(line).is_some())
+use crate::base::redact::redact;
+
+/// A diff applied to the file that the plan is for.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct Patched {
+    pub(super) before: String,
+    pub(super) after: String,
+    /// The diff's other files that may belong to the same cluster.
+    pub(super) related_files: Vec<String>,
+    pub(super) unrelated_files: Vec<String>,
 }
 
 /// Returns the file before and after the change, given either of them and the diff.
-pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
-    let hunks = parse_hunks(diff, name)?;
+pub(super) fn apply(file: &str, name: &str, diff: &str) -> Result<Patched, PatchError> {
+    let diff = syntax::strip_colours(diff);
+    let mut files = syntax::parse(&diff)?;
+    let own = files.remove(choose_file(&files, file, name)?);
+    let (before, after) = before_and_after(file, &own.hunks)?;
+    let (related, unrelated): (Vec<_>, Vec<_>) =
+        files.iter().partition(|other| may_be_related(other, own.path));
+    let names = |files: Vec<&FileDiff<'_>>| files.iter().map(|file| redact(file.path).into_owned()).collect();
+    Ok(Patched { before, after, related_files: names(related), unrelated_files: names(unrelated) })
+}
+
+/// The index of the file whose path ends most like `name`. Among equals, and for a file without a name, it is the
+/// only one that fits the text. If the diff changes only one file, its name is ignored.
+fn choose_file(files: &[FileDiff<'_>], text: &str, name: &str) -> Result<usize, PatchError> {
+    let likeness = |file: &FileDiff<'_>| {
+        file.path
+            .rsplit('/')
+            .zip(name.rsplit(['/', '\\']))
+            .take_while(|(theirs, ours)| theirs == ours)
+            .count()
+    };
+    let best = files.iter().map(likeness).max().ok_or(PatchError::Shape { at: 1 })?;
+    let mut candidates: Vec<_> = (0..files.len()).filter(|index| likeness(&files[*index]) == best).collect();
+    if files.len() > 1 && (candidates.len() > 1 || best == 0) {
+        candidates.retain(|index| {
+            before_and_after(text, &files[*index].hunks).is_ok() && files[*index].has_context()
+        });
+    }
+    match candidates[..] {
+        [index] => Ok(index),
+        _ => Err(PatchError::Files { count: files.len(), name: name.to_owned() }),
+    }
+}
+
+/// Whether another file of the diff may configure the same cluster as the one at `own_path`: it is in the same
+/// folder or below it, or it mentions Loki.
+fn may_be_related(other: &FileDiff<'_>, own_path: &str) -> bool {
+    let is_documentation = [".md", ".txt", ".rst", ".adoc"].iter().any(|ending| other.path.ends_with(ending));
+    let folder = &own_path[..own_path.rfind('/').map_or(0, |slash| slash + 1)];
+    let mentions_loki = |text: &str| text.to_lowercase().contains("loki");
+    let mut lines = other.hunks.iter().flat_map(|hunk| &hunk.lines);
+    !is_documentation
+        && (other.path.starts_with(folder)
+            || mentions_loki(other.path)
+            || lines.any(|line| mentions_loki(line.2)))
+}
+
+fn before_and_after(file: &str, hunks: &[Hunk<'_>]) -> Result<(String, String), PatchError> {
     let count_lines = |sign| hunks.iter().flat_map(|hunk| &hunk.lines).filter(|line| line.1 == sign).count();
     // Users who are working on a change often only have the new file.
-    match (apply_hunks(file, &hunks, '-'), apply_hunks(file, &hunks, '+')) {
+    match (apply_hunks(file, hunks, '-'), apply_hunks(file, hunks, '+')) {
         // A diff that only appends lines also applies to a file that already has them, so the direction that
         // matches more lines wins.
         (Ok(_), Ok(before)) if count_lines('+') > count_lines('-') => Ok((before, file.to_owned())),
@@ -47,82 +80,6 @@ pub(super) fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(St
         (Err(_), Ok(before)) => Ok((before, file.to_owned())),
         (Err(error), Err(_)) => Err(error),
     }
-}
-
-/// One hunk of a unified diff.
-struct Hunk<'a> {
-    /// The first line and the line count of the old side and of the new side.
-    ranges: [(usize, usize); 2],
-    /// Each line's number in the diff, its prefix (`+`, `-` or a space) and its text.
-    lines: Vec<(usize, char, &'a str)>,
-}
-
-/// Parses `@@ -1,3 +1,4 @@` into the first line and the line count of the old and the new side.
-fn parse_hunk_header(line: &str) -> Option<[(usize, usize); 2]> {
-    let mut parts = line.strip_prefix("@@ ")?.split(' ');
-    let mut parse_range = |sign| {
-        let (first, count) =
-            parts.next()?.strip_prefix(sign).map(|range| range.split_once(',').unwrap_or((range, "1")))?;
-        Some((first.parse().ok()?, count.parse().ok()?))
-    };
-    let ranges = [parse_range('-')?, parse_range('+')?];
-    (parts.next() == Some("@@")).then_some(ranges)
-}
-
-/// The hunks for the file called `name`. If the diff changes only one file, its name is ignored.
-fn parse_hunks<'a>(diff: &'a str, name: &str) -> Result<Vec<Hunk<'a>>, PatchError> {
-    let mut files: Vec<(&str, Vec<Hunk<'a>>)> = Vec::new();
-    let mut current_path = "";
-    let mut lines = diff.lines().enumerate().peekable();
-    while let Some((header_index, line)) = lines.next() {
-        if let Some(path) = line.strip_prefix("+++ ") {
-            current_path = path.split('\t').next().unwrap_or(path).trim();
-            files.push((current_path, Vec::new()));
-            continue;
-        }
-        let Some(ranges) = parse_hunk_header(line) else { continue };
-        if files.is_empty() {
-            files.push((current_path, Vec::new()));
-        }
-        let mut remaining = ranges.map(|(_, count)| count);
-        let mut hunk_lines = Vec::new();
-        while remaining != [0, 0] {
-            let (index, line) = lines.next().ok_or(PatchError::Shape { at: header_index + 1 })?;
-            let sign = line.chars().next().unwrap_or(' ');
-            // Editors and chat clients strip the space from an empty context line.
-            let text = line.get(1..).unwrap_or_default();
-            let consumed = match sign {
-                ' ' => [1, 1],
-                '-' => [1, 0],
-                '+' => [0, 1],
-                '\\' => continue,
-                _ => return Err(PatchError::Shape { at: index + 1 }),
-            };
-            for (count, used) in remaining.iter_mut().zip(consumed) {
-                *count = count.checked_sub(used).ok_or(PatchError::Shape { at: index + 1 })?;
-            }
-            hunk_lines.push((index + 1, sign, text));
-        }
-        // A hunk that was edited by hand may be longer than its header says.
-        let is_change =
-            |line: &str| line.starts_with(['+', '-']) && !line.starts_with("--") && !line.starts_with("+++ ");
-        if let Some((index, _)) = lines.next_if(|(_, line)| is_change(line)) {
-            return Err(PatchError::Shape { at: index + 1 });
-        }
-        if let Some((_, hunks)) = files.last_mut() {
-            hunks.push(Hunk { ranges, lines: hunk_lines });
-        }
-    }
-    files.retain(|(_, hunks)| !hunks.is_empty());
-    let file_name = |path: &str| path.rsplit('/').next().unwrap_or(path).to_owned();
-    if files.len() > 1 {
-        let count = files.len();
-        files.retain(|(path, _)| file_name(path) == file_name(name));
-        if files.len() != 1 {
-            return Err(PatchError::Files { count, name: file_name(name) });
-        }
-    }
-    files.pop().map(|(_, hunks)| hunks).ok_or(PatchError::Shape { at: 1 })
 }
 
 /// Applies the hunks to `file`: removes the lines whose prefix is `remove_sign`, and adds those with the
@@ -175,6 +132,10 @@ mod tests {
     const BEFORE: &str = "a: 1\nb: 2\n\nc: 3\nd: 4\ne: 5\n";
     const DIFF: &str = "diff --git a/x/values.yaml b/x/values.yaml\n--- a/x/values.yaml\n+++ b/x/values.yaml\n@@ -1,3 +1,2 @@ top\n-a: 1\n b: 2\n \n@@ -6 +5,2 @@\n-e: 5\n+e: 6\n+f: 7\n";
     const AFTER: &str = "b: 2\n\nc: 3\nd: 4\ne: 6\nf: 7\n";
+
+    fn before_and_after(file: &str, name: &str, diff: &str) -> Result<(String, String), PatchError> {
+        apply(file, name, diff).map(|patched| (patched.before, patched.after))
+    }
 
     fn ok_pair(before: &str, after: &str) -> Result<(String, String), PatchError> {
         Ok((before.to_owned(), after.to_owned()))
@@ -233,11 +194,38 @@ mod tests {
     }
 
     #[test]
-    fn a_multi_file_diff_uses_the_file_with_the_given_name() {
-        let two_files = format!("{DIFF}--- a/other.yaml\n+++ b/other.yaml\n@@ -1 +1 @@\n-x\n+y\n");
-        assert_eq!(before_and_after(BEFORE, "deploy/values.yaml", &two_files), ok_pair(BEFORE, AFTER));
-        let error = before_and_after(BEFORE, "loki.yaml", &two_files).unwrap_err();
-        assert_eq!(error, PatchError::Files { count: 2, name: "loki.yaml".into() });
+    fn a_file_of_a_diff_is_chosen_by_its_path_or_else_by_its_text() {
+        let two_files = format!("{DIFF}{}", DIFF.replace("/x/", "/y/").replace("+e: 6", "+e: 7"));
+        assert_eq!(before_and_after(BEFORE, "./x/values.yaml", &two_files), ok_pair(BEFORE, AFTER));
+        assert_eq!(before_and_after(AFTER, "", &two_files), ok_pair(BEFORE, AFTER));
+        let error = before_and_after(BEFORE, "values.yaml", &two_files).unwrap_err();
+        assert_eq!(error, PatchError::Files { count: 2, name: "values.yaml".into() });
+    }
+
+    #[test]
+    fn other_files_are_related_if_they_are_nearby_or_mention_loki() {
+        let other =
+            |path: &str, line: &str| format!("--- a/{path}\n+++ b/{path}\n@@ -1 +1 @@\n-a\n+{line}\n");
+        let deleted = "--- a/x/gone.yaml\n+++ /dev/null\n@@ -1 +0,0 @@\n-a\n";
+        let others = [
+            ("x/prod.yaml", "b"),
+            ("apps.yaml", "chart: loki"),
+            ("y/values.yaml", "b"),
+            ("x/README.md", "b"),
+        ];
+        let diff = format!("{DIFF}{deleted}{}", others.map(|(path, line)| other(path, line)).concat());
+        let patched = apply(BEFORE, "x/values.yaml", &diff).unwrap();
+        assert_eq!(patched.related_files, ["x/gone.yaml", "x/prod.yaml", "apps.yaml"]);
+        assert_eq!(patched.unrelated_files, ["y/values.yaml", "x/README.md"]);
+    }
+
+    #[test]
+    fn the_output_of_plain_diff_applies_in_both_directions() {
+        let diff = "1d0\n< a: 1\n6c5,6\n< e: 5\n---\n> e: 6\n> f: 7\n";
+        for file in [BEFORE, AFTER] {
+            assert_eq!(before_and_after(file, "", diff), ok_pair(BEFORE, AFTER));
+        }
+        assert_eq!(before_and_after("a: 1\n", "", "1a2\n> b: 2\n"), ok_pair("a: 1\n", "a: 1\nb: 2\n"));
     }
 
     #[test]

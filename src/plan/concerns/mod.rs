@@ -1,20 +1,26 @@
 //! Finds the reasons not to merge a change, most important first. Each concern is based on the files, on an
 //! exact calculation, or on a simulation.
 
+pub(super) mod doubt;
+pub(super) mod guessed_version;
+pub(super) mod questions;
+pub(super) mod values_alone;
+
 use std::time::Duration;
 
+use super::PlanVerdict;
 use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
 use super::gate::Scope;
+use super::kubernetes::transition::Transition;
+use super::kubernetes::wording::HazardText;
 use super::report::format::{describe_failing_requests, describe_share};
-use super::report::table;
 use super::report::table::{LOAD_WARNING_FACTOR, describe_loss};
-use super::restarts::RestartEffect;
-use super::rollout::RolloutStrategy;
+use super::report::{side_effects, table};
+use super::rollout::{RolloutStrategy, service_gaps};
 use super::tolerance::LossImpact;
-use super::{PlanVerdict, restarts};
 use crate::base::text::{
     capitalize, format_short_list, is_or_are, join_sentences, plural_without_separators,
 };
@@ -24,6 +30,7 @@ use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
 use crate::dskit::ring::DisplayedState;
+use crate::sim::Target;
 use crate::sim::experiment::rolling_update::RequestKind;
 
 /// A reason not to merge, or a reason why the outcome is uncertain.
@@ -92,6 +99,17 @@ impl Concern {
 const HEADLESS_SERVICES_SINCE: Version = Version::new(6, 34, 0);
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
+    let mut concerns = estimate_concerns(comparison);
+    questions::apply_doubts(&mut concerns, &comparison.doubts, |key| comparison.gate.accepts(key));
+    // What wasn't read stays a question, however little is known about the rest.
+    if !concerns.iter().any(|concern| matches!(concern.key, "unread" | "template")) {
+        concerns.extend(unanalyzed_difference(comparison));
+    }
+    concerns
+}
+
+/// The concerns about the cluster as the plan understands it.
+fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     // If the upgrade is rejected, nothing else happens to the cluster. An accepted finding must not hide
     // the others, though.
     let mut found = Vec::new();
@@ -102,6 +120,10 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
             return found;
         }
     }
+    found.extend(manifest_hazards(comparison));
+    if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
+        return found;
+    }
     let concerns = [
         immutable_field_changed(comparison),
         ingesters_not_active(comparison),
@@ -110,9 +132,12 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         unsafe_migration_step(comparison),
         stale_entries_left(comparison),
         unflushed_logs_lost(comparison),
+        flush_cut_short(comparison),
+        zones_mixed(comparison),
         tolerance_reduced(comparison),
         heartbeat_timeout_too_short(comparison),
         requests_interrupted(comparison),
+        pods_unreachable(comparison),
         mixed_settings_fail(comparison),
         ring_mismatch(comparison),
         templated_values(comparison).or_else(|| unanalyzed_difference(comparison)),
@@ -120,6 +145,19 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     ];
     found.extend(concerns.into_iter().flatten());
     found
+}
+
+/// What Kubernetes' rules say about two sets of manifests.
+fn manifest_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Concern> {
+    let to_concern = |hazard: HazardText| Concern {
+        scope: if hazard.is_cost_of_restart { Scope::Restart } else { Scope::Change },
+        verdict: hazard.verdict,
+        steps: hazard.steps,
+        // A user who accepts a hazard deals with it, and then the rollout happens.
+        can_simulate: !hazard.hides_rollout || comparison.gate.accepts(hazard.key),
+        ..regression(hazard.key, hazard.summary, hazard.explanation)
+    };
+    comparison.transition.iter().flat_map(Transition::describe_hazards).map(to_concern)
 }
 
 /// The configuration findings that the change introduces, and that stop Helm or Loki or make every request
@@ -146,13 +184,10 @@ fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
 /// A change to a StatefulSet field that Kubernetes treats as immutable.
 fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    if comparison.upgrade.strategy == RolloutStrategy::Replaced {
+    if comparison.upgrade.strategy == RolloutStrategy::Replaced || comparison.transition.is_some() {
         return None;
     }
-    let component = new.ingester_component();
-    let is_persistent = [old, new].iter().any(|cluster| cluster.is_persistent());
-    let is_rejected = |key: &str| restarts::effect_of_key(key) == RestartEffect::Rejected(component);
-    let change = comparison.changes.iter().find(|change| is_persistent && is_rejected(&change.key));
+    let change = comparison.refused_volume_change();
     let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.rollout_settings()?.release);
     let adds_headless_services = new.has_stateful_set_per_zone()
         && chart_version(old)
@@ -173,7 +208,11 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         summary,
         format!("Kubernetes refuses to change {field} of a StatefulSet that exists."),
     );
-    let merge_step = "Merge. The new StatefulSets take over the pods and update them.";
+    let merge_step = if new.is_persistent() && !old.is_persistent() {
+        "Merge. Kubernetes never updates a pod that lacks its volume, so delete the pods one at a time, each when all ingesters are Ready."
+    } else {
+        "Merge. The new StatefulSets take over the pods and update them."
+    };
     Some(if comparison.loses_volumes() {
         concern.with_steps(&[&delete_step, FLUSH_STEP, merge_step])
     } else {
@@ -254,19 +293,91 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
     } else {
         " Logs that are not in object storage yet are missing afterwards, because old ingesters don’t flush them."
     };
+    let replacement = if old.has_same_stateful_sets(new) {
+        format!(
+            "{} is deleted, and made again in another namespace or as another kind, with other volumes.",
+            names(old)
+        )
+    } else {
+        format!("Helm makes {} and deletes {}.", names(new), names(old))
+    };
     let explanation = format!(
-        "Helm makes {} and deletes {}. Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}",
-        names(new),
-        names(old)
+        "{replacement} Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}"
     );
     let adds_zones = new.has_stateful_set_per_zone()
         && new.ingester_component() == "ingester"
         && old.ingester_component() == "ingester";
-    let steps: &[&str] =
-        if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
+    let steps: &[&str] = match (old.ingester_component(), new.ingester_component()) {
+        ("write", "singleBinary") => &TO_MONOLITHIC_STEPS,
+        ("write", "ingester") => &TO_DISTRIBUTED_STEPS,
+        _ if adds_zones && !old.has_stateful_set_per_zone() => &ZONE_MIGRATION_STEPS,
+        _ => &[],
+    };
     Some(
         regression("replaced", "this replaces all ingesters at the same time", explanation).with_steps(steps),
     )
+}
+
+const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart.";
+const DRAIN_WRITE_STEP: &str = "When /ring shows all ingesters as ACTIVE, lower write.replicas by 1 at a time. Keep the last pod as long as clients or the gateway send pushes to it.";
+
+/// The stages of Loki's guide `ssd-to-ha-monolithic`.
+const TO_MONOLITHIC_STEPS: [&str; 4] = [
+    FLUSH_ON_SHUTDOWN_STEP,
+    "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.",
+    DRAIN_WRITE_STEP,
+    "Merge this change.",
+];
+
+/// The stages of Loki's guide `ssd-to-distributed`.
+const TO_DISTRIBUTED_STEPS: [&str; 4] = [
+    FLUSH_ON_SHUTDOWN_STEP,
+    "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.",
+    DRAIN_WRITE_STEP,
+    "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.",
+];
+
+/// Ingesters with and without zones in one ring, outside the chart's own migration to zones.
+fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
+    let is_mixed = |cluster: &DeployedCluster| {
+        cluster.has_stateful_set_per_zone()
+            && cluster.stateful_sets().any(|set| set.target != Target::Ingester)
+    };
+    let touches_ingesters = comparison.upgrade.strategy != RolloutStrategy::NoRestart
+        || comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1;
+    (touches_ingesters && (is_mixed(&comparison.new) || is_mixed(comparison.current()))).then(|| {
+        open_question(
+            "mixed-zones",
+            "ingesters with and without zones share one ring",
+            "Distributors then disagree about where copies go. Loki’s guide turns zones off for this migration \
+             (ingester.zoneAwareReplication.enabled: false).",
+        )
+        .without_simulation()
+    })
+}
+
+/// Ingesters whose only copy of their logs goes with them are killed before they have flushed.
+fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern> {
+    let current = comparison.current();
+    let grace =
+        comparison.upgrade.leaving_grace.unwrap_or(current.options.deployment.termination_grace_period).0;
+    let flush = Duration::from_secs(comparison.settings.count("flush")? as u64);
+    let restarts =
+        matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+    let stops_for_good = restarts && comparison.loses_wal() || !comparison.removed_members.is_empty();
+    if !(current.flushes_on_shutdown() && flush > grace && stops_for_good) {
+        return None;
+    }
+    let [grace, flush] = [grace, flush].map(|duration| DurationStyle::Words.format(duration));
+    let concern = regression(
+        "flush-cut-short",
+        format!("ingesters are killed after {grace}, before they have flushed their logs"),
+        format!(
+            "A flush takes {flush}, and no volume brings the rest back. Raise terminationGracePeriodSeconds first."
+        ),
+    );
+    let is_usual = comparison.removed_members.is_empty() && !current.is_persistent();
+    Some(if is_usual { concern.on_every_restart("restart-cuts-flush") } else { concern })
 }
 
 /// The steps for migrating to zone-aware ingesters without an outage.
@@ -422,7 +533,9 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let (summary, extra_note) = describe_interruption(comparison, query_failures, stream_failures);
     let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let removed_set = comparison.current().sets_missing_from(new).find(|set| set.count > 1);
     let cause = match comparison.upgrade.strategy {
+        _ if removed_set.is_some() => "All ingesters that go away stop at the same time.",
         RolloutStrategy::NoRestart if new_count < old_count => {
             "All ingesters that go away stop at the same time."
         }
@@ -440,6 +553,13 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
     let concern = Concern {
         is_unavoidable,
+        steps: removed_set.map_or_else(Vec::new, |set| {
+            let name = safe_name_or(&set.name, "the old ingesters");
+            vec![
+                format!("Scale {name} down by 1 pod at a time, each when the one before has left the ring. Keep the last pod as long as pushes are sent to it."),
+                "Merge.".into(),
+            ]
+        }),
         ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
     };
     Some(if comparison.fails_like_any_restart() {
@@ -518,6 +638,21 @@ fn describe_interruption(
             .unwrap_or_default();
         (format!("{pushes_text}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
     }
+}
+
+/// Requests that fail before they reach the ring, because the pod that they need is restarting.
+pub(super) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern> {
+    let gaps = service_gaps::find_gaps(comparison);
+    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+    let summary =
+        format!("{upgrade_phrase} stops {}", side_effects::describe_gaps(&gaps, DurationStyle::Words)?);
+    let concern =
+        Concern { is_unavoidable: true, ..regression("pod-gap", summary, side_effects::explain_gaps(&gaps)) };
+    Some(if gaps.iter().all(|gap| gap.is_usual) {
+        concern.on_every_restart("restart-pod-gap")
+    } else {
+        concern
+    })
 }
 
 /// Requests that fail only while some pods still have the old settings.
@@ -644,7 +779,7 @@ fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
 /// Relevant values that are unknown because they come from a template.
 fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let keys = comparison.templated_keys();
-    let key = keys.first()?;
+    let key = keys.first().filter(|_| comparison.transition.is_none())?;
     let is_changed = comparison
         .old
         .as_ref()
@@ -659,9 +794,10 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
 /// A difference between the files that the plan can't analyze.
 fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let difference = comparison.unanalyzed_change.as_ref()?;
-    let explanation = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
+    let explanation = "That change may affect the ingesters.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
+        steps: vec![questions::WITH_MANIFESTS.to_owned()],
         ..regression(
             "unread",
             format!("the files differ in {difference}, which the plan doesn’t read"),

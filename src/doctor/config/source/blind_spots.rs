@@ -1,0 +1,198 @@
+//! Finds out when a text is not all that Helm gets, so that the cluster can't be derived from it.
+
+use super::file::ConfigFile;
+use super::product::LEGACY_CHARTS;
+use crate::base::version::Version;
+use crate::doctor::config::edit::changes::may_be_secret;
+use crate::doctor::config::helm::{self, versions};
+use crate::doctor::config::syntax::yaml::{MapEntry, Node};
+use crate::doctor::config::value::parse_bool;
+use crate::doctor::config::{ConfigError, ConfigFlavour};
+
+/// Why a text doesn't describe the whole cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BlindSpot {
+    /// The text is for another chart, or for the Loki Operator.
+    OtherChart,
+    /// The text names a chart or a version, but has no values.
+    NoValues,
+    /// This key of the wrapper brings in more values.
+    NamedLayer(&'static str),
+    /// The chart refuses these values on their own, so a running cluster has more.
+    Overlay,
+    /// A template decides which lines apply.
+    Template,
+}
+
+/// The keys with which Flux, Argo CD, Kustomize and K3s add values from elsewhere.
+const LAYER_KEYS: [&str; 9] = [
+    "valuesFrom",
+    "valuesFiles",
+    "valueFiles",
+    "parameters",
+    "fileParameters",
+    "valuesFile",
+    "additionalValuesFiles",
+    "valuesSecrets",
+    "set",
+];
+
+/// From this chart version on, values must have a schema.
+const SCHEMA_REQUIRED_SINCE: Version = Version::new(6, 0, 0);
+
+impl BlindSpot {
+    /// The reason why `text` couldn't be examined, if it is a valid way to deploy Loki and not a mistake.
+    pub(crate) fn of_unreadable(text: &str, error: &ConfigError) -> Option<Self> {
+        let has_line = |starts: &[&str]| {
+            text.lines()
+                .any(|line| starts.iter().any(|start| line.trim_start_matches([' ', '-']).starts_with(start)))
+        };
+        let is_about_loki = text.to_lowercase().contains("loki");
+        let is_other_chart =
+            text.contains("LokiStack") || LEGACY_CHARTS.iter().any(|chart| text.contains(chart));
+        let names_chart = match error {
+            ConfigError::OldChart { .. } => return Some(Self::OtherChart),
+            ConfigError::Wrapped { .. } => true,
+            ConfigError::Other { .. } => {
+                has_line(&["dependencies:", "chart:", "helmCharts:", "resource \"helm_release\""])
+            }
+            _ if !error.is_syntax() => return None,
+            _ if has_line(&["resource \"helm_release\""]) => true,
+            _ => return has_line(&["{{", "{%", "%{"]).then_some(Self::Template),
+        };
+        (names_chart && is_about_loki).then_some(if is_other_chart {
+            Self::OtherChart
+        } else {
+            Self::NoValues
+        })
+    }
+}
+
+/// The values in a text, for questions that a `ConfigReport` doesn't answer.
+pub(crate) struct ChartValues<'a>(ConfigFile<'a>);
+
+impl<'a> ChartValues<'a> {
+    pub(crate) fn parse(text: &'a str) -> Option<Self> {
+        ConfigFile::parse(text).ok().map(Self)
+    }
+
+    /// The scalar at a dotted path, unless it is missing or null.
+    pub(crate) fn text_at(&self, path: &str) -> Option<&str> {
+        helm::get_scalar(self.0.values(), path)?.text()
+    }
+
+    /// Whether there is a value at `path` that Helm's `if` takes for true.
+    pub(crate) fn is_truthy(&self, path: &str) -> bool {
+        helm::get_scalar(self.0.values(), path).is_some_and(is_filled)
+            && helm::get_bool(self.0.values(), path, false) != Some(false)
+    }
+
+    /// Whether a key of Loki's configuration is set to anything but `false`, wherever the text has it.
+    pub(crate) fn is_switched_on(&self, key: &str) -> bool {
+        let text = self.0.explicit_entry(key).and_then(|entry| self.0.tree.node(entry.value.node).text());
+        text.is_some_and(|text| parse_bool(text) != Some(false))
+    }
+
+    /// One chart version for each way in which the chart may treat these values, newest first.
+    pub(crate) fn possible_chart_versions(&self) -> Vec<Version> {
+        let mode = self.text_at("deploymentMode").unwrap_or_default();
+        versions::possible_versions(|key| self.0.entry_at(key).is_some(), mode)
+    }
+
+    /// What keeps the text from describing the cluster, whether it is deployed yet or not.
+    pub(crate) fn blind_spot(&self) -> Option<BlindSpot> {
+        if self.is_for_other_chart() {
+            Some(BlindSpot::OtherChart)
+        } else if self.0.flavour != ConfigFlavour::Helm {
+            None
+        } else if self.0.tree.has_template_branches {
+            Some(BlindSpot::Template)
+        } else {
+            self.named_layer().map(BlindSpot::NamedLayer)
+        }
+    }
+
+    /// Whether these values can't be all that a running cluster has, given its chart version.
+    pub(crate) fn is_overlay(&self, chart_version: Version) -> bool {
+        let any_set = |paths: &[&str]| paths.iter().any(|path| self.is_truthy(path));
+        let has_schema = any_set(&[
+            "loki.schemaConfig",
+            "loki.useTestSchema",
+            "loki.structuredConfig.schema_config",
+            "loki.config",
+        ]);
+        let has_storage = any_set(&["loki.storage", "minio.enabled"]);
+        !(has_schema || chart_version < SCHEMA_REQUIRED_SINCE && has_storage)
+    }
+
+    fn is_for_other_chart(&self) -> bool {
+        let file = &self.0;
+        let document_keys = || file.tree.documents.iter().flat_map(|root| file.tree.node(*root).entries());
+        let is_loki_stack = document_keys()
+            .any(|entry| entry.key == "kind" && file.tree.node(entry.value.node).text() == Some("LokiStack"));
+        let is_other_wrapper = match file.flavour {
+            ConfigFlavour::Helm => file.chart.name.as_ref().is_some_and(|name| !name.contains("loki")),
+            // Loki's own configuration is only nested in values if they are for another chart.
+            _ => {
+                let is_object =
+                    document_keys().any(|entry| matches!(entry.key.as_str(), "kind" | "services"));
+                !file.root_path.is_empty() && (!is_object || file.root_path.contains("values"))
+            }
+        };
+        file.legacy_chart.is_some() || is_loki_stack || is_other_wrapper
+    }
+
+    /// The first key that adds values from elsewhere, in a mapping that leads to the values.
+    fn named_layer(&self) -> Option<&'static str> {
+        let tree = &self.0.tree;
+        let is_terraform_set =
+            |line: &str| ["set {", "set = ["].iter().any(|start| line.trim_start().starts_with(start));
+        let outside =
+            [self.0.text.get(..self.0.parsed_range.start), self.0.text.get(self.0.parsed_range.end..)];
+        for line in outside.into_iter().flatten().flat_map(str::lines) {
+            if is_terraform_set(line) {
+                return Some("set");
+            } else if line.contains("file(") {
+                return Some("values");
+            }
+        }
+        let mut inner = self.0.root;
+        // The values may be those of a subchart, so the wrapper can be two levels up.
+        for _ in 0..2 {
+            let holds_inner = |map: &usize| {
+                tree.node(*map)
+                    .entries()
+                    .iter()
+                    .any(|entry| entry.value.node == inner && !entry.value.is_alias)
+            };
+            let wrapper = (0..tree.len()).find(holds_inner)?;
+            let adds_values =
+                |key: &&str| tree.own_entry(wrapper, key).is_some_and(|entry| self.adds_values(entry));
+            if let Some(key) = LAYER_KEYS.into_iter().find(adds_values) {
+                return Some(key);
+            }
+            inner = wrapper;
+        }
+        None
+    }
+
+    fn adds_values(&self, layer: &MapEntry) -> bool {
+        let tree = &self.0.tree;
+        let node = tree.node(layer.value.node);
+        // Flux can fill in single values. Credentials and bucket names don't shape the cluster.
+        let is_credential = |item: usize| {
+            let path =
+                tree.own_entry(item, "targetPath").and_then(|entry| tree.node(entry.value.node).text());
+            path.is_some_and(|path| {
+                may_be_secret(path) || path.starts_with("loki.storage.") && path != "loki.storage.type"
+            })
+        };
+        let has_only_credentials =
+            !node.items().is_empty() && node.items().iter().all(|item| is_credential(item.node));
+        is_filled(node) && !has_only_credentials && self.0.applied_parameters != Some(layer.value.node)
+    }
+}
+
+fn is_filled(node: &Node) -> bool {
+    !node.entries().is_empty() || !node.items().is_empty() || node.text().is_some_and(|text| !text.is_empty())
+}

@@ -1,0 +1,45 @@
+//! The reasons why values alone don't settle a plan.
+
+use crate::base::version::Version;
+use crate::doctor::config::BlindSpot;
+use crate::plan::gate::Scope;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::plan) enum Doubt {
+    Blind(BlindSpot),
+    /// The input is a diff of rendered manifests, which leaves out most of the cluster.
+    ManifestDiff,
+    /// The diff also changes these files, which may belong to the same cluster.
+    OtherFiles(Vec<String>),
+    /// Ingesters that consume from Kafka restart or go away. The plan only knows the classic ring.
+    Kafka,
+    /// The pods of two deployment modes run side by side.
+    MixedModes,
+    /// An autoscaler or a template sets the number of ingesters, before or after the change but not both.
+    CountChanges,
+    /// An autoscaler or a template sets the number of the ingesters that restart.
+    CountUnknown,
+    /// With this chart version, the findings of this scope differ from those with the assumed one.
+    GuessedVersion(Version, Scope),
+    /// The chart's templates may change in ways that the plan doesn't know.
+    ChartUpgrade,
+    /// Only the chart version changes, and its pod templates may be the same.
+    MayNotRestart,
+    /// These keys changed, and their effect isn't known.
+    UnknownKeys(Vec<String>),
+    /// This key didn't change, but it decides how the ingesters restart or what they keep.
+    UnreadSetting(String),
+    /// This key has the chart recreate a StatefulSet that Kubernetes wouldn't change.
+    RecreateJob(String),
+}
+
+impl Doubt {
+    /// Whether a finding of this scope may be wrong because of the doubt.
+    pub(in crate::plan) fn undermines(&self, scope: Scope) -> bool {
+        match self {
+            Self::OtherFiles(_) | Self::ChartUpgrade | Self::UnknownKeys(_) | Self::MayNotRestart => false,
+            Self::UnreadSetting(_) | Self::GuessedVersion(_, Scope::Restart) => scope == Scope::Restart,
+            _ => true,
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! Checks whether the answer depends on a chart version that the plan had to guess.
+
+use super::find_concerns;
+use super::values_alone::{find_doubts, touches_loki};
+use crate::doctor::config::{ChartValues, ConfigReport, Severity};
+use crate::plan::comparison::ClusterComparison;
+use crate::plan::concerns::doubt::Doubt;
+use crate::plan::deployment::{DeployedCluster, examine_for_chart};
+use crate::plan::gate::Scope;
+
+/// Repeats the comparison, without a simulation, for each chart version that the cluster may run.
+pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt> {
+    let (old, new) = (comparison.old.as_ref().filter(|_| comparison.transition.is_none())?, &comparison.new);
+    let is_guessed = !old.rollout_settings()?.is_named && !new.rollout_settings()?.is_named;
+    if !is_guessed
+        || !touches_loki(comparison)
+        || comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Change))
+    {
+        return None;
+    }
+    let assumed = safety(comparison);
+    let mut restart_doubt = None;
+    let mut compared = vec![behaviour(old, new)];
+    for version in ChartValues::parse(&old.text)?.possible_chart_versions() {
+        let deploy = |cluster: &DeployedCluster| {
+            let report = examine_for_chart(&cluster.text, Some(&version.to_string())).ok()?;
+            let count = Some(cluster.ingester_count()).filter(|_| !cluster.has_replica_count);
+            DeployedCluster::new(&cluster.file_name, cluster.text.clone(), report, count).ok()
+        };
+        // The old values are deployed, so the chart isn't one that refuses them.
+        let Some(old) = deploy(old).filter(|old| !is_refused(&old.report)) else { continue };
+        let Some(new) = deploy(new) else { continue };
+        let behaviour = behaviour(&old, &new);
+        if compared.contains(&behaviour) {
+            continue;
+        }
+        compared.push(behaviour);
+        let Ok(mut other) =
+            ClusterComparison::new(Some(old), new, comparison.settings.clone(), comparison.ring_page.clone())
+        else {
+            continue;
+        };
+        other.doubts = find_doubts(&other);
+        let (is_change_safe, is_safe) = safety(&other);
+        if is_change_safe != assumed.0 {
+            return Some(Doubt::GuessedVersion(version, Scope::Change));
+        } else if is_safe != assumed.1 {
+            restart_doubt.get_or_insert(Doubt::GuessedVersion(version, Scope::Restart));
+        }
+    }
+    restart_doubt
+}
+
+/// Whether the change itself is safe, and whether it is with the costs of every restart. Versions that only
+/// disagree on why it isn't lead to the same decision.
+fn safety(comparison: &ClusterComparison) -> (bool, bool) {
+    let concerns = find_concerns(comparison);
+    (concerns.iter().all(|concern| concern.scope == Scope::Restart), concerns.is_empty())
+}
+
+fn is_refused(report: &ConfigReport) -> bool {
+    report
+        .findings
+        .iter()
+        .any(|finding| finding.severity == Severity::Act && finding.rule.starts_with("CHART-"))
+}
+
+/// What a verdict depends on. Most chart versions agree on it, and comparing large rings takes time.
+fn behaviour(old: &DeployedCluster, new: &DeployedCluster) -> impl PartialEq + use<> {
+    [old, new].map(|cluster| {
+        let blocking = cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act);
+        (
+            cluster.options.clone(),
+            cluster.rollout_settings().map(|rollout| rollout.strategy.clone()),
+            blocking.map(|finding| finding.rule).collect::<Vec<_>>(),
+        )
+    })
+}

@@ -1,0 +1,163 @@
+//! Words each doubt as an open question, with the command that settles it.
+
+use super::{Concern, open_question};
+use crate::base::text::format_short_list;
+use crate::doctor::config::BlindSpot;
+use crate::plan::PlanVerdict;
+use crate::plan::concerns::doubt::Doubt;
+use crate::plan::gate::Scope;
+
+pub(in crate::plan) const OTHER_FILES_KEY: &str = "other-files";
+
+const WITH_HELM: &str = "Run ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION. It compares what Helm renders.";
+const WITH_LAYERS: &str = "Run ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION -f FILE, with -f for each other values file.";
+pub(super) const WITH_MANIFESTS: &str = "Render both sides (helm template, helmfile template, kustomize build or flux build), and run ringside plan old-manifests.yaml new-manifests.yaml.";
+
+/// Replaces the concerns that the doubts undermine, and adds the doubts themselves.
+pub(super) fn apply_doubts(
+    concerns: &mut Vec<Concern>,
+    doubts: &[Doubt],
+    is_accepted: impl Fn(&str) -> bool,
+) {
+    let mut questions = Vec::new();
+    for doubt in doubts {
+        match to_question(doubt) {
+            Some(question) => {
+                // A user who accepts the doubt gets the estimate.
+                if !is_accepted(question.key) {
+                    concerns.retain(|concern| !doubt.undermines(concern.scope));
+                }
+                questions.push(if doubt.undermines(Scope::Restart) && !is_accepted(question.key) {
+                    question.without_simulation()
+                } else {
+                    question
+                });
+            }
+            None => concerns
+                .iter_mut()
+                .filter(|concern| concern.scope == Scope::Restart)
+                .for_each(make_conditional),
+        }
+    }
+    concerns.extend(questions);
+}
+
+fn make_conditional(concern: &mut Concern) {
+    concern.verdict = PlanVerdict::Unknown;
+    concern.summary = format!("if this chart version restarts the ingesters, {}", concern.summary);
+    concern.steps = vec![WITH_HELM.to_owned()];
+}
+
+/// `None` for a doubt that only weakens other concerns.
+pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
+    let (key, summary, explanation, command): (_, String, _, _) = match doubt {
+        Doubt::MayNotRestart => return None,
+        Doubt::Blind(spot) => describe_blind_spot(*spot),
+        Doubt::ManifestDiff => (
+            "manifest-diff",
+            "this is a diff of rendered manifests".into(),
+            "It leaves out what didn’t change, such as the replication factor.",
+            WITH_MANIFESTS,
+        ),
+        Doubt::OtherFiles(names) => (
+            OTHER_FILES_KEY,
+            format!("the diff also changes {}", format_short_list(names, 3)),
+            "The plan read one file of the diff, and the others may belong to the same cluster.",
+            WITH_MANIFESTS,
+        ),
+        Doubt::Kafka => (
+            "kafka",
+            "these ingesters consume from Kafka, and the plan only knows the classic ring".into(),
+            "Recent queries fail while an active partition has no healthy owner. A partition stays active when its ingester is removed.",
+            "Save /partition-ring, and run ringside check on it to see the owners of each partition.",
+        ),
+        Doubt::MixedModes => (
+            "mixed-modes",
+            "these values run two deployment modes side by side".into(),
+            "From values alone, the plan follows the ingesters of one mode.",
+            WITH_HELM,
+        ),
+        Doubt::CountChanges => (
+            "ingester-count",
+            "the number of ingesters moves to or from an autoscaler or a template".into(),
+            "When an autoscaler takes over, Kubernetes scales to 1 pod until it acts. When it is removed, all pods above the new number stop at once.",
+            WITH_HELM,
+        ),
+        Doubt::CountUnknown => (
+            "ingester-count",
+            "an autoscaler or a template sets the number of ingesters".into(),
+            "What their restart costs depends on how many run.",
+            "Run ringside plan OLD NEW --set ingesters=NUMBER, with the fewest that may run.",
+        ),
+        Doubt::GuessedVersion(version, _) => (
+            "chart-version",
+            format!("the files don’t name the chart version, and the answer is different for {version}"),
+            "The versions have different defaults, and some refuse values that others take.",
+            "Run ringside plan OLD NEW --set chart=VERSION, with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
+        ),
+        Doubt::ChartUpgrade => (
+            "chart-upgrade",
+            "values alone don’t show what this version of the chart changes".into(),
+            "It may refuse these values, or change a field of a StatefulSet that Kubernetes doesn’t let it change.",
+            WITH_HELM,
+        ),
+        Doubt::UnknownKeys(keys) => (
+            "unknown-key",
+            format!("the plan doesn’t know the effect of {}", format_short_list(keys, 3)),
+            "A value can restart pods, replace a StatefulSet, be refused by Kubernetes or do nothing.",
+            WITH_HELM,
+        ),
+        Doubt::UnreadSetting(key) => (
+            "unread-setting",
+            format!("the ingesters restart, and the plan doesn’t take {key} into account"),
+            "It affects how many restart at once, or whether their recent logs survive.",
+            WITH_HELM,
+        ),
+        Doubt::RecreateJob(key) => (
+            "recreate-job",
+            format!("the volumes change, and {key} may recreate the StatefulSet for that"),
+            "Kubernetes refuses to change the volumes of a StatefulSet that exists.",
+            WITH_HELM,
+        ),
+    };
+    let question = open_question(key, summary, explanation).with_steps(&[command]);
+    Some(match doubt {
+        Doubt::GuessedVersion(_, Scope::Restart) => question.on_every_restart("restart-chart-version"),
+        _ => question,
+    })
+}
+
+fn describe_blind_spot(spot: BlindSpot) -> (&'static str, String, &'static str, &'static str) {
+    match spot {
+        BlindSpot::OtherChart => (
+            "other-chart",
+            "these are not values of the chart loki".into(),
+            "Other charts and the Loki Operator have keys of their own.",
+            WITH_MANIFESTS,
+        ),
+        BlindSpot::NoValues => (
+            "no-values",
+            "this file doesn’t have Loki’s values".into(),
+            "What a new chart version does depends on the values that it gets.",
+            WITH_HELM,
+        ),
+        BlindSpot::NamedLayer(key) => (
+            "missing-values",
+            format!("more values come from {key}, and the plan doesn’t have them"),
+            "They may set the mode, the number of ingesters or their volumes.",
+            WITH_LAYERS,
+        ),
+        BlindSpot::Overlay => (
+            "missing-values",
+            "these are only some of the cluster’s values".into(),
+            "They have no schemaConfig, so the cluster that runs must have more.",
+            WITH_LAYERS,
+        ),
+        BlindSpot::Template => (
+            "template",
+            "a template decides which lines of these values apply".into(),
+            "The plan doesn’t run templates.",
+            WITH_MANIFESTS,
+        ),
+    }
+}

@@ -1,0 +1,94 @@
+//! What can go wrong between two installations, as data.
+
+use super::installation::RingProblem;
+use super::object::ObjectId;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Hazard {
+    /// The API server refuses the new manifests of these objects.
+    Refused(Vec<(ObjectId, Refusal)>),
+    /// A job recreates the StatefulSet with another claim, which its adopted pods never get.
+    PodsLackClaim(ObjectId),
+    /// The image doesn't have the workload's target.
+    TargetRemoved(ObjectId),
+    /// No pod is left that does this.
+    RoleGone(Role),
+    /// A proxy sends requests to this Service, which loses all its pods.
+    RouteBroken(ObjectId),
+    /// `spec.replicas` goes away, so Kubernetes scales these ingesters to 1 pod each.
+    ReplicasDropped {
+        sets: Vec<ObjectId>,
+        pod_count: usize,
+    },
+    /// Several ingesters of one workload restart together, or all pods of another role.
+    DownTogether {
+        id: ObjectId,
+        count: usize,
+        needs_feature_gate: bool,
+    },
+    /// The chunks are in a folder that goes with the pod. `is_new` is whether the change moves them there.
+    ChunksInPod {
+        id: ObjectId,
+        is_new: bool,
+    },
+    /// The ingesters that read these Kafka partitions go away.
+    PartitionsOrphaned {
+        first: usize,
+        last: usize,
+    },
+    UnknownRing(UnknownRing),
+    Open(Question),
+}
+
+/// Why the ring can't be simulated.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum UnknownRing {
+    Settings(RingProblem),
+    NoIngesters,
+    Kafka,
+    UnknownPodCount(ObjectId),
+    /// Distributors and queriers disagree about zones, or an ingester's zone is a variable.
+    UnknownZones,
+    /// A variable decides a setting of the ring.
+    Variable(&'static str),
+}
+
+/// Something beside the ring whose outcome the manifests don't show.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Question {
+    /// An autoscaler may be running more ingesters than the new manifests allow.
+    CeilingLowered {
+        min: usize,
+        max: usize,
+        new_max: usize,
+    },
+    /// These keys of Loki's configuration decide where logs are, or how clients and pods reach Loki.
+    RiskySettings(Vec<String>),
+    OtherVolume(ObjectId),
+    /// The Service loses its pods or a port, although it may be in use.
+    ServiceLost(ObjectId),
+    /// Pods need this object, which goes away.
+    StillUsed(ObjectId),
+    /// Loki uses this workload, all of whose pods restart together.
+    DependencyDown(ObjectId),
+    /// These objects change in a way that the plan can't judge.
+    NotUnderstood(Vec<ObjectId>),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Refusal {
+    /// This field of `spec` can't be changed.
+    Immutable(&'static str),
+    /// `volumeClaimTemplates` gains a claim.
+    ClaimAdded,
+    /// The strategy has `rollingUpdate` settings, but another type.
+    StrayRollingUpdate,
+    SelectorMismatch,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Ingester,
+    Distributor,
+    Querier,
+}

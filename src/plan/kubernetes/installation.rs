@@ -1,0 +1,306 @@
+//! `Installation`: the workloads, Services and Loki settings that a set of manifests deploys.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::object::{self, ObjectId, Objects};
+use super::settings::{ConfigFile, FileId, apply_flags, locate_config, unknown_report};
+use super::workload::{Autoscaler, Labels, Workload, read_labels};
+use super::yaml::Node;
+use crate::doctor::config::{ConfigError, ConfigReport, ConfigValue};
+use crate::plan::PlanError;
+use crate::sim::Target;
+
+/// The maximum size of one side's manifests, in bytes.
+pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
+/// Every Service is matched against every workload, so one of the two numbers must be bounded.
+const MAX_WORKLOADS: usize = 2_000;
+/// More workloads than this don't share one ring in any real installation.
+const MAX_RING_WORKLOADS: usize = 32;
+
+/// The settings on which all processes of one ring must agree.
+const SHARED_KEYS: [&str; 4] = [
+    "ingester.lifecycler.ring.replication_factor",
+    "ingester.lifecycler.ring.kvstore.store",
+    "ingester.lifecycler.ring.heartbeat_timeout",
+    "memberlist.cluster_label",
+];
+
+#[derive(Debug)]
+pub(crate) struct Installation {
+    pub(super) objects: Objects,
+    pub(super) workloads: BTreeMap<ObjectId, Workload>,
+    pub(super) services: BTreeMap<ObjectId, Service>,
+    /// The ingesters' configuration; `None` if it isn't in the manifests or can't be read.
+    pub(super) config: Option<(FileId, ConfigFile)>,
+    /// The ingesters' settings: their configuration, overridden by their flags.
+    pub(super) report: ConfigReport,
+    /// The same for each workload that uses the ring.
+    ring_reports: BTreeMap<ObjectId, ConfigReport>,
+    pub(super) ring_problem: Option<RingProblem>,
+    /// The ConfigMaps and Secrets that hold a configuration of Loki.
+    pub(super) config_objects: BTreeSet<ObjectId>,
+}
+
+/// Why the manifests don't describe one ring with known settings.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum RingProblem {
+    UnreadableConfig(ObjectId),
+    /// Two workloads belong to different installations, or disagree about the ring.
+    SeveralRings(ObjectId, ObjectId),
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Service {
+    pub(super) selector: Labels,
+    pub(super) is_headless: bool,
+    pub(super) publishes_unready: bool,
+    /// The workloads with pods that it selects.
+    pub(super) backends: Vec<ObjectId>,
+}
+
+impl Service {
+    pub(super) fn selects(&self, workload: &Workload) -> bool {
+        !self.selector.is_empty()
+            && self.selector.iter().all(|(key, value)| workload.labels.get(key) == Some(value))
+    }
+}
+
+/// Reads the installations before and after a change; `None` unless one of the texts runs Loki in a workload.
+/// An empty old text gives no old installation.
+pub(crate) fn read_installations(
+    old: &str,
+    new: &str,
+) -> Result<Option<(Option<Installation>, Installation)>, PlanError> {
+    if !object::mentions_workload(old) && !object::mentions_workload(new) {
+        return Ok(None);
+    }
+    let old_documents = object::parse_manifests(old).map_err(PlanError::Old)?;
+    let new_documents = object::parse_manifests(new).map_err(PlanError::New)?;
+    // An object without a namespace lands in that of the release.
+    let namespaces = [&old_documents, &new_documents].map(|documents| object::first_namespace(documents));
+    let index = |documents, own: usize| {
+        let namespace = namespaces[own].as_deref().or(namespaces[1 - own].as_deref());
+        object::index(documents, namespace.unwrap_or("default"))
+    };
+    let before = Installation::new(index(old_documents, 0), "old")?;
+    let after = Installation::new(index(new_documents, 1), "new")?;
+    let kinds = |old: &str, new: &str| PlanError::Kinds { old: old.to_owned(), new: new.to_owned() };
+    let (manifests, other) = ("a set of Kubernetes manifests that runs Loki", "something else");
+    match (before.runs_loki(), after.runs_loki()) {
+        (false, false) => Ok(None),
+        (false, true) if old.trim().is_empty() => Ok(Some((None, after))),
+        (false, true) if before.workloads.is_empty() => Err(kinds(other, manifests)),
+        (true, false) if after.workloads.is_empty() => Err(kinds(manifests, other)),
+        _ => Ok(Some((Some(before), after))),
+    }
+}
+
+impl Installation {
+    fn new(objects: Objects, side: &'static str) -> Result<Self, PlanError> {
+        let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect();
+        let workloads = objects.iter().filter(|(id, _)| object::is_workload_kind(&id.kind));
+        let workloads: BTreeMap<_, _> = workloads
+            .map(|(id, object)| (id.clone(), Workload::read(id, object, autoscalers.get(id).copied())))
+            .collect();
+        if workloads.len() > MAX_WORKLOADS {
+            let (value, allowed) =
+                (format!("{} workloads", workloads.len()), format!("at most {MAX_WORKLOADS}"));
+            return Err(PlanError::Value { name: side, value, allowed });
+        }
+        let services = objects.iter().filter(|(id, _)| id.kind == "Service");
+        let services =
+            services.map(|(id, object)| (id.clone(), read_service(id, object, &workloads))).collect();
+        let config_files = workloads.values().filter_map(|workload| locate_config(workload, &objects));
+        let mut installation = Self {
+            config_objects: config_files.map(|(id, _)| id).collect(),
+            objects,
+            workloads,
+            services,
+            config: None,
+            report: unknown_report().map_err(PlanError::New)?,
+            ring_reports: BTreeMap::new(),
+            ring_problem: None,
+        };
+        installation.read_settings().map_err(PlanError::New)?;
+        Ok(installation)
+    }
+
+    /// Reads the settings of the workloads that use the ring. Those of the zoned ingesters, or else of the
+    /// first ingesters, stand for the installation.
+    fn read_settings(&mut self) -> Result<(), ConfigError> {
+        let uses_ring =
+            |target: Target| target.has_ingester() || target.has_distributor() || target.has_querier();
+        let mut members: Vec<_> =
+            self.workloads.values().filter(|workload| workload.runs(uses_ring)).collect();
+        members.sort_by_key(|workload| (!workload.runs(Target::has_ingester), workload.zone().is_none()));
+        let Some(&main) = members.first() else { return Ok(()) };
+        let mut files = BTreeMap::<FileId, Option<ConfigFile>>::new();
+        let mut problems = Vec::new();
+        for (index, workload) in members.iter().enumerate().take(MAX_RING_WORKLOADS) {
+            let version = workload.loki.as_ref().and_then(|loki| loki.version);
+            let file = locate_config(workload, &self.objects).and_then(|id| {
+                let file =
+                    files.entry(id.clone()).or_insert_with(|| ConfigFile::read(&id, &self.objects, version));
+                Some((id, file.clone()?))
+            });
+            let report = match &file {
+                Some((_, file)) => apply_flags(file.report.clone(), workload),
+                None => {
+                    problems.push(RingProblem::UnreadableConfig(workload.id.clone()));
+                    unknown_report()?
+                }
+            };
+            if index == 0 {
+                (self.config, self.report) = (file, report.clone());
+            } else if index + 1 == MAX_RING_WORKLOADS
+                || !share_ring((main, &self.report), (workload, &report))
+            {
+                problems.push(RingProblem::SeveralRings(main.id.clone(), workload.id.clone()));
+            }
+            self.ring_reports.insert(workload.id.clone(), report);
+        }
+        self.ring_problem = problems.into_iter().next();
+        Ok(())
+    }
+
+    fn runs_loki(&self) -> bool {
+        self.workloads.values().any(|workload| workload.loki.is_some())
+    }
+
+    /// The workloads with pods of a target that satisfies `has_role`.
+    pub(super) fn running(&self, has_role: fn(Target) -> bool) -> impl Iterator<Item = &Workload> + Clone {
+        self.workloads.values().filter(move |workload| workload.runs(has_role))
+    }
+
+    pub(super) fn ingesters(&self) -> impl Iterator<Item = &Workload> + Clone {
+        self.running(Target::has_ingester)
+    }
+
+    /// Whether the ingesters are spread over workloads in different zones.
+    pub(super) fn has_zones(&self) -> bool {
+        self.ingesters().filter_map(Workload::zone).collect::<BTreeSet<_>>().len() > 1
+    }
+
+    /// A value at a dotted path of the ingesters' configuration file.
+    pub(super) fn config_at(&self, path: &str) -> &Node {
+        self.config.as_ref().map_or(Node::null(), |(_, file)| file.root.at(path))
+    }
+
+    /// The Service with ingesters that `join_members` names.
+    pub(super) fn gossip_service(&self) -> Option<&Service> {
+        let members = self.config_at("memberlist.join_members").items().iter().filter_map(Node::text);
+        let names: BTreeSet<_> = members.flat_map(|member| member.split(['+', '.', ':'])).collect();
+        let has_ingesters =
+            |service: &&Service| self.ingesters().any(|set| service.backends.contains(&set.id));
+        self.services
+            .iter()
+            .filter(|(id, _)| names.contains(&*id.name))
+            .map(|(_, service)| service)
+            .find(has_ingesters)
+    }
+
+    /// Whether a boolean setting of `workload` is on, by its flag or else in the configuration.
+    pub(super) fn is_on(&self, workload: &Workload, flag: &str, path: &str) -> bool {
+        workload.flag(flag).or(self.config_at(path).text()).is_some_and(|value| value != "false")
+    }
+
+    pub(super) fn setting_of(&self, workload: &Workload, key: &str) -> Option<&ConfigValue> {
+        Some(&self.ring_reports.get(&workload.id)?.get(key)?.value)
+    }
+
+    /// Identifies the volume that keeps the workload's WAL when a pod is deleted; `None` if there is none.
+    pub(super) fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a str> {
+        let under_prefix = || {
+            let prefix =
+                workload.flag("common.path-prefix").or(self.config_at("common.path_prefix").text())?;
+            Some(format!("{}/wal", prefix.trim_end_matches('/')))
+        };
+        let configured = workload.flag("ingester.wal-dir").or(self.config_at("ingester.wal.dir").text());
+        workload.loki.as_ref()?.persistent_volume(&configured.map(str::to_owned).or_else(under_prefix)?)
+    }
+
+    /// Whether the workload keeps its chunks in a folder that is deleted with the pod.
+    pub(super) fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
+        let paths = ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
+        let folder = paths.into_iter().find_map(|path| self.config_at(path).text());
+        let periods = self.config_at("schema_config.configs").items();
+        periods.last().is_some_and(|period| period.text_at("object_store") == "filesystem")
+            && folder
+                .zip(workload.loki.as_ref())
+                .is_some_and(|(folder, loki)| loki.persistent_volume(folder).is_none())
+    }
+
+    /// Whether the rollout operator deletes this workload's pods.
+    pub(super) fn is_run_by_operator(&self, workload: &Workload) -> bool {
+        let is_operator =
+            |other: &Workload| other.pod_count() > 0 && other.images.contains("rollout-operator");
+        workload.operator_batch.is_some() && self.workloads.values().any(is_operator)
+    }
+
+    /// The version in the workloads' `helm.sh/chart` label.
+    pub(super) fn chart_label(&self) -> Option<&str> {
+        let object = self.objects.get(&self.ingesters().next()?.id)?;
+        let label = object.at("metadata.labels").get("helm.sh/chart").text()?;
+        Some(label).filter(|label| {
+            label.len() < 64 && label.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
+        })
+    }
+
+    /// The first labels of all host names in the files that `workloads` mount, such as `loki-write`.
+    pub(super) fn names_mentioned_by<'a>(
+        &self,
+        workloads: impl Iterator<Item = &'a Workload>,
+    ) -> BTreeSet<String> {
+        let ids: BTreeSet<_> = workloads.flat_map(|workload| &workload.references).collect();
+        let mut names = BTreeSet::new();
+        for (id, object) in ids.into_iter().filter_map(|id| self.objects.get_key_value(id)) {
+            let keys = object.get("data").entries().chain(object.get("stringData").entries());
+            for (text, _) in keys.filter_map(|(key, _)| object::file_content(id, object, key)) {
+                let words = text.split(|c: char| !c.is_ascii_alphanumeric() && !"-._:".contains(c));
+                let hosts = words.filter(|word| word.trim_end_matches(':').contains(['.', ':']));
+                let labels =
+                    hosts.filter_map(|host| host.split(['.', ':']).find(|label| !label.starts_with('_')));
+                names.extend(labels.map(str::to_owned));
+            }
+        }
+        names
+    }
+}
+
+fn share_ring(first: (&Workload, &ConfigReport), second: (&Workload, &ConfigReport)) -> bool {
+    let agree =
+        |key: &str| first.1.get(key).map(|value| &value.value) == second.1.get(key).map(|value| &value.value);
+    first.0.id.namespace == second.0.id.namespace
+        && SHARED_KEYS.into_iter().all(agree)
+        && (agree("memberlist.join_members") || !second.0.runs(Target::has_ingester))
+}
+
+/// A HorizontalPodAutoscaler or one of KEDA's ScaledObjects, with the workload that it scales.
+fn read_autoscaler((id, object): (&ObjectId, &Node)) -> Option<(ObjectId, Autoscaler)> {
+    let (min_key, max_key) = match &*id.kind {
+        "HorizontalPodAutoscaler" => ("minReplicas", "maxReplicas"),
+        "ScaledObject" => ("minReplicaCount", "maxReplicaCount"),
+        _ => return None,
+    };
+    let (spec, target) = (object.get("spec"), object.at("spec.scaleTargetRef"));
+    let min = spec.get(min_key).count().unwrap_or(1).max(1);
+    let autoscaler = Autoscaler { min, max: spec.get(max_key).count().unwrap_or(100).max(min) };
+    Some((
+        id.sibling(target.get("kind").text().unwrap_or("Deployment"), target.get("name").text()?),
+        autoscaler,
+    ))
+}
+
+fn read_service(id: &ObjectId, object: &Node, workloads: &BTreeMap<ObjectId, Workload>) -> Service {
+    let mut service = Service {
+        selector: read_labels(object.at("spec.selector")),
+        is_headless: object.text_at("spec.clusterIP") == "None",
+        publishes_unready: object.text_at("spec.publishNotReadyAddresses") == "true",
+        backends: Vec::new(),
+    };
+    let is_backend = |workload: &&Workload| {
+        service.selects(workload) && workload.pod_count() > 0 && workload.id.namespace == id.namespace
+    };
+    service.backends = workloads.values().filter(is_backend).map(|workload| workload.id.clone()).collect();
+    service
+}

@@ -1,0 +1,21 @@
+//! Plans from rendered manifests: a model of a Loki installation as Kubernetes gets it, and the comparison of
+//! two installations by Kubernetes' rules.
+//!
+//! `installation` is the model and `transition` the comparison. `cluster` hands an installation to the
+//! simulation, and `wording` turns the comparison's hazards into sentences. `chart` reads what Helm needs to
+//! render manifests.
+
+mod changes;
+pub(super) mod chart;
+pub(super) mod cluster;
+mod hazard;
+pub(super) mod installation;
+pub(super) mod object;
+mod refusals;
+mod settings;
+#[cfg(test)]
+mod tests;
+pub(super) mod transition;
+pub(super) mod wording;
+mod workload;
+mod yaml;

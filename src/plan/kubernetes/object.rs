@@ -1,0 +1,126 @@
+//! Kubernetes objects by identity, read from a stream of manifests.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use base64::Engine as _;
+
+use super::yaml::{Node, parse_documents};
+use crate::cluster::platform::safe_name_or;
+use crate::doctor::config::ConfigError;
+
+/// What makes two manifests describe the same object.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ObjectId {
+    pub(super) name: String,
+    pub(super) kind: String,
+    pub(super) namespace: String,
+}
+
+impl ObjectId {
+    /// Another object in the same namespace.
+    pub(super) fn sibling(&self, kind: &str, name: &str) -> Self {
+        Self { name: name.to_owned(), kind: kind.to_owned(), namespace: self.namespace.clone() }
+    }
+
+    /// The name, or a placeholder if it isn't safe to print in a command.
+    pub(super) fn safe_name(&self) -> &str {
+        safe_name_or(&self.name, "NAME")
+    }
+}
+
+impl fmt::Display for ObjectId {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let kind: String = self.kind.chars().filter(char::is_ascii_alphanumeric).take(63).collect();
+        write!(formatter, "{kind} {}", self.safe_name())
+    }
+}
+
+pub(super) type Objects = BTreeMap<ObjectId, Node>;
+
+pub(super) fn is_workload_kind(kind: &str) -> bool {
+    matches!(kind, "StatefulSet" | "Deployment" | "DaemonSet")
+}
+
+/// Whether `text` may hold a workload. This spares values files a parser that doesn't know templates.
+pub(crate) fn mentions_workload(text: &str) -> bool {
+    let is_json = text.trim_start().starts_with('{');
+    let is_list = || text.lines().any(|line| line.trim_end() == "kind: List");
+    let has_top_level_workload = || {
+        let mut versions = text.lines().filter_map(|line| line.strip_prefix("apiVersion:"));
+        versions.any(|version| version.contains("apps/v1"))
+    };
+    text.contains("apps/v1") && (is_json || has_top_level_workload() || is_list())
+}
+
+/// Parses a stream of manifests, and unpacks its `List`s.
+pub(super) fn parse_manifests(text: &str) -> Result<Vec<Node>, ConfigError> {
+    let unpack = |mut document: Node| match document.text_at("kind") {
+        "List" => document.take("items").map(Node::into_items).unwrap_or_default(),
+        _ => vec![document],
+    };
+    Ok(parse_documents(text)?.into_iter().flat_map(unpack).collect())
+}
+
+/// The namespace of the first workload that names one.
+pub(super) fn first_namespace(documents: &[Node]) -> Option<String> {
+    let workloads = documents.iter().filter(|document| is_workload_kind(document.text_at("kind")));
+    workloads.filter_map(|document| document.at("metadata.namespace").text()).next().map(str::to_owned)
+}
+
+/// Indexes the documents, without what the API server adds to them. Of two manifests of one object the last
+/// wins, as with `kubectl apply`. Documents that aren't objects get the kind `Document`.
+pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> Objects {
+    const SERVER_FIELDS: [&str; 7] = [
+        "status",
+        "metadata.namespace",
+        "metadata.creationTimestamp",
+        "metadata.generation",
+        "metadata.managedFields",
+        "metadata.resourceVersion",
+        "metadata.uid",
+    ];
+    let mut objects = Objects::new();
+    let mut unnamed_count = 0;
+    for mut document in documents.into_iter().filter(|document| !hook_events(document).contains("test")) {
+        let name = document.at("metadata.name").text().map_or_else(
+            || {
+                unnamed_count += 1;
+                format!("unnamed-{unnamed_count}")
+            },
+            str::to_owned,
+        );
+        let kind = document.get("kind").text().unwrap_or("Document").to_owned();
+        let namespace = document.at("metadata.namespace").text().filter(|namespace| !namespace.is_empty());
+        let namespace = namespace.unwrap_or(default_namespace).to_owned();
+        for field in SERVER_FIELDS {
+            document.take(field);
+        }
+        if is_workload_kind(&kind) || matches!(&*kind, "Service" | "ConfigMap" | "Secret" | "Job") {
+            document.prune();
+        }
+        objects.insert(ObjectId { name, kind, namespace }, document);
+    }
+    objects
+}
+
+/// The events at which Helm or Argo CD runs this object as a hook; empty for an ordinary object.
+pub(super) fn hook_events(object: &Node) -> &str {
+    let annotations = object.at("metadata.annotations");
+    let mut values = ["helm.sh/hook", "argocd.argoproj.io/hook"].into_iter();
+    values.find_map(|key| annotations.get(key).text()).unwrap_or_default()
+}
+
+/// The text of one key of a ConfigMap or Secret, and the node that holds it.
+pub(super) fn file_content<'a>(id: &ObjectId, object: &'a Node, key: &str) -> Option<(String, &'a Node)> {
+    let (plain, data) = (object.get("stringData").get(key), object.get("data").get(key));
+    match (plain.text(), data.text()) {
+        (Some(text), _) => Some((text.to_owned(), plain)),
+        (None, Some(encoded)) if id.kind == "Secret" => {
+            let encoded: String = encoded.split_whitespace().collect();
+            let bytes = base64::engine::general_purpose::STANDARD.decode(encoded).ok()?;
+            Some((String::from_utf8(bytes).ok()?, data))
+        }
+        (None, text) => Some((text?.to_owned(), data)),
+    }
+}

@@ -1,0 +1,101 @@
+//! The updates that the API server refuses (Kubernetes' `pkg/apis/apps/validation` and `pkg/apis/core/validation`).
+
+use std::collections::BTreeSet;
+
+use super::hazard::Refusal;
+use super::object::{ObjectId, hook_events, is_workload_kind};
+use super::workload::{command_words, read_labels};
+use super::yaml::Node;
+
+/// Why `new` can't be applied over `old`, if it can't. `old` is null for an object that is created.
+pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refusal> {
+    let (old_spec, spec) = (old.get("spec"), new.get("spec"));
+    if is_workload_kind(&id.kind) && old_spec != spec {
+        let strategy = spec.get(if id.kind == "Deployment" { "strategy" } else { "updateStrategy" });
+        let is_rolling = matches!(strategy.text_at("type"), "" | "RollingUpdate") || id.kind == "DaemonSet";
+        if !is_rolling && !strategy.get("rollingUpdate").is_null() {
+            return Some(Refusal::StrayRollingUpdate);
+        }
+        let labels = read_labels(spec.at("template.metadata.labels"));
+        if read_labels(spec.at("selector.matchLabels"))
+            .iter()
+            .any(|(key, value)| labels.get(key) != Some(value))
+        {
+            return Some(Refusal::SelectorMismatch);
+        }
+    }
+    // A hook is deleted and created again.
+    if old.is_null() || !hook_events(new).is_empty() {
+        return None;
+    }
+    let changed =
+        |field: &'static str| (old_spec.get(field) != spec.get(field)).then_some(Refusal::Immutable(field));
+    match &*id.kind {
+        "StatefulSet" => changed("selector")
+            .or_else(|| claims_refusal(old, new))
+            .or_else(|| changed("serviceName"))
+            .or_else(|| {
+                let is_parallel = |spec: &Node| spec.text_at("podManagementPolicy") == "Parallel";
+                (is_parallel(old_spec) != is_parallel(spec))
+                    .then_some(Refusal::Immutable("podManagementPolicy"))
+            }),
+        "Deployment" | "DaemonSet" => changed("selector"),
+        "Job" => changed("template"),
+        "Service" => {
+            let is_headless = |spec: &Node| spec.text_at("clusterIP") == "None";
+            // Without the field, the API server keeps what the Service has.
+            (is_headless(spec) && !is_headless(old_spec)).then_some(Refusal::Immutable("clusterIP"))
+        }
+        _ => None,
+    }
+}
+
+fn claims_refusal(old: &Node, new: &Node) -> Option<Refusal> {
+    if adds_claim(old, new) {
+        return Some(Refusal::ClaimAdded);
+    }
+    (claims(old) != claims(new)).then_some(Refusal::Immutable("volumeClaimTemplates"))
+}
+
+pub(super) fn adds_claim(old: &Node, new: &Node) -> bool {
+    let names = |object: &Node| {
+        let claims = object.at("spec.volumeClaimTemplates").items().iter();
+        claims.map(|claim| claim.text_at("metadata.name").to_owned()).collect::<BTreeSet<_>>()
+    };
+    !names(new).is_subset(&names(old))
+}
+
+/// The claim templates as the API server stores them.
+fn claims(object: &Node) -> Vec<Node> {
+    let normalize = |claim: &Node| {
+        let mut claim = claim.clone();
+        let default_mode = (claim.text_at("spec.volumeMode") == "Filesystem").then_some("spec.volumeMode");
+        for field in ["apiVersion", "kind", "status"].into_iter().chain(default_mode) {
+            claim.take(field);
+        }
+        claim
+    };
+    object.at("spec.volumeClaimTemplates").items().iter().map(normalize).collect()
+}
+
+/// Whether the chart's `statefulSetRecreateJob` notices this change. It looks at the service, the pod
+/// management, and the names and sizes of the claims.
+pub(super) fn triggers_recreate_job(old: &Node, new: &Node) -> bool {
+    let watched = |object: &Node| {
+        let claims = object.at("spec.volumeClaimTemplates").items().iter();
+        let claims = claims.flat_map(|claim| {
+            ["metadata.name", "spec.resources.requests.storage"].map(|path| claim.at(path))
+        });
+        let fields = ["spec.serviceName", "spec.podManagementPolicy"].map(|path| object.at(path));
+        claims.chain(fields).cloned().collect::<Vec<_>>()
+    };
+    watched(old) != watched(new)
+}
+
+/// The words of a hook's `kubectl delete statefulset --cascade=orphan`, among which are the names.
+pub(super) fn orphaning_command(job: &Node) -> Option<Vec<&str>> {
+    let containers = job.at("spec.template.spec.containers").items().iter();
+    let mut commands = containers.map(|container| command_words(container).collect::<Vec<_>>());
+    let runs_first = ["pre-upgrade", "PreSync"].iter().any(|event| hook_events(job).contains(event));
+    commands.find(|words| runs_first && words.contains(&"delete") && words.contains(&"--cascade=orphan"))
+}

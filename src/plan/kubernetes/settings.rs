@@ -1,0 +1,111 @@
+//! The settings with which a workload runs Loki: its configuration file, and the flags that override it.
+
+use super::object::{ObjectId, Objects, file_content};
+use super::workload::Workload;
+use super::yaml::{Node, parse_documents};
+use crate::doctor::config::{
+    ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
+};
+
+/// Loki's configuration file, as found in a ConfigMap or Secret.
+#[derive(Debug, Clone)]
+pub(super) struct ConfigFile {
+    pub(super) text: String,
+    pub(super) root: Node,
+    /// Its lines are those of the manifests.
+    pub(super) report: ConfigReport,
+    /// The line of the manifests on which it starts.
+    first_line: usize,
+    /// Whether its lines are lines of the manifests, which they aren't if it is quoted or encoded.
+    is_verbatim: bool,
+}
+
+/// An object and one of its keys.
+pub(super) type FileId = (ObjectId, String);
+
+/// Finds the file that `-config.file` names. An excerpt, which has no flags, gets the usual key.
+pub(super) fn locate_config(workload: &Workload, objects: &Objects) -> Option<FileId> {
+    let has_key = |(id, key): &FileId| {
+        let object = objects.get(id).unwrap_or(Node::null());
+        ["data", "stringData"].iter().any(|field| !object.get(field).get(key).is_null())
+    };
+    let loki = workload.loki.as_ref()?;
+    let candidates = match workload.flag("config.file") {
+        Some(path) => loki.file_sources(path),
+        None if workload.references.is_empty() => {
+            vec![(workload.id.sibling("ConfigMap", "loki"), "config.yaml".to_owned())]
+        }
+        // This is the default of Loki's image.
+        None => loki.file_sources("/etc/loki/local-config.yaml"),
+    };
+    candidates.into_iter().find(has_key)
+}
+
+impl ConfigFile {
+    /// `None` if the file isn't Loki's configuration, or can't be parsed.
+    pub(super) fn read((id, key): &FileId, objects: &Objects, version: Option<(u32, u32)>) -> Option<Self> {
+        let (text, node) =
+            file_content(id, objects.get(id)?, key).filter(|(text, _)| text.len() <= MAX_BYTES)?;
+        let is_verbatim = node.is_literal_block() && node.text() == Some(&text);
+        // The parser puts a block's start at its first line that isn't empty.
+        let blank_lines =
+            if is_verbatim { text.lines().take_while(|line| line.is_empty()).count() } else { 0 };
+        // Which keys Loki accepts depends on its version, which the doctor takes from an image in the text.
+        let image = version.map(|(major, minor)| format!("\n# grafana/loki:{major}.{minor}.0\n"));
+        let text = text + &image.unwrap_or_default();
+        let report = examine(&text).ok().filter(|report| report.flavour == ConfigFlavour::Loki)?;
+        let root = parse_documents(&without_variable_braces(&text)).ok()?.pop()?;
+        let first_line = node.line.saturating_sub(blank_lines);
+        let mut file = Self { text, root, report, first_line, is_verbatim };
+        let mut report = file.report.clone();
+        for value in &mut report.effective {
+            if let ValueOrigin::Given { line } | ValueOrigin::Derived { line: Some(line), .. } =
+                &mut value.origin
+            {
+                *line = file.manifest_line(*line);
+            }
+        }
+        file.report = report;
+        Some(file)
+    }
+
+    pub(super) fn manifest_line(&self, line: usize) -> usize {
+        if self.is_verbatim { self.first_line + line.saturating_sub(1) } else { self.first_line }
+    }
+}
+
+/// Turns each `${NAME}` into `$(NAME)`. Loki expands them before it parses the file, and with their braces
+/// `{a: ${B}}` isn't YAML.
+fn without_variable_braces(text: &str) -> String {
+    let mut parts = text.split("${");
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |text, part| text + "$(" + &part.replacen('}', ")", 1))
+}
+
+/// The report for a configuration that isn't available: every value is unknown.
+pub(super) fn unknown_report() -> Result<ConfigReport, ConfigError> {
+    let mut report = examine("common: {}\n")?;
+    report.findings.clear();
+    report.effective.iter_mut().for_each(|value| value.value = ConfigValue::Unknown);
+    Ok(report)
+}
+
+/// Overrides the values of `report` with the workload's flags.
+pub(super) fn apply_flags(mut report: ConfigReport, workload: &Workload) -> ConfigReport {
+    let flags = workload.loki.iter().flat_map(|loki| &loki.flags).filter(|(name, _)| *name != "config.file");
+    // Kubernetes replaces `$(NAME)`, so to the doctor it is a template like `${NAME}`.
+    let flags = flags
+        .map(|(name, value)| format!(" -{name}={}", if value.contains("$(") { "${NAME}" } else { value }));
+    let Ok(from_flags) = examine(&format!("loki{}", flags.collect::<String>())) else { return report };
+    for value in &mut report.effective {
+        let Some(flag) = from_flags.get(&value.key) else { continue };
+        let is_from_common_flag = matches!(&flag.origin, ValueOrigin::Derived { from, line: Some(_) }
+            if from.starts_with("common.") && !value.is_explicit() && !flag.is_default());
+        if flag.is_explicit() || is_from_common_flag {
+            value.value = flag.value.clone();
+            value.origin =
+                ValueOrigin::Derived { from: format!("a flag of {}", workload.id.safe_name()), line: None };
+        }
+    }
+    report
+}

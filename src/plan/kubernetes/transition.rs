@@ -1,0 +1,555 @@
+//! `Transition`: what Kubernetes does to get from one installation to another.
+
+use std::collections::BTreeSet;
+
+use super::changes::{config_changes, have_same_content, object_changes};
+use super::hazard::{Hazard, Question, Refusal, Role, UnknownRing};
+use super::installation::Installation;
+use super::object::{ObjectId, hook_events, is_workload_kind};
+use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
+use super::workload::{Replicas, UpdateStrategy, Workload};
+use super::yaml::Node;
+use crate::doctor::config::{ConfigChange, ConfigValue};
+use crate::sim::Target;
+
+/// The kinds that neither restart a pod nor carry a push or a query, and those that are read elsewhere.
+const HARMLESS_KINDS: [&str; 21] = [
+    "ClusterRole",
+    "ClusterRoleBinding",
+    "CustomResourceDefinition",
+    "GrafanaAgent",
+    "GrafanaDashboard",
+    "GrafanaDatasource",
+    "HorizontalPodAutoscaler",
+    "LogsInstance",
+    "MetricsInstance",
+    "PodDisruptionBudget",
+    "PodLogs",
+    "PodMonitor",
+    "PodSecurityPolicy",
+    "PriorityClass",
+    "PrometheusRule",
+    "Role",
+    "RoleBinding",
+    "ScaledObject",
+    "Service",
+    "ServiceAccount",
+    "ServiceMonitor",
+];
+/// The kinds that can't disturb a running installation by being created.
+const HARMLESS_ADDITIONS: [&str; 5] = ["HTTPRoute", "Ingress", "Namespace", "PersistentVolumeClaim", "Route"];
+
+#[derive(Debug, Clone)]
+pub(crate) struct Transition {
+    pub(crate) changes: Vec<ConfigChange>,
+    /// The ingesters' workloads whose pods get a new template, by name.
+    pub(crate) updated_sets: BTreeSet<String>,
+    /// The targets of all workloads whose pods restart.
+    pub(crate) restarted_targets: BTreeSet<Target>,
+    /// Whether any pod restarts, of Loki or not.
+    pub(crate) restarts_any_pod: bool,
+    /// Whether none of the ingesters' workloads stays.
+    pub(crate) replaces_ingesters: bool,
+    /// Whether an ingester that restarts doesn't find its WAL again.
+    pub(crate) loses_wal: bool,
+    /// The shortest grace period of the ingesters that go away; `None` if none does.
+    pub(crate) leaving_grace_seconds: Option<u64>,
+    /// The workloads whose new template a `partition` keeps from all pods.
+    pub(super) held_back: Vec<ObjectId>,
+    /// The schedulers and index gateways that restart without a pod to stand in.
+    pub(super) briefly_absent: Vec<ObjectId>,
+    /// The proxies whose configuration changes.
+    pub(super) rerouted: Vec<ObjectId>,
+    pub(super) hazards: Vec<Hazard>,
+}
+
+struct Sides<'a> {
+    old: &'a Installation,
+    new: &'a Installation,
+    /// The objects that are added, removed or changed.
+    changed: Vec<&'a ObjectId>,
+    /// The workloads that have pods before and after, and whose pods are to be updated.
+    updated: Vec<(&'a Workload, &'a Workload)>,
+}
+
+impl Transition {
+    /// `recreated` names the components whose StatefulSets the chart's job deletes and recreates. That job
+    /// looks into the cluster, so `helm template` doesn't render it.
+    pub(crate) fn between(old: &Installation, new: &Installation, recreated: &[String]) -> Self {
+        let ids: BTreeSet<_> = old.objects.keys().chain(new.objects.keys()).collect();
+        let changed = ids.into_iter().filter(|id| old.objects.get(id) != new.objects.get(id)).collect();
+        let mut sides = Sides { old, new, changed, updated: Vec::new() };
+        let (held_back, updated) = sides.lasting().filter(|pair| sides.needs_update(*pair)).partition(|(_, after)| {
+            matches!(after.strategy, UpdateStrategy::Rolling { partition, .. } if partition >= after.max_pod_count())
+        });
+        sides.updated = updated;
+        let mut changes = config_changes(old, new);
+        let hazards =
+            if sides.changed.is_empty() { Vec::new() } else { sides.find_hazards(&changes, recreated) };
+        changes.extend(object_changes(old, new, &sides.changed));
+        let restarted = || sides.updated.iter().map(|(_, after)| *after);
+        let loses_wal = |(before, after): (&Workload, &Workload)| {
+            old.wal_volume(before).and(new.wal_volume(after)).is_none()
+        };
+        let is_rerouted = |proxy: &&Workload| {
+            proxy.references.iter().any(|id| id.kind == "ConfigMap" && sides.content_differs(id))
+        };
+        let is_briefly_absent = |workload: &&Workload| {
+            workload.runs(|target| {
+                matches!(target, Target::QueryScheduler | Target::IndexGateway | Target::Backend)
+            }) && workload.down_at_once() == workload.pod_count()
+        };
+        let shrinks =
+            |set: &&Workload| new.workloads.get(&set.id).map_or(0, Workload::pod_count) < set.pod_count();
+        Self {
+            leaving_grace_seconds: old
+                .ingesters()
+                .filter(shrinks)
+                .map(|set| set.grace_seconds.min(86_400) as u64)
+                .min(),
+            briefly_absent: restarted()
+                .filter(is_briefly_absent)
+                .map(|workload| workload.id.clone())
+                .collect(),
+            changes,
+            updated_sets: sides
+                .updated_ingesters()
+                .map(|(_, after)| after.id.safe_name().to_owned())
+                .collect(),
+            restarted_targets: restarted().filter_map(Workload::main_target).collect(),
+            restarts_any_pod: restarted().next().is_some(),
+            replaces_ingesters: old.ingesters().next().is_some()
+                && sides.lasting_ingesters().next().is_none(),
+            loses_wal: sides.updated_ingesters().any(loses_wal),
+            held_back: held_back.into_iter().map(|(_, after)| after.id.clone()).collect(),
+            rerouted: proxies(new).into_iter().filter(is_rerouted).map(|proxy| proxy.id.clone()).collect(),
+            hazards,
+        }
+    }
+}
+
+/// The proxies that may stand before Loki, such as the chart's gateway.
+fn proxies(installation: &Installation) -> Vec<&Workload> {
+    const IMAGES: [&str; 5] = ["nginx", "envoy", "haproxy", "caddy", "gateway"];
+
+    let is_proxy = |workload: &&Workload| {
+        workload.loki.is_none()
+            && workload.pod_count() > 0
+            && workload.images.iter().any(|image| IMAGES.iter().any(|name| image.contains(name)))
+    };
+    installation.workloads.values().filter(is_proxy).collect()
+}
+
+fn accepts_requests(target: Target) -> bool {
+    target.has_distributor() || matches!(target, Target::Read | Target::QueryFrontend)
+}
+
+fn object<'a>(installation: &'a Installation, id: &ObjectId) -> &'a Node {
+    installation.objects.get(id).unwrap_or(Node::null())
+}
+
+impl<'a> Sides<'a> {
+    /// The workloads that have pods before and after.
+    fn lasting(&self) -> impl Iterator<Item = (&'a Workload, &'a Workload)> + use<'a> {
+        let old = self.old;
+        let pairs =
+            self.new.workloads.values().filter_map(|after| Some((old.workloads.get(&after.id)?, after)));
+        pairs.filter(|(before, after)| before.pod_count() > 0 && after.pod_count() > 0)
+    }
+
+    fn lasting_ingesters(&self) -> impl Iterator<Item = (&'a Workload, &'a Workload)> + use<'a> {
+        self.lasting()
+            .filter(|(before, after)| before.runs(Target::has_ingester) && after.runs(Target::has_ingester))
+    }
+
+    fn updated_ingesters(&self) -> impl Iterator<Item = (&'a Workload, &'a Workload)> {
+        self.updated.iter().copied().filter(|(_, after)| after.runs(Target::has_ingester))
+    }
+
+    fn content_differs(&self, id: &ObjectId) -> bool {
+        self.changed.binary_search(&id).is_ok()
+            && !have_same_content(object(self.old, id), object(self.new, id))
+    }
+
+    /// Whether the template changes, or the new strategy releases an update that the old one held back.
+    fn needs_update(&self, (before, after): (&Workload, &Workload)) -> bool {
+        let first_updated = |installation: &Installation, workload: &Workload| match workload.strategy {
+            UpdateStrategy::Rolling { partition, .. } => partition,
+            UpdateStrategy::OnDelete if !installation.is_run_by_operator(workload) => usize::MAX,
+            UpdateStrategy::OnDelete | UpdateStrategy::Recreate => 0,
+        };
+        let template = |installation| object(installation, &after.id).at("spec.template");
+        // Stakater's Reloader restarts the workloads with its annotations when a file or variable changes.
+        let mut annotations = object(self.new, &after.id).at("metadata.annotations").entries();
+        let is_reloaded = annotations.any(|(key, _)| key.contains("reloader.stakater.com/"))
+            && after.references.iter().any(|id| self.content_differs(id));
+        is_reloaded
+            || template(self.old) != template(self.new)
+            || first_updated(self.new, after) < first_updated(self.old, before)
+    }
+
+    /// Whether an ingester restarts, stops or starts.
+    fn touches_ingesters(&self) -> bool {
+        let sizes =
+            |installation: &'a Installation| installation.ingesters().map(|set| (&set.id, set.pod_count()));
+        self.updated_ingesters().next().is_some() || !sizes(self.old).eq(sizes(self.new))
+    }
+
+    fn find_hazards(&self, config_changes: &[ConfigChange], recreated: &[String]) -> Vec<Hazard> {
+        let mut hazards = self.refusals(recreated);
+        hazards.extend(self.lost_roles());
+        hazards.extend(self.scaling_hazards());
+        hazards.extend(self.ring_hazards());
+        hazards.extend(self.kafka_hazard());
+        hazards.extend(self.restart_hazards());
+        hazards.extend(self.risky_settings(config_changes));
+        hazards.extend(self.broken_route().or_else(|| self.lost_services()));
+        hazards.extend(self.unread_objects());
+        hazards
+    }
+
+    fn refusals(&self, recreated: &[String]) -> Vec<Hazard> {
+        let jobs = self.new.objects.iter().filter(|(id, _)| id.kind == "Job");
+        let orphaned: BTreeSet<_> = jobs.filter_map(|(_, job)| orphaning_command(job)).flatten().collect();
+        let (mut refused, mut hazards) = (Vec::new(), Vec::new());
+        for &id in self.changed.iter().filter(|id| self.new.objects.contains_key(id)) {
+            let (before, after) = (object(self.old, id), object(self.new, id));
+            let Some(refusal) = find_refusal(id, before, after) else { continue };
+            let component = after.at("metadata.labels").get("app.kubernetes.io/component").text();
+            let has_job = recreated.iter().any(|name| *name == id.name || Some(&**name) == component);
+            let is_recreated = id.kind == "StatefulSet"
+                && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded)
+                && (orphaned.contains(&*id.name) || has_job && triggers_recreate_job(before, after));
+            // Orphaned pods that the new selector doesn't match aren't adopted.
+            if !is_recreated || refusal == Refusal::Immutable("selector") {
+                refused.push((id.clone(), refusal));
+            } else if adds_claim(before, after) {
+                hazards.push(Hazard::PodsLackClaim(id.clone()));
+            }
+        }
+        (!refused.is_empty()).then_some(Hazard::Refused(refused)).into_iter().chain(hazards).collect()
+    }
+
+    fn lost_roles(&self) -> Option<Hazard> {
+        let is_simple_scalable = |target| matches!(target, Target::Read | Target::Write | Target::Backend);
+        // Custom images have version numbers of their own.
+        let is_loki_4 = |workload: &&Workload| {
+            workload.images.contains("loki")
+                && workload
+                    .loki
+                    .as_ref()
+                    .and_then(|loki| loki.version)
+                    .is_some_and(|(major, _)| (4..10).contains(&major))
+        };
+        if let Some(workload) = self.new.running(is_simple_scalable).find(is_loki_4) {
+            return Some(Hazard::TargetRemoved(workload.id.clone()));
+        }
+        let is_gone = |has_role| {
+            self.old.running(has_role).next().is_some() && self.new.running(has_role).next().is_none()
+        };
+        let roles = [
+            (Role::Ingester, is_gone(Target::has_ingester)),
+            (Role::Distributor, is_gone(Target::has_distributor)),
+            (
+                Role::Querier,
+                is_gone(Target::has_querier)
+                    || is_gone(|target| matches!(target, Target::All | Target::Read | Target::QueryFrontend)),
+            ),
+        ];
+        roles.into_iter().find(|(_, is_gone)| *is_gone).map(|(role, _)| Hazard::RoleGone(role))
+    }
+
+    fn scaling_hazards(&self) -> Option<Hazard> {
+        if let Some(set) =
+            self.old.ingesters().chain(self.new.ingesters()).find(|set| set.replicas == Replicas::Unknown)
+        {
+            return Some(Hazard::UnknownRing(UnknownRing::UnknownPodCount(set.id.clone())));
+        }
+        let is_dropped = |(before, after): &(&Workload, &Workload)| {
+            matches!(before.replicas, Replicas::Fixed(_))
+                && before.max_pod_count() > 1
+                && after.replicas == Replicas::Unset
+        };
+        let dropped: Vec<_> = self.lasting_ingesters().filter(is_dropped).map(|(before, _)| before).collect();
+        if !dropped.is_empty() {
+            let pod_count = dropped.iter().map(|set| set.pod_count()).fold(0, usize::saturating_add);
+            return Some(Hazard::ReplicasDropped {
+                sets: dropped.iter().map(|set| set.id.clone()).collect(),
+                pod_count,
+            });
+        }
+        let total = |count: fn((&Workload, &Workload)) -> usize| {
+            self.lasting_ingesters().map(count).fold(0, usize::saturating_add)
+        };
+        let (min, max) =
+            (total(|(before, _)| before.pod_count()), total(|(before, _)| before.max_pod_count()));
+        let new_max = total(|(_, after)| after.max_pod_count());
+        (min < max && new_max < max).then_some(Hazard::Open(Question::CeilingLowered { min, max, new_max }))
+    }
+
+    fn ring_hazards(&self) -> Option<Hazard> {
+        const RING_KEYS: [&str; 5] = [
+            "ingester.lifecycler.ring.replication_factor",
+            "ingester.lifecycler.ring.zone_awareness_enabled",
+            "ingester.lifecycler.ring.heartbeat_timeout",
+            "ingester.lifecycler.ring.kvstore.store",
+            "ingester.lifecycler.unregister_on_shutdown",
+        ];
+        if self.old.ingesters().next().is_none() {
+            return Some(Hazard::UnknownRing(UnknownRing::NoIngesters));
+        }
+        // Without ingesters there is no ring whose settings could be unknown.
+        self.new.ingesters().next()?;
+        if let Some(problem) = self.new.ring_problem.as_ref().or(self.old.ring_problem.as_ref()) {
+            return Some(Hazard::UnknownRing(UnknownRing::Settings(problem.clone())));
+        }
+        let is_unknown = |key: &&str| {
+            [self.old, self.new]
+                .iter()
+                .any(|side| side.report.get(key).is_some_and(|value| value.value == ConfigValue::Unknown))
+        };
+        if let Some(key) = RING_KEYS.into_iter().find(is_unknown) {
+            return Some(Hazard::UnknownRing(UnknownRing::Variable(key)));
+        }
+        let is_aware =
+            |workload| self.new.setting_of(workload, RING_KEYS[1]) == Some(&ConfigValue::Bool(true));
+        let clients = self.new.running(|target| target.has_distributor() || target.has_querier());
+        let awareness: BTreeSet<_> = clients.map(is_aware).collect();
+        let is_migrating = self.new.has_zones() && self.new.ingesters().any(|set| set.zone().is_none());
+        let has_variable_zone = self.new.ingesters().any(|set| {
+            self.new.setting_of(set, "ingester.lifecycler.availability_zone") == Some(&ConfigValue::Unknown)
+        });
+        (awareness.len() > 1 && !is_migrating || awareness.contains(&true) && has_variable_zone)
+            .then_some(Hazard::UnknownRing(UnknownRing::UnknownZones))
+    }
+
+    fn kafka_hazard(&self) -> Option<Hazard> {
+        let reads_kafka = |side: &Installation| {
+            side.ingesters().any(|set| {
+                side.is_on(set, "ingester.kafka-ingestion-enabled", "ingester.kafka_ingestion.enabled")
+            })
+        };
+        let writes_kafka = |side: &Installation| {
+            let mut distributors = side.running(Target::has_distributor);
+            distributors.any(|pods| {
+                side.is_on(pods, "distributor.kafka-writes-enabled", "distributor.kafka_writes_enabled")
+            })
+        };
+        let queries_partitions = |side: &Installation| {
+            let mut queriers = side.running(Target::has_querier);
+            queriers.any(|pods| {
+                side.is_on(pods, "querier.query-partition-ingesters", "querier.query_partition_ingesters")
+            })
+        };
+        let [before, after] = [self.old, self.new]
+            .map(|side| [reads_kafka(side), writes_kafka(side), queries_partitions(side)]);
+        if before == after && !(after.contains(&true) && self.touches_ingesters()) {
+            return None;
+        }
+        // An ingester owns the partition with the number of its ordinal.
+        let [old_count, new_count] =
+            [self.old, self.new].map(|side| side.ingesters().map(Workload::pod_count).max().unwrap_or(0));
+        Some(if new_count < old_count && before[0] && after[2] {
+            Hazard::PartitionsOrphaned { first: new_count, last: old_count - 1 }
+        } else {
+            Hazard::UnknownRing(UnknownRing::Kafka)
+        })
+    }
+
+    fn restart_hazards(&self) -> Vec<Hazard> {
+        let mut hazards = Vec::new();
+        let is_zoned = self.new.has_zones();
+        for (before, after) in self.updated_ingesters() {
+            let id = after.id.clone();
+            let is_by_operator =
+                after.strategy == UpdateStrategy::OnDelete && self.new.is_run_by_operator(after);
+            let count = after
+                .operator_batch
+                .filter(|_| is_by_operator)
+                .unwrap_or(after.down_at_once())
+                .min(before.pod_count());
+            if count > 1 && !is_zoned {
+                let needs_feature_gate = id.kind == "StatefulSet" && !is_by_operator;
+                hazards.push(Hazard::DownTogether { id: id.clone(), count, needs_feature_gate });
+            }
+            let (was_in_pod, is_in_pod) =
+                (self.old.stores_chunks_in_pod(before), self.new.stores_chunks_in_pod(after));
+            if was_in_pod || is_in_pod {
+                hazards.push(Hazard::ChunksInPod { id, is_new: !was_in_pod });
+            } else if self
+                .old
+                .wal_volume(before)
+                .zip(self.new.wal_volume(after))
+                .is_some_and(|(old, new)| old != new)
+            {
+                hazards.push(Hazard::Open(Question::OtherVolume(id)));
+            }
+        }
+        let proxy_ids: BTreeSet<_> = proxies(self.new).into_iter().map(|proxy| &proxy.id).collect();
+        let used_names = self.new.names_mentioned_by(self.new.ingesters());
+        let used_services = self.new.services.iter().filter(|(id, _)| used_names.contains(&id.name));
+        let dependencies: BTreeSet<_> = used_services.flat_map(|(_, service)| &service.backends).collect();
+        for (_, after) in &self.updated {
+            let (id, count) = (after.id.clone(), after.pod_count());
+            let serves_clients = after.runs(|target| {
+                matches!(target, Target::Distributor | Target::Querier | Target::QueryFrontend | Target::Read)
+            });
+            // Loki works without its caches.
+            let is_cache =
+                after.images.iter().any(|image| ["memcached", "redis", "valkey"].contains(&&**image));
+            if after.down_at_once() < count {
+                continue;
+            }
+            // The gap of Loki's only pod of a target is found with the other gaps in the path of a request.
+            if serves_clients && count > 1 || proxy_ids.contains(&id) {
+                hazards.push(Hazard::DownTogether { id, count, needs_feature_gate: false });
+            } else if after.loki.is_none() && !is_cache && dependencies.contains(&id) {
+                hazards.push(Hazard::Open(Question::DependencyDown(id)));
+            }
+        }
+        hazards
+    }
+
+    fn risky_settings(&self, config_changes: &[ConfigChange]) -> Option<Hazard> {
+        const LOCATIONS: [&str; 11] = [
+            "account_name",
+            "bucket_name",
+            "bucketnames",
+            "chunks_directory",
+            "container_name",
+            "directory",
+            "endpoint",
+            "object_prefix",
+            "path_prefix",
+            "s3",
+            "storage_prefix",
+        ];
+        let periods = |side: &'a Installation| side.config_at("schema_config.configs").items();
+        let is_risky = |change: &&ConfigChange| {
+            let (key, last) = (&*change.key, change.key.rsplit('.').next().unwrap_or_default());
+            let is_storage = key.starts_with("common.") || key.starts_with("storage_config.");
+            let is_entry = matches!(
+                key,
+                "auth_enabled"
+                    | "server.http_listen_port"
+                    | "server.grpc_listen_port"
+                    | "memberlist.bind_port"
+            );
+            let is_replaced = change.was.is_some() && change.is.is_some();
+            is_storage && LOCATIONS.contains(&last)
+                || key == "memberlist.join_members" && self.new.gossip_service().is_none()
+                || matches!(key, "common.storage" | "storage_config") && change.was.is_some()
+                || is_entry && (is_replaced || key == "auth_enabled")
+                || key.starts_with("schema_config") && !periods(self.new).starts_with(periods(self.old))
+        };
+        let keys: Vec<_> = config_changes.iter().filter(is_risky).map(|change| change.key.clone()).collect();
+        (!keys.is_empty()).then_some(Hazard::Open(Question::RiskySettings(keys)))
+    }
+
+    /// A Service for pushes or queries that loses all its pods while a proxy sends requests to it.
+    fn broken_route(&self) -> Option<Hazard> {
+        let routes = self.new.names_mentioned_by(proxies(self.new).into_iter());
+        let serves_clients = |id: &ObjectId| {
+            self.old.workloads.get(id).is_some_and(|workload| workload.runs(accepts_requests))
+        };
+        let mut services =
+            self.old.services.iter().filter(|(id, before)| {
+                routes.contains(&id.name) && before.backends.iter().any(serves_clients)
+            });
+        let is_empty =
+            |id: &ObjectId| self.new.services.get(id).is_some_and(|after| after.backends.is_empty());
+        services.find(|(id, _)| is_empty(id)).map(|(id, _)| Hazard::RouteBroken(id.clone()))
+    }
+
+    /// The Services that stop working for their users, during the rollout or afterwards.
+    fn lost_services(&self) -> Option<Hazard> {
+        let (old_proxies, new_proxies) = (proxies(self.old), proxies(self.new));
+        let users = self
+            .new
+            .workloads
+            .values()
+            .filter(|workload| workload.runs(|_| true))
+            .chain(new_proxies.iter().copied());
+        let used_names = self.new.names_mentioned_by(users);
+        // Behind a proxy, clients don't use Loki's own Services.
+        let is_entry = |id: &ObjectId| {
+            old_proxies.iter().any(|proxy| proxy.id == *id)
+                || old_proxies.is_empty()
+                    && self.old.workloads.get(id).is_some_and(|workload| workload.runs(accepts_requests))
+        };
+        let mut services = self.old.services.iter().filter(|(_, before)| !before.backends.is_empty());
+        let (id, _) = services.find(|(id, before)| {
+            let ports = |side| {
+                object(side, id)
+                    .at("spec.ports")
+                    .items()
+                    .iter()
+                    .map(|port| port.text_at("port"))
+                    .collect::<BTreeSet<_>>()
+            };
+            let is_kept = self.new.services.get(id).is_some_and(|after| {
+                let old_pods = after.backends.iter().filter_map(|backend| self.old.workloads.get(backend));
+                let mut old_pods = old_pods.filter(|workload| before.selects(workload)).peekable();
+                !after.backends.is_empty()
+                    && (old_pods.peek().is_none() || old_pods.any(|workload| after.selects(workload)))
+            });
+            let is_used_by_clients = || !before.is_headless && before.backends.iter().any(is_entry);
+            if is_kept {
+                let changes_type = object(self.old, id).text_at("spec.type")
+                    != object(self.new, id).text_at("spec.type")
+                    && !matches!(object(self.old, id).text_at("spec.type"), "" | "ClusterIP");
+                (changes_type || !ports(self.old).is_subset(&ports(self.new))) && is_used_by_clients()
+            } else {
+                used_names.contains(&id.name) || is_used_by_clients()
+            }
+        })?;
+        Some(Hazard::Open(Question::ServiceLost(id.clone())))
+    }
+
+    fn unread_objects(&self) -> Vec<Hazard> {
+        let running = self.new.workloads.values().filter(|workload| workload.pod_count() > 0);
+        let needed: BTreeSet<_> = running.flat_map(|workload| &workload.references).collect();
+        let still_used =
+            self.changed.iter().find(|id| needed.contains(**id) && !self.new.objects.contains_key(id));
+        let unread: Vec<_> =
+            self.changed.iter().filter(|id| !self.is_understood(id)).map(|id| (*id).clone()).collect();
+        let unread = (!unread.is_empty()).then_some(Hazard::Open(Question::NotUnderstood(unread)));
+        still_used
+            .map(|id| Hazard::Open(Question::StillUsed((*id).clone())))
+            .into_iter()
+            .chain(unread)
+            .collect()
+    }
+
+    fn is_understood(&self, id: &ObjectId) -> bool {
+        let (before, after) = (object(self.old, id), object(self.new, id));
+        let has_same_annotations = before.at("metadata.annotations") == after.at("metadata.annotations");
+        match &*id.kind {
+            kind if is_workload_kind(kind) || HARMLESS_KINDS.contains(&kind) => true,
+            kind if before.is_null() && HARMLESS_ADDITIONS.contains(&kind) => true,
+            "ConfigMap" | "Secret" => {
+                let is_other_config = |side: &Installation| {
+                    side.config_objects.contains(id)
+                        && side.config.as_ref().is_none_or(|((main, _), _)| main != id)
+                };
+                // Loki reloads its runtime configuration, in which this key moves the ring to another store.
+                let moves_ring = |object: &Node| {
+                    object
+                        .get("data")
+                        .entries()
+                        .any(|(_, file)| file.text().is_some_and(|text| text.contains("multi_kv_config")))
+                };
+                !(self.content_differs(id)
+                    && (is_other_config(self.new) || moves_ring(before) || moves_ring(after)))
+            }
+            "Job" => {
+                let pod = |job: &'a Node| job.at("spec.template.spec");
+                after.is_null()
+                    || pod(before) == pod(after)
+                    || orphaning_command(after).is_some()
+                    || hook_events(after).ends_with("-delete")
+            }
+            _ => has_same_annotations && have_same_content(before, after),
+        }
+    }
+}

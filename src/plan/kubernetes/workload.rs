@@ -1,0 +1,360 @@
+//! A StatefulSet, Deployment or DaemonSet: what it runs, how many pods it has, and how it updates them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::object::ObjectId;
+use super::yaml::Node;
+use crate::sim::Target;
+
+/// The zone that the chart gives to ingesters that aren't spread over zones.
+pub(super) const DEFAULT_ZONE: &str = "zone-default";
+
+pub(super) type Labels = BTreeMap<String, String>;
+
+#[derive(Debug, Clone)]
+pub(super) struct Workload {
+    pub(super) id: ObjectId,
+    /// The labels of its pods.
+    pub(super) labels: Labels,
+    pub(super) replicas: Replicas,
+    /// The line that decides the number of pods.
+    pub(super) replicas_line: usize,
+    pub(super) autoscaler: Option<Autoscaler>,
+    pub(super) strategy: UpdateStrategy,
+    pub(super) strategy_line: Option<usize>,
+    pub(super) grace_seconds: usize,
+    /// How many pods the rollout operator restarts at once; `None` if the pods are in no rollout group.
+    pub(super) operator_batch: Option<usize>,
+    /// The last part of each container's image repository, such as `memcached`.
+    pub(super) images: BTreeSet<String>,
+    /// The ConfigMaps, Secrets, claims and the ServiceAccount that its pods need.
+    pub(super) references: BTreeSet<ObjectId>,
+    pub(super) loki: Option<LokiContainer>,
+}
+
+/// `spec.replicas`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Replicas {
+    Fixed(usize),
+    /// Left to an autoscaler, or to the default of 1.
+    Unset,
+    /// Not a number, or a DaemonSet, which has as many pods as there are nodes.
+    Unknown,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Autoscaler {
+    pub(super) min: usize,
+    pub(super) max: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum UpdateStrategy {
+    /// `at_once` pods are unavailable at a time. The pods with ordinals below `partition` aren't updated.
+    Rolling {
+        at_once: usize,
+        partition: usize,
+    },
+    OnDelete,
+    Recreate,
+}
+
+/// The container that runs Loki.
+#[derive(Debug, Clone, Default)]
+pub(super) struct LokiContainer {
+    /// Its flags, without the leading dashes.
+    pub(super) flags: BTreeMap<String, String>,
+    /// The known values of `-target`. Others, such as `bloom-gateway`, play no part in pushes and queries.
+    pub(super) targets: Vec<Target>,
+    pub(super) version: Option<(u32, u32)>,
+    /// Whether a `preStop` hook makes the ingester flush and leave the ring.
+    pub(super) has_shutdown_hook: bool,
+    mounts: Vec<Mount>,
+}
+
+#[derive(Debug, Clone)]
+struct Mount {
+    path: String,
+    sub_path: String,
+    source: VolumeSource,
+}
+
+#[derive(Debug, Clone)]
+enum VolumeSource {
+    /// ConfigMaps and Secrets, each with the keys that it renames, by path.
+    Files(Vec<(ObjectId, BTreeMap<String, String>)>),
+    /// A volume that outlives the pod, with a text that identifies it.
+    Persistent(String),
+    Ephemeral,
+}
+
+impl Workload {
+    pub(super) fn read(id: &ObjectId, object: &Node, autoscaler: Option<Autoscaler>) -> Self {
+        let (spec, pod) = (object.get("spec"), object.at("spec.template.spec"));
+        let replicas = match spec.get("replicas") {
+            _ if id.kind == "DaemonSet" => Replicas::Unknown,
+            node if node.is_null() => Replicas::Unset,
+            node => node.count().map_or(Replicas::Unknown, Replicas::Fixed),
+        };
+        let strategy = spec.get(if id.kind == "Deployment" { "strategy" } else { "updateStrategy" });
+        let containers = pod.get("containers").items();
+        let is_in_rollout_group = !object.at("metadata.labels.rollout-group").is_null();
+        let mut workload = Self {
+            id: id.clone(),
+            labels: read_labels(spec.at("template.metadata.labels")),
+            replicas,
+            replicas_line: spec.get("replicas").line.max(object.line),
+            autoscaler,
+            strategy: UpdateStrategy::OnDelete,
+            strategy_line: Some(strategy.line).filter(|line| *line > 0),
+            grace_seconds: pod.get("terminationGracePeriodSeconds").count().unwrap_or(30),
+            operator_batch: None,
+            images: containers.iter().map(|container| image_name(container).to_owned()).collect(),
+            references: read_references(id, pod),
+            loki: containers.iter().find_map(|container| LokiContainer::read(id, spec, container)),
+        };
+        if containers.is_empty() {
+            workload.loki = LokiContainer::from_excerpt(&id.name);
+        }
+        let count = workload.pod_count();
+        workload.strategy = UpdateStrategy::read(&id.kind, strategy, count);
+        let batch = object.at("metadata.annotations.rollout-max-unavailable");
+        workload.operator_batch = is_in_rollout_group.then(|| pods_of(batch, count).unwrap_or(1).max(1));
+        workload
+    }
+
+    /// The number of pods. With an autoscaler, it is the fewest that there may be.
+    pub(super) fn pod_count(&self) -> usize {
+        match (self.replicas, self.autoscaler) {
+            // An autoscaler leaves a workload without pods alone.
+            (Replicas::Fixed(0), _) => 0,
+            (_, Some(autoscaler)) => autoscaler.min,
+            (Replicas::Fixed(count), None) => count,
+            (Replicas::Unset | Replicas::Unknown, None) => 1,
+        }
+    }
+
+    /// The most pods that there may be.
+    pub(super) fn max_pod_count(&self) -> usize {
+        self.autoscaler.filter(|_| self.pod_count() > 0).map_or(self.pod_count(), |autoscaler| autoscaler.max)
+    }
+
+    /// Whether it has pods, and one of their targets satisfies `is_wanted`.
+    pub(super) fn runs(&self, is_wanted: impl Fn(Target) -> bool) -> bool {
+        self.pod_count() > 0
+            && self.loki.iter().flat_map(|loki| &loki.targets).any(|target| is_wanted(*target))
+    }
+
+    pub(super) fn flag(&self, name: &str) -> Option<&str> {
+        self.loki.as_ref()?.flags.get(name).map(String::as_str)
+    }
+
+    /// The ingester's zone, if a flag names one.
+    pub(super) fn zone(&self) -> Option<&str> {
+        self.flag("ingester.availability-zone").filter(|zone| !zone.is_empty() && *zone != DEFAULT_ZONE)
+    }
+
+    /// The one target that stands for the workload in a simulation.
+    pub(super) fn main_target(&self) -> Option<Target> {
+        let targets = &self.loki.as_ref()?.targets;
+        let roles = [Target::has_ingester, Target::has_distributor, Target::has_querier];
+        match roles.map(|has_role| targets.iter().copied().any(has_role)) {
+            [true, _, true] => Some(Target::All),
+            [true, true, false] => Some(Target::Write),
+            [true, false, false] => Some(Target::Ingester),
+            [false, ..] => targets.first().copied(),
+        }
+    }
+
+    /// How many of its pods are down at once when its template changes, without the rollout operator.
+    pub(super) fn down_at_once(&self) -> usize {
+        match self.strategy {
+            UpdateStrategy::Rolling { at_once, partition } => {
+                at_once.min(self.pod_count().saturating_sub(partition))
+            }
+            UpdateStrategy::OnDelete => 0,
+            UpdateStrategy::Recreate => self.pod_count(),
+        }
+    }
+}
+
+impl UpdateStrategy {
+    fn read(kind: &str, strategy: &Node, pod_count: usize) -> Self {
+        let max_unavailable = pods_of(strategy.at("rollingUpdate.maxUnavailable"), pod_count);
+        match (strategy.text_at("type"), kind) {
+            ("OnDelete", _) => Self::OnDelete,
+            ("Recreate", _) => Self::Recreate,
+            (_, "Deployment") => {
+                let has_no_surge = matches!(strategy.text_at("rollingUpdate.maxSurge"), "0" | "0%");
+                let at_once = max_unavailable.unwrap_or(pod_count / 4).max(usize::from(has_no_surge));
+                Self::Rolling { at_once, partition: 0 }
+            }
+            _ => Self::Rolling {
+                at_once: max_unavailable.unwrap_or(1).max(1),
+                partition: strategy.at("rollingUpdate.partition").count().unwrap_or(0),
+            },
+        }
+    }
+}
+
+/// A number of pods, or a percentage of `total`, which Kubernetes rounds down.
+fn pods_of(node: &Node, total: usize) -> Option<usize> {
+    match node.text()?.strip_suffix('%') {
+        Some(percent) => Some(total.saturating_mul(percent.parse().ok()?) / 100),
+        None => node.count(),
+    }
+}
+
+impl LokiContainer {
+    fn read(id: &ObjectId, spec: &Node, container: &Node) -> Option<Self> {
+        const SIBLINGS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "enterprise-metrics"];
+
+        let (flags, image) = (read_flags(container), image_name(container));
+        // A mirror may have renamed the image, so Loki's flags on a path of Loki's also count.
+        let is_renamed = flags.contains_key("target")
+            && flags.get("config.file").is_some_and(|path| path.contains("loki") || image.contains("loki"))
+            && !SIBLINGS.contains(&image);
+        if !matches!(image, "loki" | "grafana-loki" | "enterprise-logs") && !is_renamed {
+            return None;
+        }
+        let hook = container.at("lifecycle.preStop").to_yaml();
+        let tag = container.text_at("image").split('@').next().and_then(|image| image.rsplit_once(':'));
+        let mut numbers = tag.map_or("", |(_, tag)| tag).trim_start_matches('v').split('.').map(str::parse);
+        let volumes = read_volumes(id, spec);
+        let to_mount = |mount: &Node| Mount {
+            path: mount.text_at("mountPath").trim_end_matches('/').to_owned(),
+            sub_path: mount.text_at("subPath").to_owned(),
+            source: volumes.get(mount.text_at("name")).cloned().unwrap_or(VolumeSource::Ephemeral),
+        };
+        Some(Self {
+            targets: parse_targets(flags.get("target").map_or("all", String::as_str)),
+            flags,
+            version: numbers.next().and_then(Result::ok).zip(numbers.next().and_then(Result::ok)),
+            has_shutdown_hook: hook.contains("/ingester/shutdown") && !hook.contains("flush=false"),
+            mounts: container.get("volumeMounts").items().iter().take(MAX_MOUNTS).map(to_mount).collect(),
+        })
+    }
+
+    /// An excerpt of a manifest has no containers, so only its name says what it runs.
+    fn from_excerpt(name: &str) -> Option<Self> {
+        let suffix = name.rsplit_once("loki")?.1.trim_start_matches('-');
+        let targets = parse_targets(if suffix.is_empty() { "all" } else { suffix });
+        (!targets.is_empty()).then(|| Self { targets, ..Self::default() })
+    }
+
+    /// The innermost mount that holds `path`, and the rest of the path below it.
+    fn mount_of<'a>(&self, path: &'a str) -> Option<(&Mount, &'a str)> {
+        let mounts = self.mounts.iter().filter_map(|mount| Some((mount, path.strip_prefix(&mount.path)?)));
+        let mounts = mounts.filter(|(_, rest)| rest.is_empty() || rest.starts_with('/'));
+        mounts.min_by_key(|(_, rest)| rest.len()).map(|(mount, rest)| (mount, rest.trim_start_matches('/')))
+    }
+
+    /// The objects and keys that may provide the file at `path`.
+    pub(super) fn file_sources(&self, path: &str) -> Vec<(ObjectId, String)> {
+        let Some((Mount { sub_path, source: VolumeSource::Files(sources), .. }, rest)) = self.mount_of(path)
+        else {
+            return Vec::new();
+        };
+        let file = if rest.is_empty() { sub_path.as_str() } else { rest };
+        let key_in = |keys: &BTreeMap<String, String>| keys.get(file).map_or(file, String::as_str).to_owned();
+        sources.iter().map(|(id, keys)| (id.clone(), key_in(keys))).collect()
+    }
+
+    /// Identifies the volume that keeps `path` when the pod is deleted; `None` if there is none.
+    pub(super) fn persistent_volume(&self, path: &str) -> Option<&str> {
+        match &self.mount_of(path)?.0.source {
+            VolumeSource::Persistent(identity) => Some(identity),
+            VolumeSource::Files(_) | VolumeSource::Ephemeral => None,
+        }
+    }
+}
+
+/// Each mount copies its volume, so their number is bounded to keep the time linear.
+const MAX_MOUNTS: usize = 100;
+
+fn parse_targets(list: &str) -> Vec<Target> {
+    let find = |name: &str| Target::ALL.into_iter().find(|target| target.name() == name.trim());
+    list.split(',').filter_map(find).collect()
+}
+
+/// The last part of the image's repository, such as `loki`.
+fn image_name(container: &Node) -> &str {
+    let repository = container.text_at("image").split('@').next().unwrap_or_default();
+    repository.rsplit('/').next().and_then(|name| name.split(':').next()).unwrap_or_default()
+}
+
+/// The words of a container's command and arguments. A shell's `-c` has several in one argument.
+pub(super) fn command_words(container: &Node) -> impl Iterator<Item = &str> {
+    let arguments = container.get("command").items().iter().chain(container.get("args").items());
+    arguments.filter_map(Node::text).flat_map(str::split_whitespace)
+}
+
+/// Reads Go's flags. If a flag is repeated, the last value wins.
+fn read_flags(container: &Node) -> BTreeMap<String, String> {
+    let (mut flags, mut words) = (BTreeMap::new(), command_words(container).peekable());
+    while let Some(word) = words.next() {
+        let Some(flag) = word.strip_prefix('-').map(|flag| flag.trim_start_matches('-')) else { continue };
+        let (name, value) = flag
+            .split_once('=')
+            .unwrap_or_else(|| (flag, words.next_if(|next| !next.starts_with('-')).unwrap_or("true")));
+        flags.insert(name.to_owned(), value.trim_matches(['"', '\'']).to_owned());
+    }
+    flags
+}
+
+pub(super) fn read_labels(node: &Node) -> Labels {
+    node.entries().map(|(key, value)| (key.to_owned(), value.text().unwrap_or_default().to_owned())).collect()
+}
+
+fn read_volumes<'a>(id: &ObjectId, spec: &'a Node) -> BTreeMap<&'a str, VolumeSource> {
+    let read_volume = |volume: &'a Node| {
+        let source = volume.entries().find(|(key, _)| *key != "name");
+        let source = match source {
+            None | Some(("emptyDir" | "ephemeral" | "downwardAPI", _)) => VolumeSource::Ephemeral,
+            Some(("configMap" | "secret" | "projected", _)) => {
+                let to_files = |(id, source): (ObjectId, &Node)| {
+                    let items = source.get("items").items().iter();
+                    (
+                        id,
+                        items.map(|item| (item.text_at("path").into(), item.text_at("key").into())).collect(),
+                    )
+                };
+                VolumeSource::Files(file_objects(id, volume).map(to_files).collect())
+            }
+            Some((_, source)) => VolumeSource::Persistent(source.to_yaml()),
+        };
+        (volume.text_at("name"), source)
+    };
+    let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.text_at("metadata.name"));
+    let claims = claims.map(|name| (name, VolumeSource::Persistent(name.to_owned())));
+    spec.at("template.spec.volumes").items().iter().map(read_volume).chain(claims).collect()
+}
+
+/// The ConfigMaps and Secrets of a volume, each with the part of the volume that names it.
+fn file_objects<'a>(id: &ObjectId, volume: &'a Node) -> impl Iterator<Item = (ObjectId, &'a Node)> {
+    let holders = volume.at("projected.sources").items().iter().chain([volume]);
+    let sources =
+        holders.flat_map(|holder| [("ConfigMap", holder.get("configMap")), ("Secret", holder.get("secret"))]);
+    sources.filter_map(move |(kind, source)| {
+        let name = source.get("name").text().or(source.get("secretName").text())?;
+        Some((id.sibling(kind, name), source))
+    })
+}
+
+fn read_references(id: &ObjectId, pod: &Node) -> BTreeSet<ObjectId> {
+    const FIELDS: [(&str, &str); 6] = [
+        ("ConfigMap", "configMapRef.name"),
+        ("ConfigMap", "valueFrom.configMapKeyRef.name"),
+        ("Secret", "secretRef.name"),
+        ("Secret", "valueFrom.secretKeyRef.name"),
+        ("PersistentVolumeClaim", "persistentVolumeClaim.claimName"),
+        ("ServiceAccount", "serviceAccountName"),
+    ];
+    let (volumes, containers) = (pod.get("volumes").items(), pod.get("containers").items().iter());
+    let variables = containers.flat_map(|container| ["env", "envFrom"].map(|key| container.get(key).items()));
+    let holders = variables.flatten().chain(volumes).chain([pod]);
+    let named = holders.flat_map(|holder| {
+        FIELDS.into_iter().filter_map(move |(kind, path)| Some(id.sibling(kind, holder.at(path).text()?)))
+    });
+    named.chain(volumes.iter().flat_map(|volume| file_objects(id, volume)).map(|(id, _)| id)).collect()
+}

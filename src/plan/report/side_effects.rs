@@ -1,0 +1,94 @@
+//! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
+//! requests, slow queries, and queries that lack recent logs.
+
+use super::format::describe_share;
+use crate::base::text::{format_list, join_sentences};
+use crate::base::time::DurationStyle;
+use crate::plan::comparison::ClusterComparison;
+use crate::plan::rollout::RolloutStrategy;
+use crate::plan::rollout::service_gaps::{self, GapCause, ServiceGap};
+use crate::sim::experiment::rolling_update::RequestKind;
+
+/// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
+/// several components happen at the same time, so the longest one counts.
+pub(crate) fn describe_gaps(gaps: &[ServiceGap], style: DurationStyle) -> Option<String> {
+    let duration = gaps.iter().map(|gap| gap.duration * gap.count).max()?;
+    let share = gaps.iter().map(|gap| gap.share).fold(0.0, f64::max);
+    let fails = |kind| gaps.iter().any(|gap| gap.requests.contains(&kind));
+    let requests = match (fails(RequestKind::Pushes), fails(RequestKind::Queries)) {
+        (true, true) => "pushes and queries",
+        (true, false) => "pushes",
+        (false, _) => "queries",
+    };
+    Some(format!("{} for {}", describe_share(share, requests), style.format(duration)))
+}
+
+/// Sentences that say why requests fail in `gaps`, and how to avoid it.
+pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
+    let single_pods = gaps.iter().filter(|gap| gap.cause == GapCause::OnlyPod);
+    let single_pods: Vec<_> = single_pods.map(|gap| gap.component).collect();
+    let only_pod_note = match single_pods[..] {
+        [] => String::new(),
+        [name] => {
+            format!("There is only 1 {name} pod, and it stops before its successor runs. Run at least 2.")
+        }
+        _ => format!(
+            "{} have only 1 pod each, which stops before its successor runs. Run at least 2 of each.",
+            format_list(&single_pods)
+        ),
+    };
+    let unready_note = if gaps.iter().any(|gap| gap.cause == GapCause::UnreadyPod) {
+        "The Service also sends requests to a pod that is stopping or starting. From chart 18.10 on, \
+         singleBinary.service.publishNotReadyAddresses: false prevents that."
+    } else {
+        ""
+    };
+    join_sentences([unready_note, &*only_pod_note])
+}
+
+/// Sentences about the effects of the rollout that don't decide the verdict; empty if there are none.
+pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
+    let slow_queries =
+        comparison.simulation.as_ref().map(|run| run.slow_queries).filter(|time| !time.is_zero());
+    let slow_note = slow_queries.map_or_else(String::new, |time| {
+        format!(
+            "Queries are slow for {}, while the query frontend retries them.",
+            DurationStyle::Words.format(time)
+        )
+    });
+    let missing_logs_note = if hides_flushed_logs(comparison) {
+        "The ingesters have no volumes, so queries can succeed without the logs from before a restart for about 5 \
+         minutes, until the new index is downloaded."
+    } else {
+        ""
+    };
+    join_sentences([&*slow_note, missing_logs_note])
+}
+
+/// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.
+pub(crate) fn describe_availability(comparison: &ClusterComparison) -> &'static str {
+    let reaches_ring = service_gaps::find_gaps(comparison).is_empty()
+        && service_gaps::components_needing_client_retries(comparison).is_empty();
+    if reaches_ring { "no request fails" } else { "the ingesters stay available" }
+}
+
+/// A sentence about the requests that clients have to retry in an otherwise safe rollout; empty if there are
+/// none.
+pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String {
+    match &service_gaps::components_needing_client_retries(comparison)[..] {
+        [] => String::new(),
+        names => format!(
+            "Requests are also sent to {} pods that aren’t ready (publishNotReadyAddresses), so clients have to retry some.",
+            format_list(names)
+        ),
+    }
+}
+
+/// Whether restarted ingesters come back empty after they have flushed. Queriers then only find those logs
+/// after their next download of the index (`resync_interval`, 5 minutes by default).
+fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
+    let current = comparison.current();
+    matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
+        && current.flushes_on_shutdown()
+        && !current.is_persistent()
+}

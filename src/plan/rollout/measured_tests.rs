@@ -1,0 +1,154 @@
+//! Holds the plan's predictions against rollouts of real Loki, and against the table of both in the docs.
+
+use std::time::Duration;
+
+use serde::Deserialize;
+
+use super::service_gaps;
+use crate::loki::query_retry::DEFAULT_TRIES;
+use crate::plan::{Plan, PlanRequest, PlanVerdict};
+use crate::sim::Scenario;
+use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome, RolloutRun};
+
+const ACCURACY_PAGE: &str = include_str!("../../../docs/accuracy.md");
+/// The streams in each push of the real runs.
+const STREAMS_PER_PUSH: usize = 20;
+
+#[derive(Deserialize)]
+struct RealRun {
+    name: String,
+    values: String,
+    edit: (String, String),
+    flush: u32,
+    wal_replay: u32,
+    overloaded: bool,
+    measured: Counts,
+}
+
+/// The duration of a rollout, and how many requests fail or are slow if 1 of each kind is sent a second.
+#[derive(Debug, Deserialize)]
+struct Counts {
+    seconds: u64,
+    pushes: u64,
+    queries: u64,
+    slow: u64,
+}
+
+fn real_runs() -> Vec<RealRun> {
+    serde_json::from_str(include_str!("../../../tests/fixtures/rollouts/runs.json")).unwrap()
+}
+
+impl RealRun {
+    fn request(&self) -> PlanRequest {
+        let path = format!("{}/tests/fixtures/rollouts/{}.yaml", env!("CARGO_MANIFEST_DIR"), self.values);
+        let old = std::fs::read_to_string(path).unwrap();
+        let new = old.replacen(&self.edit.0, &self.edit.1, 1);
+        let settings = [("flush", self.flush), ("wal_replay", self.wal_replay)];
+        let settings = settings.map(|(key, secs)| (key.to_owned(), secs.to_string())).into();
+        PlanRequest { old, new, settings, ..PlanRequest::default() }
+    }
+
+    fn predict(&self) -> Counts {
+        let mut comparison = self.request().build_comparison().unwrap();
+        comparison.simulate();
+        let run = comparison.simulation.as_ref().unwrap();
+        count_requests(&run.outcome, run.slow_queries, &service_gaps::find_gaps(&comparison))
+    }
+}
+
+fn count_requests(outcome: &RolloutOutcome, slow: Duration, gaps: &[service_gaps::ServiceGap]) -> Counts {
+    let count_failures = |kind: RequestKind| {
+        let streams = if kind == RequestKind::Pushes { STREAMS_PER_PUSH } else { 1 };
+        let in_ring = outcome.failing.iter().filter(|period| period.what == kind);
+        let in_ring = in_ring.map(|period| {
+            (period.from, period.to, 1.0 - std::iter::repeat_n(1.0 - period.share, streams).product::<f64>())
+        });
+        let before_ring = gaps.iter().flat_map(|gap| gap.periods(kind, outcome.lasts));
+        let periods: Vec<_> =
+            in_ring.chain(before_ring.map(|period| (period.from, period.to, period.share))).collect();
+        let chance_at = |time: Duration| {
+            let current = periods.iter().filter(|(from, to, _)| (*from..*to).contains(&time));
+            current.map(|(_, _, chance)| *chance).fold(0.0, f64::max)
+        };
+        let end = periods.iter().map(|(_, to, _)| to.as_secs()).max().unwrap_or(0);
+        (0..end).map(Duration::from_secs).map(chance_at).sum::<f64>().round() as u64
+    };
+    Counts {
+        seconds: outcome.lasts.as_secs(),
+        pushes: count_failures(RequestKind::Pushes),
+        queries: count_failures(RequestKind::Queries),
+        slow: slow.as_secs(),
+    }
+}
+
+fn is_close(predicted: &Counts, measured: &Counts) -> bool {
+    let pairs = [(predicted.pushes, measured.pushes), (predicted.queries, measured.queries)];
+    pairs.into_iter().all(|(a, b)| a.abs_diff(b) <= 10.max(a.max(b) / 4))
+}
+
+fn table_row(name: &str, predicted: &Counts, measured: &Counts) -> String {
+    let cell = |count: fn(&Counts) -> u64| format!("{} / {}", count(predicted), count(measured));
+    let cells = [cell(|c| c.seconds), cell(|c| c.pushes), cell(|c| c.queries), cell(|c| c.slow)];
+    format!("| {name} | {} |", cells.join(" | "))
+}
+
+#[test]
+fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
+    let mut rows = Vec::new();
+    for run in real_runs() {
+        let predicted = run.predict();
+        let name = format!("{}{}", run.name, if run.overloaded { " (overloaded)" } else { "" });
+        let row = table_row(&name, &predicted, &run.measured);
+        assert!(run.overloaded || is_close(&predicted, &run.measured), "{row}");
+        rows.push(row);
+    }
+    let table = rows.join("\n");
+    assert!(ACCURACY_PAGE.contains(&table), "docs/accuracy.md needs these rows:\n{table}");
+}
+
+#[test]
+fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
+    let scenario = r#"{"name":"t","until":"3m","options":{"settled":true,"groups":[
+        {"name":"ingester","count":2,"target":"ingester"},{"name":"distributor","count":1,"target":"distributor"},
+        {"name":"querier","count":1,"target":"querier"}]},
+        "steps":[{"at":"5s","do":{"terminate":{"pod":"ingester-1"}}},{"at":"83s","do":{"start":{"pod":"ingester-1"}}}]}"#;
+    let mut outcome = RolloutRun::new(Scenario::parse(scenario).unwrap()).run(1).unwrap();
+    let slow = outcome.apply_query_retries(DEFAULT_TRIES);
+    let predicted = count_requests(&outcome, slow, &[]);
+    let measured = Counts { seconds: 117, pushes: 80, queries: 63, slow: 14 };
+    let row = table_row("1 of 2 ingesters gone for 78 s", &predicted, &measured);
+    assert!(is_close(&predicted, &measured) && ACCURACY_PAGE.contains(&row), "{row}");
+}
+
+/// The preliminary plan of a real run, with `extra` replaced in both files.
+fn plan_of(name: &str, extra: (&str, &str)) -> Plan {
+    let request = real_runs().iter().find(|run| run.name == name).unwrap().request();
+    let [old, new] = [&request.old, &request.new].map(|text| text.replace(extra.0, extra.1));
+    PlanRequest { old, new, ..request }.preliminary_plan().unwrap()
+}
+
+#[test]
+fn a_single_distributor_or_querier_is_named_and_a_second_one_avoids_the_outage() {
+    let name = "3 without zones, new image for all pods";
+    let single = plan_of(name, ("", ""));
+    assert!(single.headline.ends_with("stops all pushes and queries for 7 seconds."), "{}", single.headline);
+    assert!(single.reason.contains("distributor") && single.reason.contains("querier"), "{}", single.reason);
+    let doubled = plan_of(name, ("{replicas: 1}", "{replicas: 2}"));
+    assert_eq!(doubled.verdict, PlanVerdict::Safe);
+    assert!(doubled.reason.contains("clients have to retry"), "{}", doubled.reason);
+}
+
+#[test]
+fn single_binaries_fail_requests_until_their_service_leaves_out_unready_pods() {
+    let name = "3 single binaries, new image";
+    let headline = plan_of(name, ("", "")).headline;
+    assert!(headline.ends_with("a third of the pushes and queries for 21 seconds."), "{headline}");
+    let fixed = plan_of(name, ("{replicas: 3}", "{replicas: 3, service: {publishNotReadyAddresses: false}}"));
+    assert_eq!(fixed.verdict, PlanVerdict::Safe);
+}
+
+#[test]
+fn only_ingesters_without_volumes_hide_their_recent_logs() {
+    let warns = |name| plan_of(name, ("", "")).reason.contains("without the logs from before a restart");
+    assert!(warns("3 in zones, slow") && !warns("6 in zones, volumes, slow"));
+}

@@ -1,0 +1,172 @@
+//! The Helm mode of `ringside plan`, with the chart in tests/fixtures/chart.
+
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+const CHART: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/chart");
+
+fn folder_with(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("helm-{name}"));
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(&folder).unwrap();
+    files.iter().for_each(|(name, text)| fs::write(folder.join(name), text).unwrap());
+    folder
+}
+
+/// Whether Helm is installed. If it isn't, says so past the test harness, which hides `eprintln!`.
+fn has_helm(test: &str) -> bool {
+    let is_installed = Command::new("helm").arg("version").output().is_ok();
+    if !is_installed {
+        let _ = writeln!(std::io::stderr(), "Skipped, because Helm is missing (make helm): {test}");
+    }
+    is_installed
+}
+
+fn plan(folder: &Path, arguments: &[&str]) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
+    command.current_dir(folder).args(["plan", "old.yaml", "new.yaml"]).args(arguments);
+    command
+}
+
+#[track_caller]
+fn assert_answer(command: &mut Command, status: i32, phrase: &str) -> String {
+    let Output { status: actual, stdout, stderr } = command.output().unwrap();
+    let text = String::from_utf8([stdout, stderr].concat()).unwrap();
+    assert!(actual.code() == Some(status) && text.contains(phrase), "{actual}: {text}");
+    text
+}
+
+fn flux_release(version: &str, rest: &str) -> String {
+    format!(
+        "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {{name: logs, namespace: ops}}\n\
+         spec: {{chart: {{spec: {{chart: loki, version: {version}}}}}, {rest}}}\n"
+    )
+}
+
+#[test]
+fn layers_apply_to_both_sides_in_their_order() {
+    if !has_helm("layers of values") {
+        return;
+    }
+    let files = [
+        ("old.yaml", "password: plantedA"),
+        ("new.yaml", "password: plantedB\nsize: 20Gi"),
+        ("large.yaml", "size: 20Gi"),
+        ("small.yaml", "size: 5Gi"),
+    ];
+    let folder = folder_with("layers", &files);
+    let text =
+        assert_answer(&mut plan(&folder, &["--chart", CHART, "--json"]), 1, "spec.volumeClaimTemplates");
+    assert!(!text.contains("planted"), "{text}");
+    assert_answer(
+        &mut plan(&folder, &["--chart", CHART, "-f", "small.yaml", "-f", "large.yaml"]),
+        0,
+        "no pod restarts",
+    );
+    assert_answer(
+        &mut plan(&folder, &["--chart", CHART, "-f", "large.yaml", "-f", "small.yaml"]),
+        1,
+        "20Gi (was 5Gi)",
+    );
+    assert_answer(&mut plan(&folder, &["--chart", CHART, "--overlay", "small.yaml"]), 0, "no pod restarts");
+}
+
+#[test]
+fn helms_refusal_is_the_answer() {
+    if !has_helm("Helm's refusal") {
+        return;
+    }
+    let folder = folder_with("refusal", &[("old.yaml", "copies: 3"), ("new.yaml", "copies: 7")]);
+    assert_answer(&mut plan(&folder, &["--chart", CHART]), 1, "copies may be at most 5");
+    assert_answer(
+        &mut plan(&folder, &["--chart", CHART, "--overlay", "new.yaml"]),
+        3,
+        "refuses the current values",
+    );
+}
+
+#[test]
+fn each_side_is_rendered_with_the_version_that_its_file_names() {
+    if !has_helm("versions of the chart") {
+        return;
+    }
+    let folder = folder_with(
+        "versions",
+        &[("old.yaml", &flux_release("1.0.0", "")), ("new.yaml", &flux_release("1.1.0", ""))],
+    );
+    for version in ["1.0.0", "1.1.0"] {
+        let mut package = Command::new("helm");
+        assert_answer(package.current_dir(&folder).args(["package", CHART, "--version", version]), 0, ".tgz");
+    }
+    assert_answer(&mut plan(&folder, &["--chart", "loki-{version}.tgz"]), 1, "-n ops --cascade=orphan logs");
+    assert_answer(
+        &mut plan(&folder, &["--chart", "loki-{version}.tgz", "--version", "1.0.0"]),
+        0,
+        "nothing changes",
+    );
+}
+
+#[test]
+fn what_the_files_leave_open_is_asked_for() {
+    let folder = folder_with(
+        "open",
+        &[("old.yaml", &flux_release("1.0.0", "")), ("new.yaml", &flux_release("1.1.0", ""))],
+    );
+    assert_answer(&mut plan(&folder, &["--chart", CHART]), 3, "--old-chart");
+    assert_answer(&mut plan(&folder, &["--helm"]), 3, "where the chart is");
+    fs::write(folder.join("new.yaml"), flux_release("1.0.0", "valuesFrom: [{kind: ConfigMap, name: more}]"))
+        .unwrap();
+    assert_answer(&mut plan(&folder, &["--chart", CHART]), 3, "ConfigMap more");
+}
+
+#[test]
+fn a_missing_helm_is_named() {
+    let folder = folder_with("missing", &[("old.yaml", "copies: 3"), ("new.yaml", "copies: 1")]);
+    assert_answer(plan(&folder, &["--chart", CHART]).env("PATH", &folder), 2, "helm isn’t on the PATH");
+}
+
+/// Puts a script called `helm` into `folder`, and returns a PATH that finds it first.
+#[cfg(unix)]
+fn path_with_fake_helm(folder: &Path, script: &str) -> String {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    // A child writes it: a file that this process has open for writing while it forks can't be run.
+    let mut write = Command::new("sh");
+    assert_answer(
+        write.current_dir(folder).args(["-c", "printf '#!/bin/sh\\n%s\\n' \"$0\" > helm", script]),
+        0,
+        "",
+    );
+    fs::set_permissions(folder.join("helm"), fs::Permissions::from_mode(0o755)).unwrap();
+    format!("{}:{}", folder.display(), std::env::var("PATH").unwrap())
+}
+
+#[test]
+#[cfg(unix)]
+fn a_hanging_helm_is_stopped() {
+    let folder = folder_with("hanging", &[("old.yaml", "copies: 3"), ("new.yaml", "copies: 1")]);
+    let path = path_with_fake_helm(&folder, "exec sleep 60");
+    assert_answer(
+        plan(&folder, &["--chart", CHART, "--helm-timeout", "200ms"]).env("PATH", path),
+        2,
+        "didn’t finish within 200ms",
+    );
+}
+
+#[test]
+#[cfg(unix)]
+fn helm_only_downloads_when_it_is_asked_for() {
+    let source = "{apiVersion: v1, kind: OCIRepository, spec: {url: 'oci://registry.example/loki', ref: {tag: 1.0.0}}}";
+    let folder = folder_with("download", &[("old.yaml", source), ("new.yaml", source)]);
+    let path = path_with_fake_helm(&folder, "echo \"$@\" > called; echo Error: no route >&2; exit 1");
+    plan(&folder, &[]).env("PATH", &path).output().unwrap();
+    assert!(!folder.join("called").exists());
+    assert_answer(
+        plan(&folder, &["--helm"]).env("PATH", &path),
+        2,
+        "can’t download oci://registry.example/loki 1.0.0: no route",
+    );
+    assert!(fs::read_to_string(folder.join("called")).unwrap().starts_with("pull --version=1.0.0 "));
+}
