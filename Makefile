@@ -3,6 +3,7 @@
 # Every version: Rust's stands in rust-toolchain.toml, every crate's in Cargo.lock, those of tools here.
 TRUNK := 0.21.14
 GECKODRIVER := 0.37.1
+HELM := 4.2.0
 # The command line of wasm-bindgen must be of the same version as the crate.
 WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
 
@@ -21,7 +22,7 @@ endif
 ifeq (,$(filter beside-%,$(MAKECMDGOALS)))
 .NOTPARALLEL:
 endif
-.PHONY: help serve page single package release trunk wasm-bindgen program quick-program site check test tests fmt lint doc test-native test-web test-e2e test-package screenshots pictures soak bench bench-web toolchain chromium firefox nginx caddy clean
+.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint doc test-native test-web test-e2e test-package screenshots pictures soak bench bench-web toolchain chromium firefox nginx caddy clean
 
 # The engine alone, and the engine with the page, for the browser.
 WASM := --locked --target wasm32-unknown-unknown --no-default-features
@@ -90,6 +91,12 @@ tool = @mkdir -p .tools/bin; if command -v micromamba >/dev/null && micromamba c
 
 .tools/trunk-$(TRUNK): | toolchain
 	$(call tool,trunk,$(TRUNK))
+
+helm: ## Install Helm for the tests of `plan --chart`, which are skipped without it
+	@test -e .tools/helm-$(HELM) || { mkdir -p .tools/bin && command -v micromamba >/dev/null && \
+		micromamba create --yes --quiet --prefix .tools/helm --override-channels --channel conda-forge \
+			kubernetes-helm=$(HELM) >/dev/null 2>&1 && ln -sf ../helm/bin/helm .tools/bin/helm && touch .tools/helm-$(HELM); } || \
+		echo 'Helm $(HELM) could not be installed from conda-forge with micromamba; without a helm on the PATH, its tests are skipped.'
 
 # Not `--locked`: its lock file asks for a webpki-roots that the registry does not have.
 .tools/wasm-bindgen-$(WASM_BINDGEN): | toolchain
