@@ -8,8 +8,8 @@ const main = element("main");
 const fields = ["old", "new", "ring"].map(element);
 const site = new URL("..", document.baseURI).href;
 
-/** Bytes of a file; larger ones are no values files. */
-const MOST = 2_000_000;
+/** Bytes of a file: the plan's limit for manifests. */
+const MOST = 32 * 1024 * 1024;
 /** Time after the last key before an answer is computed. */
 const PAUSE = 500;
 
@@ -87,7 +87,7 @@ const compute = async (plan = question(), fix = false) => {
 const EMPTY = {
   html: {
     headline: "Will anything fail if you merge?",
-    reason: "Paste the values file of your Loki cluster, and the new values. A single file is explained.",
+    reason: "Paste the current and the new manifests or values of your Loki cluster. A single file is explained.",
     "old-what": "",
     "new-what": "",
     changes: "",
@@ -156,7 +156,7 @@ main.addEventListener("paste", ({ target }) => {
 });
 const take = async (files, field) => {
   const large = files.find((file) => file.size > MOST);
-  if (large) return complain(`${field.id}: ${large.name} is larger than 2 MB, so it isn\u2019t a values file.`);
+  if (large) return complain(`${field.id}: ${large.name} is larger than 32 MiB, which is the limit for manifests.`);
   if (isExample) clear();
   for (const file of files) {
     field.value = await file.text();

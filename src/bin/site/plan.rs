@@ -45,7 +45,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     let old = FileField {
         name: "old",
         label: "Now",
-        placeholder: "Paste the values file that your cluster runs with",
+        placeholder: "Paste the manifests or values that your cluster runs with",
         text: &request.old,
         summary: Some(&plan_html.old_summary),
         changes: None,
@@ -53,7 +53,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     let new = FileField {
         name: "new",
         label: "After",
-        placeholder: "Paste the new values, or a diff",
+        placeholder: "Paste the new manifests or values, or a diff",
         text: &request.new,
         summary: Some(&plan_html.new_summary),
         changes: Some(&plan_html.changes),
