@@ -1,9 +1,11 @@
 //! Measures the "What if" questions: one simulation run each for two questions that need many runs, and one
-//! whole answer that is calculated without simulation. The results are in docs/benchmarks.md.
+//! whole answer that is calculated without simulation. The results are in docs/benchmarks.md. Also measures a
+//! plan from large manifests.
 
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]
 
 use criterion::{Criterion, criterion_group, criterion_main};
+use ringside::plan::PlanRequest;
 use ringside::whatif::WhatIfQuery;
 
 fn build_query(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {
@@ -32,5 +34,45 @@ fn bench_answers(c: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, bench_answers);
+/// Manifests of 5 MB: three ingesters, and as many dashboards and Services as it takes.
+fn large_manifests(image_tag: &str) -> String {
+    let mut text = format!(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: loki}}\ndata:\n  config.yaml: |\n    \
+         common: {{path_prefix: /var/loki}}\n    memberlist: {{join_members: [gossip]}}\n---\n\
+         apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {{name: loki}}\nspec:\n  replicas: 3\n  \
+         volumeClaimTemplates: [{{metadata: {{name: data}}}}]\n  template:\n    spec:\n      \
+         volumes: [{{name: config, configMap: {{name: loki}}}}]\n      containers:\n      \
+         - image: grafana/loki:{image_tag}\n        args: [-config.file=/etc/loki/config.yaml]\n        \
+         volumeMounts: [{{name: config, mountPath: /etc/loki}}, {{name: data, mountPath: /var/loki}}]\n"
+    );
+    let panels = "    {\"title\": \"Pushes\", \"type\": \"timeseries\"},\n".repeat(20);
+    while text.len() < 5_000_000 {
+        let metadata = format!("metadata:\n  name: o{}\n  labels:\n    version: {image_tag}", text.len());
+        text += &format!(
+            "---\napiVersion: v1\nkind: ConfigMap\n{metadata}\ndata:\n  dashboard.json: |\n{panels}---\n\
+             apiVersion: v1\nkind: Service\n{metadata}\nspec:\n  selector:\n    app: other\n  ports:\n  - port: 80\n"
+        );
+    }
+    text
+}
+
+/// The plan for two large manifests should take at most twice as long as the other two measurements together.
+fn bench_plans(c: &mut Criterion) {
+    let mut group = c.benchmark_group("Before you merge");
+    group.sample_size(10);
+    let request = |[old, new]: [String; 2]| PlanRequest { old, new, ..PlanRequest::default() };
+    let manifests = request(["3.5.0", "3.5.1"].map(large_manifests));
+    let values = request(["3.5.0", "3.5.1"].map(|tag| {
+        format!("deploymentMode: SingleBinary\nsingleBinary: {{replicas: 3}}\nloki: {{image: {{tag: {tag}}}, storage: {{type: s3}}}}")
+    }));
+    let parse = |text: &String| granit_parser::Parser::new_from_str(text).map(Result::unwrap).count();
+    group.bench_function("parse two manifests of 5 MB", |b| {
+        b.iter(|| parse(&manifests.old) + parse(&manifests.new))
+    });
+    group.bench_function("plan from values", |b| b.iter(|| values.plan().unwrap()));
+    group.bench_function("plan from two manifests of 5 MB", |b| b.iter(|| manifests.plan().unwrap()));
+    group.finish();
+}
+
+criterion_group!(benches, bench_answers, bench_plans);
 criterion_main!(benches);
