@@ -2,24 +2,26 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::doctor::config::MAX_BYTES;
-use ringside::plan::{PlanRequest, PlanVerdict};
+use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
 
 use crate::CommandOutcome;
+use crate::helm::{HelmArgs, RenderFailure};
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 
-/// Say what a change of Loki's Helm values does to the cluster, before it is merged.
+/// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
+///
+/// Values alone give an estimate. Rendered manifests, or values with --chart, show what Kubernetes gets.
 ///
 /// Exit status: 0 safe, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
-    /// The file as it is; `-` reads standard input. Alone, it is explained
+    /// The current file; `-` reads standard input. Alone, it is explained
     #[arg(value_name = "OLD")]
     old: PathBuf,
-    /// The file as it is to become, or a unified diff
+    /// The new file, or a diff
     #[arg(value_name = "NEW")]
     new: Option<PathBuf>,
     /// The cluster's /ring page, saved as JSON
@@ -28,6 +30,12 @@ pub(crate) struct PlanCommand {
     /// Change an assumption, such as wal_replay=120; repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
+    /// The findings that make the exit status 1
+    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOnArg::Any)]
+    fail_on: FailOnArg,
+    /// Let the finding with this key pass; repeatable. The answer ends with the keys
+    #[arg(long, value_name = "KEY", value_delimiter = ',')]
+    accept: Vec<String>,
     /// Print one JSON object
     #[arg(long, conflicts_with = "markdown")]
     json: bool,
@@ -37,16 +45,34 @@ pub(crate) struct PlanCommand {
     /// The address of a Ringside page, for links in the Markdown
     #[arg(long, value_name = "URL", default_value = "", requires = "markdown", hide_default_value = true)]
     address: String,
+    #[command(flatten)]
+    helm: HelmArgs,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum FailOnArg {
+    /// Only what this change makes worse
+    Worse,
+    /// Also what every restart of this cluster costs
+    Any,
 }
 
 impl PlanCommand {
+    fn gate(&self) -> Gate {
+        let fail_on = match self.fail_on {
+            FailOnArg::Worse => FailOn::Worse,
+            FailOnArg::Any => FailOn::Any,
+        };
+        Gate::new(fail_on, self.accept.clone())
+    }
+
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let new_path = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
-        let read_values = |path: &Path| input::read(path, MAX_BYTES);
+        let read_values = |path: &Path| input::read(path, MAX_MANIFEST_BYTES);
         let request = PlanRequest {
             old: if new_path.is_some() { read_values(&self.old)? } else { String::new() },
             new: read_values(new_path.unwrap_or(&self.old))?,
@@ -55,9 +81,8 @@ impl PlanCommand {
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let plan =
-            request.plan().map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))?;
-        let outcome = match plan.verdict {
+        let plan = self.review(request)?;
+        let outcome = match plan.gated_verdict() {
             PlanVerdict::Safe => CommandOutcome::Healthy,
             PlanVerdict::Worse => CommandOutcome::Unhealthy,
             PlanVerdict::Unknown => CommandOutcome::Unknown,
@@ -71,6 +96,20 @@ impl PlanCommand {
             _ => plan.to_text(),
         };
         Ok((text, outcome))
+    }
+
+    fn review(&self, mut request: PlanRequest) -> Result<PlanReview, InputError> {
+        let renders = self.helm.is_requested() && !request.needs_other_files(&self.gate());
+        if let Some(new_path) = self.new.as_deref().filter(|_| renders) {
+            request = match self.helm.render(request, [&self.old, new_path]) {
+                Ok(rendered) => rendered,
+                Err(RenderFailure::Obstacle(obstacle)) => return Ok(obstacle.review(&self.gate())),
+                Err(RenderFailure::Input(error)) => return Err(error),
+            };
+        }
+        request
+            .review(&self.gate())
+            .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
     }
 
     /// Replaces the `PlanRequest` field name (`old`, `new` or `ring`) at the start of `error` with the name

@@ -1,11 +1,13 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
+use super::side_effects::{describe_availability, describe_client_retries};
 use super::table;
 use crate::base::text::{capitalize, format_whole_percent, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
 use crate::plan::deployment::DeployedCluster;
+use crate::plan::gate::{Gate, Scope, worst_verdict};
 use crate::plan::restarts::RestartEffect;
 use crate::plan::rollout::RolloutStrategy;
 use crate::plan::{PlanVerdict, restarts};
@@ -18,32 +20,63 @@ pub(crate) fn evaluate_plan(
     if comparison.old.is_none() {
         return evaluate_single_file(comparison, concerns);
     }
-    let Some(main_concern) =
-        concerns.iter().find(|concern| concern.verdict == PlanVerdict::Worse).or(concerns.first())
-    else {
+    let Some(main_concern) = main_concern(concerns, &comparison.gate) else {
         let (headline, reason) = describe_safe_change(comparison);
         return (
             PlanVerdict::Safe,
             headline,
-            join_sentences([&*reason, &*ineffective_store_note(comparison)]),
+            join_sentences([
+                &*reason,
+                &*ineffective_store_note(comparison),
+                &*describe_client_retries(comparison),
+            ]),
         );
     };
+    judge_concerns(main_concern, concerns, &comparison.gate)
+}
+
+/// The concern for the headline: the first of those that matter most to the gate.
+pub(in crate::plan) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
+    concerns.iter().min_by_key(|concern| {
+        (
+            gate.lets_pass(concern.key, concern.scope),
+            concern.verdict != PlanVerdict::Worse,
+            concern.scope == Scope::Restart,
+        )
+    })
+}
+
+/// Returns the verdict, the headline and the reason for a change with at least one concern.
+pub(in crate::plan) fn judge_concerns(
+    main_concern: &Concern,
+    concerns: &[Concern],
+    gate: &Gate,
+) -> (PlanVerdict, String, String) {
     let prefix = match main_concern.verdict {
+        _ if gate.accepts(main_concern.key) => "Accepted",
+        _ if gate.lets_pass(main_concern.key, main_concern.scope) => "No worse than any restart",
         PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
     };
     let other_concerns = concerns.iter().filter(|other| *other != main_concern).take(2);
-    let other_sentences = other_concerns.map(|other| format!(" Also, {}.", other.summary));
-    let reason = format!("{}{}", main_concern.explanation, other_sentences.collect::<String>());
-    (main_concern.verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
+    let other_sentences =
+        other_concerns.map(|other| format!(" Also, {}.", other.summary.trim_end_matches('.')));
+    let scope_note = match main_concern.scope {
+        Scope::Restart => " Every restart of this cluster costs this, whatever the change.",
+        Scope::Change => "",
+    };
+    let reason = format!("{}{scope_note}{}", main_concern.explanation, other_sentences.collect::<String>());
+    let verdict = worst_verdict(concerns.iter().map(|concern| concern.verdict));
+    (verdict, join_headline(prefix, &main_concern.summary), reason.trim().to_owned())
 }
 
 /// Joins the two parts of a headline. The separator is a period if the summary is a whole sentence (as with
 /// configuration findings), and a colon otherwise.
 fn join_headline(prefix: &str, summary: &str) -> String {
     let summary = summary.trim_end_matches('.');
-    let is_sentence = summary.starts_with(char::is_uppercase) && !summary.starts_with("Helm")
+    let is_sentence = summary.starts_with(char::is_uppercase)
+        && !["Helm", "Kubernetes"].iter().any(|name| summary.starts_with(name))
         || summary.starts_with(char::is_numeric);
     format!("{prefix}{} {summary}.", if is_sentence { "." } else { ":" })
 }
@@ -72,6 +105,10 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
         RolloutStrategy::NoRestart if new_count < old_count => {
             ("Safe to merge: no request fails while ingesters leave.".into(), tolerance_note)
         }
+        RolloutStrategy::NoRestart if comparison.changes.is_empty() && comparison.transition.is_some() => (
+            "Safe to merge: nothing changes in the cluster.".into(),
+            "The objects differ at most in their metadata.".into(),
+        ),
         RolloutStrategy::NoRestart if comparison.changes.is_empty() => {
             ("Safe to merge: nothing changes in the cluster.".into(), "All values are the same.".into())
         }
@@ -87,10 +124,14 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
                 duration.map(|duration| format!(", and the upgrade takes {duration}")).unwrap_or_default();
             let strategy_note = match comparison.upgrade.strategy {
                 RolloutStrategy::Operator => "The rollout operator restarts one zone after the other.",
+                _ if comparison.new.sets_missing_from(comparison.current()).next().is_some() => {
+                    "The current ingesters stay and restart one at a time, and the new ones join their ring."
+                }
                 _ => "Ingesters restart one at a time, and the others have enough copies of every stream.",
             };
+            let outcome = describe_availability(comparison);
             (
-                format!("Safe to merge: no request fails{duration_clause}."),
+                format!("Safe to merge: {outcome}{duration_clause}."),
                 join_sentences([&*comparison.restart_reason(), strategy_note, &*tolerance_note]),
             )
         }
@@ -99,6 +140,9 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
 
 /// The noun for "No … restarts": `ingester` if other pods restart, and `pod` if none does.
 fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
+    if let Some(transition) = &comparison.transition {
+        return if transition.restarts_any_pod { "ingester" } else { "pod" };
+    }
     let mut effects = comparison.changes.iter().map(|change| restarts::effect_of_key(&change.key));
     if effects.any(|effect| matches!(effect, RestartEffect::Restarts(_))) { "ingester" } else { "pod" }
 }

@@ -1,19 +1,26 @@
 //! Finds the reasons not to merge a change, most important first. Each concern is based on the files, on an
 //! exact calculation, or on a simulation.
 
+pub(super) mod doubt;
+pub(super) mod guessed_version;
+pub(super) mod questions;
+pub(super) mod values_alone;
+
 use std::time::Duration;
 
+use super::PlanVerdict;
 use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
+use super::gate::Scope;
+use super::kubernetes::transition::Transition;
+use super::kubernetes::wording::HazardText;
 use super::report::format::{describe_failing_requests, describe_share};
-use super::report::table;
 use super::report::table::{LOAD_WARNING_FACTOR, describe_loss};
-use super::restarts::RestartEffect;
-use super::rollout::RolloutStrategy;
+use super::report::{side_effects, table};
+use super::rollout::{RolloutStrategy, service_gaps};
 use super::tolerance::LossImpact;
-use super::{PlanVerdict, restarts};
 use crate::base::text::{
     capitalize, format_short_list, is_or_are, join_sentences, plural_without_separators,
 };
@@ -23,11 +30,15 @@ use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, Severity, ZoneMigration, compare};
 use crate::dskit::ring::DisplayedState;
+use crate::sim::Target;
 use crate::sim::experiment::rolling_update::RequestKind;
 
 /// A reason not to merge, or a reason why the outcome is uncertain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Concern {
+    /// The name for `--accept`. Users have it in their CI jobs, so it never changes.
+    pub(super) key: &'static str,
+    pub(super) scope: Scope,
     pub(super) verdict: PlanVerdict,
     /// The clause that follows "Don't merge yet" in the headline.
     pub(super) summary: String,
@@ -41,9 +52,15 @@ pub(super) struct Concern {
 }
 
 /// Creates a concern with the verdict that the change makes the cluster worse.
-fn regression(summary: impl Into<String>, explanation: impl Into<String>) -> Concern {
+pub(super) fn regression(
+    key: &'static str,
+    summary: impl Into<String>,
+    explanation: impl Into<String>,
+) -> Concern {
     let (summary, explanation) = (summary.into(), explanation.into());
     Concern {
+        key,
+        scope: Scope::Change,
         verdict: PlanVerdict::Worse,
         summary,
         explanation,
@@ -53,12 +70,27 @@ fn regression(summary: impl Into<String>, explanation: impl Into<String>) -> Con
     }
 }
 
+/// Creates a concern about something that the input doesn't show.
+pub(super) fn open_question(
+    key: &'static str,
+    summary: impl Into<String>,
+    explanation: impl Into<String>,
+) -> Concern {
+    Concern { verdict: PlanVerdict::Unknown, ..regression(key, summary, explanation) }
+}
+
 impl Concern {
-    fn with_steps(self, steps: &[&str]) -> Self {
+    /// Marks this as a cost of every restart. It gets a key of its own, so that accepting the cost doesn't
+    /// accept a change that causes the same.
+    pub(super) fn on_every_restart(self, key: &'static str) -> Self {
+        Self { key, scope: Scope::Restart, ..self }
+    }
+
+    pub(super) fn with_steps(self, steps: &[&str]) -> Self {
         Self { steps: steps.iter().map(|step| (*step).to_owned()).collect(), ..self }
     }
 
-    fn without_simulation(self) -> Self {
+    pub(super) fn without_simulation(self) -> Self {
         Self { can_simulate: false, ..self }
     }
 }
@@ -67,9 +99,30 @@ impl Concern {
 const HEADLESS_SERVICES_SINCE: Version = Version::new(6, 34, 0);
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
-    // If the upgrade is rejected, nothing else happens to the cluster.
-    if let Some(concern) = blocking_finding(comparison) {
-        return vec![concern];
+    let mut concerns = estimate_concerns(comparison);
+    questions::apply_doubts(&mut concerns, &comparison.doubts, |key| comparison.gate.accepts(key));
+    // What wasn't read stays a question, however little is known about the rest.
+    if !concerns.iter().any(|concern| matches!(concern.key, "unread" | "template")) {
+        concerns.extend(unanalyzed_difference(comparison));
+    }
+    concerns
+}
+
+/// The concerns about the cluster as the plan understands it.
+fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
+    // If the upgrade is rejected, nothing else happens to the cluster. An accepted finding must not hide
+    // the others, though.
+    let mut found = Vec::new();
+    for concern in blocking_findings(comparison) {
+        let is_accepted = comparison.gate.accepts(concern.key);
+        found.push(concern);
+        if !is_accepted {
+            return found;
+        }
+    }
+    found.extend(manifest_hazards(comparison));
+    if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
+        return found;
     }
     let concerns = [
         immutable_field_changed(comparison),
@@ -79,43 +132,62 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         unsafe_migration_step(comparison),
         stale_entries_left(comparison),
         unflushed_logs_lost(comparison),
+        flush_cut_short(comparison),
+        zones_mixed(comparison),
         tolerance_reduced(comparison),
         heartbeat_timeout_too_short(comparison),
         requests_interrupted(comparison),
+        pods_unreachable(comparison),
         mixed_settings_fail(comparison),
         ring_mismatch(comparison),
         templated_values(comparison).or_else(|| unanalyzed_difference(comparison)),
         load_increased(comparison),
     ];
-    concerns.into_iter().flatten().collect()
+    found.extend(concerns.into_iter().flatten());
+    found
 }
 
-/// A configuration finding that the change introduces, and that stops Helm or Loki or makes every request
+/// What Kubernetes' rules say about two sets of manifests.
+fn manifest_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Concern> {
+    let to_concern = |hazard: HazardText| Concern {
+        scope: if hazard.is_cost_of_restart { Scope::Restart } else { Scope::Change },
+        verdict: hazard.verdict,
+        steps: hazard.steps,
+        // A user who accepts a hazard deals with it, and then the rollout happens.
+        can_simulate: !hazard.hides_rollout || comparison.gate.accepts(hazard.key),
+        ..regression(hazard.key, hazard.summary, hazard.explanation)
+    };
+    comparison.transition.iter().flat_map(Transition::describe_hazards).map(to_concern)
+}
+
+/// The configuration findings that the change introduces, and that stop Helm or Loki or make every request
 /// fail.
-fn blocking_finding(comparison: &ClusterComparison) -> Option<Concern> {
+fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
     let blocking_findings = |cluster: &DeployedCluster| {
         let findings =
             cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act).cloned();
         findings.into_iter().collect::<Vec<ConfigFinding>>()
     };
     let existing_findings = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
-    let finding = blocking_findings(&comparison.new)
+    let to_concern = |finding: ConfigFinding| {
+        let explanation = finding.why.split_inclusive(". ").next().unwrap_or_default().trim();
+        regression(finding.rule, finding.what, format!("{explanation} {}", finding.advice))
+            .without_simulation()
+    };
+    blocking_findings(&comparison.new)
         .into_iter()
-        .find(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))?;
-    let explanation = finding.why.split_inclusive(". ").next().unwrap_or_default().trim();
-    Some(regression(finding.what, format!("{explanation} {}", finding.advice)).without_simulation())
+        .filter(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))
+        .map(to_concern)
+        .collect()
 }
 
 /// A change to a StatefulSet field that Kubernetes treats as immutable.
 fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    if comparison.upgrade.strategy == RolloutStrategy::Replaced {
+    if comparison.upgrade.strategy == RolloutStrategy::Replaced || comparison.transition.is_some() {
         return None;
     }
-    let component = new.ingester_component();
-    let is_persistent = [old, new].iter().any(|cluster| cluster.is_persistent());
-    let is_rejected = |key: &str| restarts::effect_of_key(key) == RestartEffect::Rejected(component);
-    let change = comparison.changes.iter().find(|change| is_persistent && is_rejected(&change.key));
+    let change = comparison.refused_volume_change();
     let chart_version = |cluster: &DeployedCluster| Version::parse(&cluster.rollout_settings()?.release);
     let adds_headless_services = new.has_stateful_set_per_zone()
         && chart_version(old)
@@ -131,9 +203,16 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         new.stateful_sets().map(|set| safe_name_or(&set.name, "STATEFULSET")).collect::<Vec<_>>().join(" ");
     let delete_step =
         format!("Run kubectl delete statefulset --cascade=orphan {set_names}: the pods keep running.");
-    let concern =
-        regression(summary, format!("Kubernetes refuses to change {field} of a StatefulSet that exists."));
-    let merge_step = "Merge. The new StatefulSets take over the pods and update them.";
+    let concern = regression(
+        "refused",
+        summary,
+        format!("Kubernetes refuses to change {field} of a StatefulSet that exists."),
+    );
+    let merge_step = if new.is_persistent() && !old.is_persistent() {
+        "Merge. Kubernetes never updates a pod that lacks its volume, so delete the pods one at a time, each when all ingesters are Ready."
+    } else {
+        "Merge. The new StatefulSets take over the pods and update them."
+    };
     Some(if comparison.loses_volumes() {
         concern.with_steps(&[&delete_step, FLUSH_STEP, merge_step])
     } else {
@@ -155,7 +234,7 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
     }
     let (names, verb) = (format_short_list(&inactive_ids, 3), is_or_are(inactive_ids.len()));
     Some(
-        regression(
+        regression("not-active", 
             format!("{names} {verb} not ACTIVE in the ring"),
             "An ingester that restarts becomes Ready only when all others in the ring are healthy, so the upgrade would \
              get stuck.",
@@ -168,6 +247,10 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
 /// Changed settings that keep old and new pods from seeing each other.
 fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
+    // The only pod stops before its successor starts.
+    if new.ingester_component() == "singleBinary" && comparison.upgrade.ingester_counts == (1, 1) {
+        return None;
+    }
     let findings = compare(&[("old", &old.report), ("new", &new.report)]);
     let rules = ["FILES-STORE", "FILES-LABEL", "FILES-TLS", "FILES-HEARTBEAT"];
     let finding = findings.into_iter().find(|finding| rules.contains(&finding.rule))?;
@@ -189,7 +272,7 @@ fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
         ],
         _ => &[],
     };
-    Some(regression(summary, explanation).with_steps(steps).without_simulation())
+    Some(regression("split", summary, explanation).with_steps(steps).without_simulation())
 }
 
 /// New StatefulSets replace the existing ones.
@@ -210,17 +293,91 @@ fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
     } else {
         " Logs that are not in object storage yet are missing afterwards, because old ingesters don’t flush them."
     };
+    let replacement = if old.has_same_stateful_sets(new) {
+        format!(
+            "{} is deleted, and made again in another namespace or as another kind, with other volumes.",
+            names(old)
+        )
+    } else {
+        format!("Helm makes {} and deletes {}.", names(new), names(old))
+    };
     let explanation = format!(
-        "Helm makes {} and deletes {}. Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}",
-        names(new),
-        names(old)
+        "{replacement} Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}"
     );
     let adds_zones = new.has_stateful_set_per_zone()
         && new.ingester_component() == "ingester"
         && old.ingester_component() == "ingester";
-    let steps: &[&str] =
-        if adds_zones && !old.has_stateful_set_per_zone() { &ZONE_MIGRATION_STEPS } else { &[] };
-    Some(regression("this replaces all ingesters at the same time", explanation).with_steps(steps))
+    let steps: &[&str] = match (old.ingester_component(), new.ingester_component()) {
+        ("write", "singleBinary") => &TO_MONOLITHIC_STEPS,
+        ("write", "ingester") => &TO_DISTRIBUTED_STEPS,
+        _ if adds_zones && !old.has_stateful_set_per_zone() => &ZONE_MIGRATION_STEPS,
+        _ => &[],
+    };
+    Some(
+        regression("replaced", "this replaces all ingesters at the same time", explanation).with_steps(steps),
+    )
+}
+
+const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart.";
+const DRAIN_WRITE_STEP: &str = "When /ring shows all ingesters as ACTIVE, lower write.replicas by 1 at a time. Keep the last pod as long as clients or the gateway send pushes to it.";
+
+/// The stages of Loki's guide `ssd-to-ha-monolithic`.
+const TO_MONOLITHIC_STEPS: [&str; 4] = [
+    FLUSH_ON_SHUTDOWN_STEP,
+    "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.",
+    DRAIN_WRITE_STEP,
+    "Merge this change.",
+];
+
+/// The stages of Loki's guide `ssd-to-distributed`.
+const TO_DISTRIBUTED_STEPS: [&str; 4] = [
+    FLUSH_ON_SHUTDOWN_STEP,
+    "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.",
+    DRAIN_WRITE_STEP,
+    "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.",
+];
+
+/// Ingesters with and without zones in one ring, outside the chart's own migration to zones.
+fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
+    let is_mixed = |cluster: &DeployedCluster| {
+        cluster.has_stateful_set_per_zone()
+            && cluster.stateful_sets().any(|set| set.target != Target::Ingester)
+    };
+    let touches_ingesters = comparison.upgrade.strategy != RolloutStrategy::NoRestart
+        || comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1;
+    (touches_ingesters && (is_mixed(&comparison.new) || is_mixed(comparison.current()))).then(|| {
+        open_question(
+            "mixed-zones",
+            "ingesters with and without zones share one ring",
+            "Distributors then disagree about where copies go. Loki’s guide turns zones off for this migration \
+             (ingester.zoneAwareReplication.enabled: false).",
+        )
+        .without_simulation()
+    })
+}
+
+/// Ingesters whose only copy of their logs goes with them are killed before they have flushed.
+fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern> {
+    let current = comparison.current();
+    let grace =
+        comparison.upgrade.leaving_grace.unwrap_or(current.options.deployment.termination_grace_period).0;
+    let flush = Duration::from_secs(comparison.settings.count("flush")? as u64);
+    let restarts =
+        matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+    let stops_for_good = restarts && comparison.loses_wal() || !comparison.removed_members.is_empty();
+    if !(current.flushes_on_shutdown() && flush > grace && stops_for_good) {
+        return None;
+    }
+    let [grace, flush] = [grace, flush].map(|duration| DurationStyle::Words.format(duration));
+    let concern = regression(
+        "flush-cut-short",
+        format!("ingesters are killed after {grace}, before they have flushed their logs"),
+        format!(
+            "A flush takes {flush}, and no volume brings the rest back. Raise terminationGracePeriodSeconds first."
+        ),
+    );
+    let is_usual = comparison.removed_members.is_empty() && !current.is_persistent();
+    Some(if is_usual { concern.on_every_restart("restart-cuts-flush") } else { concern })
 }
 
 /// The steps for migrating to zone-aware ingesters without an outage.
@@ -242,10 +399,8 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
         Some(ZoneMigration { pushes: false, queries: true, .. }) => None,
         Some(migration) => Some(1 + u8::from(migration.pushes) + u8::from(migration.queries)),
     };
-    let unknown_concern = |summary: &str, explanation: &str| Concern {
-        verdict: PlanVerdict::Unknown,
-        ..regression(summary, explanation)
-    };
+    let unknown_concern =
+        |summary: &str, explanation: &str| open_question("zone-step-unknown", summary, explanation);
     match (migration_stage(old), migration_stage(new)) {
         (Some(1), Some(2)) => {
             let are_all_active = |ring_response: &RingPage| {
@@ -273,7 +428,7 @@ fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
             "The files don’t show which ingesters have the recent logs. Take back one step at a time.",
         )),
         (from, _) => Some(
-            regression(
+            regression("zone-step-skipped", 
                 "this skips a step of the move to zones",
                 "Pushes can fail, and queries can miss recent logs, until copies are spread over the zones.",
             )
@@ -297,7 +452,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         count => ("the removed ingesters stop", format!("their {count} entries")),
     };
     Some(
-        regression(
+        regression("stale-entries", 
             format!("{subject} {} until you forget {entries_text}", describe_failing_requests(loss)),
             "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
         )
@@ -338,10 +493,15 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
         if explanation.is_empty() { explanation } else { format!("The reason is {explanation}.") };
     Some(match describe_loss(loss) {
         Some(_) => regression(
+            "less-tolerance",
             format!("afterwards, losing 1 {unit} stops {}", describe_failing_requests(loss)),
             explanation,
         ),
-        None => regression(format!("afterwards, you may lose 1 {unit} instead of a whole zone"), explanation),
+        None => regression(
+            "less-tolerance",
+            format!("afterwards, you may lose 1 {unit} instead of a whole zone"),
+            explanation,
+        ),
     })
 }
 
@@ -373,7 +533,9 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let (summary, extra_note) = describe_interruption(comparison, query_failures, stream_failures);
     let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let removed_set = comparison.current().sets_missing_from(new).find(|set| set.count > 1);
     let cause = match comparison.upgrade.strategy {
+        _ if removed_set.is_some() => "All ingesters that go away stop at the same time.",
         RolloutStrategy::NoRestart if new_count < old_count => {
             "All ingesters that go away stop at the same time."
         }
@@ -389,7 +551,22 @@ fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     // A single ingester can't be restarted without an outage.
     let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
     let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
-    Some(Concern { is_unavoidable, ..regression(format!("{upgrade_phrase} stops {summary}"), explanation) })
+    let concern = Concern {
+        is_unavoidable,
+        steps: removed_set.map_or_else(Vec::new, |set| {
+            let name = safe_name_or(&set.name, "the old ingesters");
+            vec![
+                format!("Scale {name} down by 1 pod at a time, each when the one before has left the ring. Keep the last pod as long as pushes are sent to it."),
+                "Merge.".into(),
+            ]
+        }),
+        ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
+    };
+    Some(if comparison.fails_like_any_restart() {
+        concern.on_every_restart("restart-outage")
+    } else {
+        concern
+    })
 }
 
 /// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing
@@ -463,12 +640,28 @@ fn describe_interruption(
     }
 }
 
+/// Requests that fail before they reach the ring, because the pod that they need is restarting.
+pub(super) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern> {
+    let gaps = service_gaps::find_gaps(comparison);
+    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+    let summary =
+        format!("{upgrade_phrase} stops {}", side_effects::describe_gaps(&gaps, DurationStyle::Words)?);
+    let concern =
+        Concern { is_unavoidable: true, ..regression("pod-gap", summary, side_effects::explain_gaps(&gaps)) };
+    Some(if gaps.iter().all(|gap| gap.is_usual) {
+        concern.on_every_restart("restart-pod-gap")
+    } else {
+        concern
+    })
+}
+
 /// Requests that fail only while some pods still have the old settings.
 fn mixed_settings_fail(comparison: &ClusterComparison) -> Option<Concern> {
     let loss = table::initial_loss_impact(comparison)?;
     Some(Concern {
         is_unavoidable: true,
         ..regression(
+            "mixed-settings",
             format!("{} may fail at the start of this upgrade", describe_failing_requests(loss)),
             "Until all distributors and queriers have restarted, some still use the old settings.",
         )
@@ -493,6 +686,7 @@ fn rollout_stuck(comparison: &ClusterComparison) -> Option<Concern> {
     let run = comparison.simulation.as_ref().filter(|run| !run.outcome.finished)?;
     let duration = DurationStyle::Words.format(run.outcome.lasts);
     Some(regression(
+        "stuck",
         format!("this upgrade is not done after {duration}"),
         "An ingester becomes Ready only when all others in the ring are healthy, and here one stays away.",
     ))
@@ -512,7 +706,12 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
         let volumes_sentence =
             "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
-        return Some(regression(summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]));
+        let concern = regression("lost-logs", summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]);
+        return Some(if comparison.current().is_persistent() {
+            concern
+        } else {
+            concern.on_every_restart("restart-loses-logs")
+        });
     }
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
     if comparison.current().flushes_on_shutdown()
@@ -532,7 +731,8 @@ fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     let flush_step = format!("POST /ingester/prepare_shutdown to {names}: {flush_effect}.");
     let summary = format!("afterwards, recent logs of {} are missing", describe_share(lost_share, "streams"));
     let explanation = format!("{names} {explanation}, and no other ingester has a copy of these.");
-    (lost_share > 0.0).then(|| regression(summary, explanation).with_steps(&[&flush_step, "Merge."]))
+    (lost_share > 0.0)
+        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, "Merge."]))
 }
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.
@@ -547,6 +747,7 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
     let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
     let changed_key = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
     Some(regression(
+        "short-timeout",
         format!(
             "an ingester that hangs for more than {} can count as dead",
             DurationStyle::Words.format(max_tolerated_pause)
@@ -571,14 +772,14 @@ fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
             plural_without_separators(ring_ingester_count, "ingester"),
             current.ingester_count()
         ),
-        ..regression("", "Give the ring page of the cluster that runs with the old file.")
+        ..regression("ring-mismatch", "", "Give the ring page of the cluster that runs with the old file.")
     })
 }
 
 /// Relevant values that are unknown because they come from a template.
 fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let keys = comparison.templated_keys();
-    let key = keys.first()?;
+    let key = keys.first().filter(|_| comparison.transition.is_none())?;
     let is_changed = comparison
         .old
         .as_ref()
@@ -586,17 +787,22 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| Concern {
         verdict: PlanVerdict::Unknown,
         summary: format!("a template decides {key}"),
-        ..regression("", "Give the values as Helm gets them, with all variables replaced.")
+        ..regression("template", "", "Give the values as Helm gets them, with all variables replaced.")
     })
 }
 
 /// A difference between the files that the plan can't analyze.
 fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let difference = comparison.unanalyzed_change.as_ref()?;
-    let explanation = "That change may affect the ingesters. Check it yourself, or compare the values that Helm gets, as two plain YAML files.";
+    let explanation = "That change may affect the ingesters.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
-        ..regression(format!("the files differ in {difference}, which the plan doesn’t read"), explanation)
+        steps: vec![questions::WITH_MANIFESTS.to_owned()],
+        ..regression(
+            "unread",
+            format!("the files differ in {difference}, which the plan doesn’t read"),
+            explanation,
+        )
     })
 }
 
@@ -612,6 +818,10 @@ fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
             share_after / share_before
         ),
         steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
-        ..regression("", "The files don’t say whether it has the memory and the processors for them.")
+        ..regression(
+            "more-load",
+            "",
+            "The files don’t say whether it has the memory and the processors for them.",
+        )
     })
 }
