@@ -103,6 +103,10 @@ impl Figure {
     /// Starts or pauses playback.
     pub fn set_playing(&mut self, playing: bool) {
         self.simulator.clock.playing = playing;
+        // Pausing stops all motion, so the walk’s arrow arrives at once.
+        if !playing {
+            self.diagram.stream_handle.interaction.elapsed = None;
+        }
     }
 
     /// Sets the playback speed to a number from 0.01 to 1000. Other values are ignored.

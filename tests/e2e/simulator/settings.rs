@@ -96,6 +96,9 @@ fn settings_are_searchable_and_shown_as_loki_yaml() {
     page.fill("[data-testid=settings-search]", " ");
     page.wait_for_text(&field_selector("replication_factor"), "Replication factor");
     set_field(&page, "lifecycler.num_tokens", "64");
+    // The notice about the change floats over the bottom of the panel.
+    page.wait_for_text("[data-testid=waiting]", "64");
+    page.eval("document.querySelector('[data-testid=fold-Yaml]').scrollIntoView({ block: 'start' })", &[]);
     page.click("[data-testid=fold-Yaml]");
     page.wait_for_text("[data-testid=yaml]", "num_tokens: 64  # default: 128");
 }
