@@ -1,6 +1,6 @@
 //! A fake Loki that records its requests, and a raw HTTP client that sends exactly the given headers.
 
-use std::io::{Read as _, Write as _};
+use std::io::{ErrorKind, Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
 use std::sync::{Arc, Mutex, mpsc};
 use std::thread;
@@ -105,7 +105,10 @@ pub(crate) fn send_request(address: &str, request_line: &str, headers: &[(&str, 
     }
     stream.write_all(format!("{text}\r\n").as_bytes()).unwrap();
     let mut response_bytes = Vec::new();
-    stream.read_to_end(&mut response_bytes).unwrap();
+    // A proxy that refuses a body closes without reading it, which may reset the connection after the response.
+    if let Err(error) = stream.read_to_end(&mut response_bytes) {
+        assert_eq!(error.kind(), ErrorKind::ConnectionReset, "{request_line}");
+    }
     let response_text = String::from_utf8(response_bytes).unwrap();
     let (head, body) =
         response_text.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{request_line}: {response_text:?}"));
