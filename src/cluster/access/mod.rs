@@ -2,5 +2,6 @@
 
 pub mod address;
 pub mod cors;
+pub mod discovery;
 pub mod failure;
 pub mod origin;
