@@ -87,7 +87,7 @@ impl ConfigCommand {
                     // The only input is an endpoint response, so diagnose it as `ringside check` would
                     // instead of failing.
                     if is_page && self.paths.len() == 1 && !self.json {
-                        return super::check::report_for_page(&name, &text);
+                        return super::report::report_for_page(&name, &text);
                     }
                     let error = InputError::unusable(name, error);
                     errors.push(input::wrong_command_or(path, &text, Ok(InputKind::Config), error));

@@ -159,7 +159,7 @@ fn analyze_file(
             let text = file.read_text().map_err(read_error)?;
             match other {
                 InputKind::Page if allow_other_kinds => {
-                    return super::check::report_for_page(&path, &text).map(Some);
+                    return super::report::report_for_page(&path, &text).map(Some);
                 }
                 InputKind::Config if allow_other_kinds => {
                     // It may hold the cause of what the logs show.

@@ -5,4 +5,5 @@ pub(crate) mod config;
 pub(crate) mod decode;
 mod metrics;
 pub(crate) mod owner;
+mod report;
 pub(crate) mod ring;

@@ -24,7 +24,7 @@ use ringside::dskit::ring::Ring;
 use ringside::loki::tally::{InstanceStats, RingStats};
 use serde_json::{Value, json};
 
-use super::check;
+use super::report;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingSettingsArgs};
 use crate::terminal::format_table;
@@ -93,7 +93,7 @@ impl RingCommand {
             // `/metrics` lists no instances, so a single metrics file gets the output of `check` instead.
             if let (ProcessPages { metrics: Some(_), .. }, [_], false) = (&pages, &self.inputs[..], self.json)
             {
-                return check::report_for_page(&name, &text);
+                return report::report_for_page(&name, &text);
             }
             inputs.add_page(&name, &text).map_err(|error| InputError::unusable(name, error))?;
         }
@@ -107,7 +107,7 @@ impl RingCommand {
             (PartitionsCopy::from_sources(&sources, &copies), members::memberlist_pages(&sources));
         let diagnosis = inputs.diagnose_with(&assumptions, input::system_now()).situation;
         let text = if self.json {
-            let mut output = check::diagnosis_json(&diagnosis);
+            let mut output = report::diagnosis_json(&diagnosis);
             output["pages"] = copies.iter().map(RingCopy::to_json).collect();
             output["partitions"] = partitions.iter().map(PartitionsCopy::to_json).collect();
             output["memberlists"] = memberlists.iter().map(members::to_json).collect();
@@ -119,9 +119,9 @@ impl RingCommand {
                 memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
             let extra_tables =
                 partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
-            format!("{}{}{extra_tables}", check::format_diagnosis(&diagnosis), format_tables(&copies))
+            format!("{}{}{extra_tables}", report::format_diagnosis(&diagnosis), format_tables(&copies))
         };
-        Ok((text, check::to_outcome(&diagnosis)))
+        Ok((text, report::to_outcome(&diagnosis)))
     }
 }
 
