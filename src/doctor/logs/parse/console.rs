@@ -44,8 +44,10 @@ pub(crate) fn otel_to_json(text: &str) -> Option<String> {
     let has_time = text.starts_with(|c: char| c.is_ascii_digit());
     let (time, rest) = if has_time { split_first_word(text)? } else { ("", text) };
     let (level, rest) = split_first_word(rest)?;
-    let is_level = matches!(level, "debug" | "info" | "warn" | "error" | "dpanic" | "panic" | "fatal");
-    let (caller, rest) = split_first_word(rest).filter(|_| is_level)?;
+    if !matches!(level, "debug" | "info" | "warn" | "error" | "dpanic" | "panic" | "fatal") {
+        return None;
+    }
+    let (caller, rest) = split_first_word(rest)?;
     if !caller.contains(".go:") {
         return None;
     }
@@ -62,7 +64,7 @@ pub(crate) fn otel_to_json(text: &str) -> Option<String> {
 }
 
 fn split_first_word(text: &str) -> Option<(&str, &str)> {
-    let (word, rest) = text.split_once(['\t', ' '])?;
+    let (word, rest) = text.split_at(memchr::memchr2(b'\t', b' ', text.as_bytes())?);
     Some((word, rest.trim_start()))
 }
 

@@ -160,7 +160,10 @@ fn parse_logfmt(line: &str) -> (Vec<FieldPair<'_>>, bool) {
     let (mut pairs, mut rest) = (Vec::new(), line);
     while pairs.len() < MAX_FIELDS {
         rest = rest.trim_start();
-        let Some(end) = rest.find(|c: char| c == '=' || c.is_whitespace()) else { break };
+        let end = word_len(rest, b'=');
+        if end == rest.len() {
+            break;
+        }
         let key = &rest[..end];
         let Some(value) = rest[end..].strip_prefix('=') else {
             rest = &rest[end..];
@@ -174,12 +177,25 @@ fn parse_logfmt(line: &str) -> (Vec<FieldPair<'_>>, bool) {
             }
             rest = &quoted[length..];
         } else {
-            let end = value.find(char::is_whitespace).unwrap_or(value.len());
+            let end = word_len(value, b' ');
             pairs.push((key.into(), value[..end].into()));
             rest = &value[end..];
         }
     }
     (pairs, false)
+}
+
+/// Returns the length of the text before the first whitespace or `delimiter`. Most of a log passes through
+/// here, so printable ASCII is skipped without decoding it.
+fn word_len(text: &str, delimiter: u8) -> usize {
+    let bytes = text.as_bytes();
+    let mut ascii_len = 0;
+    while ascii_len < bytes.len() && matches!(bytes[ascii_len], b'!'..=b'~') && bytes[ascii_len] != delimiter
+    {
+        ascii_len += 1;
+    }
+    let rest = &text[ascii_len..];
+    ascii_len + rest.find(|c: char| c == char::from(delimiter) || c.is_whitespace()).unwrap_or(rest.len())
 }
 
 /// Parses the text after an opening quote. Returns the unescaped value, the number of bytes consumed
@@ -259,6 +275,12 @@ mod tests {
         assert!(LogFields::parse("level=warn ts=2026-11-22T10:15:37Z caller=a.go:1").is_incomplete);
         assert!(!LogFields::parse("level=warn msg=x err=\"whole\"").is_incomplete);
         assert!(!LogFields::parse("level=error err=\"whole\"").is_incomplete);
+    }
+
+    #[test]
+    fn any_whitespace_ends_a_field_and_other_characters_do_not() {
+        let fields = LogFields::parse("level=warn\u{a0}größe=1µs\tmsg=a=b");
+        assert_eq!((fields.level, fields.get("größe"), &*fields.msg), (Level::Warn, Some("1µs"), "a=b"));
     }
 
     #[test]
