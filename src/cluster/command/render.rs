@@ -99,8 +99,12 @@ impl Renderer<'_> {
                 self.resolve(&format!("SERVICE.{}.svc.cluster.local", self.namespace_or_word()), "NAME")
             }
             Action::ResolveAnyName => self.resolve("kubernetes.default.svc.cluster.local", "example.com"),
-            Action::ConnectFromPod => self.in_pod_network(&self.connect()).or_else(|| Some(self.connect())),
-            Action::Connect => Some(self.connect()),
+            // Busybox's nc has `-z` only in some builds, and is silent if the port is closed.
+            Action::ConnectFromPod if matches!(self.cli, Cli::Kubernetes(_) | Cli::Containers(_)) => {
+                let script = format!("nc -w 5 {} -e true && echo open || echo failed", self.host_and_port());
+                self.in_pod_network(&format!("sh -c {}", quote(&script)))
+            }
+            Action::Connect | Action::ConnectFromPod => Some(format!("nc -vz {}", self.host_and_port())),
 
             action => match self.cli {
                 Cli::Kubernetes(cli) => self.inspect_kubernetes(cli),
@@ -321,12 +325,12 @@ impl Renderer<'_> {
         self.in_pod_network(&format!("nslookup {name}"))
     }
 
-    fn connect(&self) -> String {
+    fn host_and_port(&self) -> String {
         // nc takes an IPv6 address without brackets.
         let host = self.command.address.as_deref().map_or("HOST", |host| host.trim_matches(['[', ']']));
         let host = if host.is_empty() || host.starts_with('-') { "HOST" } else { host };
         let port = self.command.port.map_or_else(|| "PORT".to_owned(), |port| port.to_string());
-        format!("nc -vz {} {port}", quote(host))
+        format!("{} {port}", quote(host))
     }
 
     const fn uses_proxy(&self) -> bool {
