@@ -97,6 +97,7 @@ pub(crate) struct ClusterSession {
     /// The last ID that was assigned. Sources and files share one sequence.
     last_id: StoredValue<u32>,
 
+    /// In the order of their IDs.
     pub(super) tracked_sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
     /// The pods in the pasted lists. It is reset when a source is removed, because that may be one of them.
     pub(super) pod_census: RwSignal<PodCensus>,
@@ -207,7 +208,7 @@ impl ClusterSession {
     /// Changes a source. The UI only updates after [`Self::notify_sources`].
     pub(super) fn update_source<T>(self, id: u32, modify: impl FnOnce(&mut TrackedSource) -> T) -> Option<T> {
         self.tracked_sources
-            .update_untracked(|sources| sources.iter_mut().find(|tracked| tracked.id == id).map(modify))
+            .update_untracked(|sources| index_of(sources, id).map(|index| modify(&mut sources[index])))
     }
 
     /// Notifies the UI of changes made with `update_source` or `add_source`.
@@ -216,7 +217,7 @@ impl ClusterSession {
     }
 
     pub(super) fn with_source<T>(self, id: u32, read: impl FnOnce(&TrackedSource) -> T) -> Option<T> {
-        self.tracked_sources.with(|sources| sources.iter().find(|tracked| tracked.id == id).map(read))
+        self.tracked_sources.with(|sources| index_of(sources, id).map(|index| read(&sources[index])))
     }
 
     pub(super) fn with_file<T>(self, id: u32, read: impl FnOnce(&InputFile) -> T) -> Option<T> {
@@ -296,6 +297,10 @@ impl ClusterSession {
         self.tracked_sources.with(|sources| flags.extend(sources.iter().map(|tracked| tracked.is_example)));
         flags
     }
+}
+
+fn index_of(sources: &[TrackedSource], id: u32) -> Option<usize> {
+    sources.binary_search_by_key(&id, |tracked| tracked.id).ok()
 }
 
 fn parsed_configs(files: &[InputFile]) -> Vec<NamedConfigReport> {

@@ -233,7 +233,8 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
     let is_same_process = |existing: &&mut ProcessEvidence| {
         new.host.is_some() && existing.host == new.host && existing.pages().is_some()
     };
-    match processes.iter_mut().find(is_same_process).filter(|_| is_additional_ring) {
+    // Every listed pod is a source too, so the processes aren't searched without need.
+    match is_additional_ring.then(|| processes.iter_mut().find(is_same_process)).flatten() {
         None => processes.push(new),
         Some(existing) => {
             existing.over_time.append(&mut new.over_time);

@@ -24,6 +24,10 @@ use crate::web::page::listen_on_window;
 /// Must match the stylesheet.
 const MAX_COLLAPSED_CHIPS: usize = 6;
 
+/// The collapsed list holds at most this many processes. A pod list may have thousands, and the time to update
+/// chips grows with the square of their number, because all of them track one signal.
+const MAX_RENDERED_PROCESSES: usize = 100;
+
 /// Closes the open card when something else is clicked, or with Escape. Cards share a `name`, so at most one
 /// is open.
 pub(crate) fn auto_close_cards() {
@@ -72,9 +76,19 @@ pub(crate) fn InputList() -> impl IntoView {
         move || processes.with(|entries| entries.iter().filter(|(_, is_secondary)| *is_secondary).count());
     let is_collapsible =
         Memo::new(move |_| chip_count.get() > MAX_COLLAPSED_CHIPS + 1 || secondary_count() > 1);
+    let rendered_processes = Memo::new(move |_| {
+        let mut entries = processes.get();
+        if is_collapsed.get() && entries.len() > MAX_RENDERED_PROCESSES {
+            let has_problem = |id| session.with_source(id, |tracked| SourceStatus::of(tracked).is_problem());
+            let others = entries.split_off(MAX_COLLAPSED_CHIPS);
+            entries.extend(others.into_iter().filter(|(id, _)| has_problem(*id) == Some(true)));
+            entries.truncate(MAX_RENDERED_PROCESSES);
+        }
+        entries
+    });
     view! {
         <ul class="chips" class:folded=move || is_collapsed.get() && is_collapsible.get() id="sources" aria-label="Inputs">
-            <For each=move || processes.get() key=|entry| *entry
+            <For each=move || rendered_processes.get() key=|entry| *entry
                 children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
             <For each=move || files.get() key=|id| *id children=|id| view! { <FileChip id /> } />
             <Show when=move || is_collapsible.get()>
@@ -214,11 +228,15 @@ impl SourceStatus {
         }
     }
 
+    const fn is_problem(&self) -> bool {
+        matches!(self, Self::Silent { .. } | Self::Unreadable { .. })
+    }
+
     fn class(&self) -> &'static str {
         match self {
-            Self::Silent { .. } | Self::Unreadable { .. } => "bad",
+            _ if self.is_problem() => "bad",
             Self::Paused => "warn",
-            Self::Given | Self::Recorded | Self::Asking | Self::Responding => "",
+            _ => "",
         }
     }
 

@@ -1,5 +1,7 @@
 //! Adds pasted endpoint responses (pages) and recordings, and works out which process each page is from.
 
+use std::collections::BTreeMap;
+
 use leptos::prelude::*;
 
 use crate::base::text::capitalize;
@@ -17,6 +19,13 @@ use crate::doctor::rings::{ProcessEvidence, Readiness};
 use crate::web::browser;
 use crate::web::doctor::session::{ClusterSession, TrackedSource};
 use crate::web::fetch::UserHeaders;
+
+/// The IDs of sources. A pod list may have thousands of pods, which would take too long to search for.
+#[derive(Default)]
+struct SourceIndex {
+    by_name: BTreeMap<String, u32>,
+    by_host: BTreeMap<String, u32>,
+}
 
 impl ClusterSession {
     /// Adds the pages in a text, or a recording. The error says what is wrong with the text.
@@ -37,12 +46,14 @@ impl ClusterSession {
         // A page without a ring is accepted if there are other sources, because users often save all pages of
         // a process.
         if !processes.is_empty() || found_page && !self.tracked_sources.with_untracked(Vec::is_empty) {
+            // The processes of one text are merged already, so its pods can only match earlier sources.
+            let index = self.index_sources();
             for ProcessEvidence { name, host, answer: response, readiness, .. } in processes {
                 let origin =
                     host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
                 match response {
                     Ok(ProcessPages { pod: Some(pod), .. }) => {
-                        self.add_listed_pod(&name, &origin.unwrap_or_default(), pod);
+                        self.add_listed_pod(&index, &name, &origin.unwrap_or_default(), pod);
                     }
                     Ok(mut pages) => {
                         pages.origin = pages.origin.or(origin);
@@ -51,6 +62,7 @@ impl ClusterSession {
                     Err(reason) => self.add_error_response(&name, &origin.unwrap_or_default(), &reason),
                 }
             }
+            self.notify_sources();
             self.pod_census.update(|census| census.add(text));
             return Ok(());
         }
@@ -71,16 +83,27 @@ impl ClusterSession {
         self.notify_sources();
     }
 
+    fn index_sources(self) -> SourceIndex {
+        let mut index = SourceIndex::default();
+        self.tracked_sources.with_untracked(|sources| {
+            for TrackedSource { id, source, .. } in sources {
+                if !gather::is_named_after_endpoint(&source.name) {
+                    index.by_name.entry(source.name.to_string()).or_insert(*id);
+                }
+                if !source.address.is_empty() {
+                    index.by_host.entry(host_of(&source.address).to_owned()).or_insert(*id);
+                }
+            }
+        });
+        index
+    }
+
     /// Records a pod from Kubernetes' pod list. That list has addresses without ports, so sources are matched
     /// by name or by host.
-    fn add_listed_pod(self, name: &str, address: &str, pod: ListedPod) {
-        let existing = self.find_source(|tracked| {
-            has_name(tracked, name)
-                || !address.is_empty() && host_of(&tracked.source.address) == host_of(address)
-        });
+    fn add_listed_pod(self, index: &SourceIndex, name: &str, address: &str, pod: ListedPod) {
+        let existing = index.by_name.get(name).or_else(|| index.by_host.get(host_of(address))).copied();
         let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
         self.update_source(id, |tracked| tracked.source.set_pod_status(pod));
-        self.notify_sources();
     }
 
     /// The source that holds an earlier page of the same process, matched by address, or else by name.
