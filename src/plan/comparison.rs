@@ -10,11 +10,12 @@ use super::kubernetes::transition::Transition;
 use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
 use super::settings::PlanSettings;
 use super::tolerance::{LossImpact, RingMember, Rings};
+use super::values::ValueEffects;
 use super::values::facts::Effect;
-use super::values::{CHART_KEY, ValueEffects};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
-    ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change, is_loki_value,
+    CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
+    is_loki_value,
 };
 use crate::sim::Target;
 

@@ -24,6 +24,7 @@ mod value;
 mod tests;
 
 pub use compare::compare;
+pub(crate) use edit::changes::CHART_KEY;
 pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub(crate) use edit::redact::redact_changed_config;

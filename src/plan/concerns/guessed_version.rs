@@ -2,7 +2,7 @@
 
 use super::find_concerns;
 use super::values_alone::{find_doubts, touches_loki};
-use crate::doctor::config::{ChartValues, ConfigChange, ConfigReport, Severity};
+use crate::doctor::config::{ChartValues, ConfigReport, Severity};
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::deployment::{DeployedCluster, examine_for_chart};
@@ -21,7 +21,7 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
     }
     let assumed = safety(comparison);
     let mut restart_doubt = None;
-    let mut compared = vec![behaviour(old, new, &comparison.changes)];
+    let mut compared = vec![behaviour(old, new, comparison.effects.clone())];
     let versions = ChartValues::parse(&old.text)?.possible_chart_versions();
     for version in comparison.effects.versions_to_compare(new, &versions) {
         let deploy = |cluster: &DeployedCluster| {
@@ -32,7 +32,7 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
         // The old values are deployed, so the chart isn't one that refuses them.
         let Some(old) = deploy(old).filter(|old| !is_refused(&old.report)) else { continue };
         let Some(new) = deploy(new) else { continue };
-        let behaviour = behaviour(&old, &new, &comparison.changes);
+        let behaviour = behaviour(&old, &new, ValueEffects::between(&old, &new, &comparison.changes));
         if compared.contains(&behaviour) {
             continue;
         }
@@ -68,11 +68,7 @@ fn is_refused(report: &ConfigReport) -> bool {
 }
 
 /// What a verdict depends on. Most chart versions agree on it, and comparing large rings takes time.
-fn behaviour(
-    old: &DeployedCluster,
-    new: &DeployedCluster,
-    changes: &[ConfigChange],
-) -> impl PartialEq + use<> {
+fn behaviour(old: &DeployedCluster, new: &DeployedCluster, effects: ValueEffects) -> impl PartialEq + use<> {
     let sides = [old, new].map(|cluster| {
         let blocking = cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act);
         (
@@ -81,5 +77,5 @@ fn behaviour(
             blocking.map(|finding| finding.rule).collect::<Vec<_>>(),
         )
     });
-    (sides, ValueEffects::between(old, new, changes))
+    (sides, effects)
 }

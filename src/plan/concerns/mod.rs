@@ -28,10 +28,9 @@ use super::kubernetes::wording::HazardText;
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use super::rollout::RolloutStrategy;
-use super::values::CHART_KEY;
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, Severity, compare};
+use crate::doctor::config::{CHART_KEY, ConfigChange, ConfigFinding, ConfigValue, Severity, compare};
 use crate::dskit::ring::DisplayedState;
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {

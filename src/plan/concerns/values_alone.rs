@@ -3,13 +3,12 @@
 
 use crate::base::version::Version;
 use crate::doctor::config::{
-    BlindSpot, ChartValues, ConfigFlavour, ConfigValue, DeploymentMode, known_component,
+    BlindSpot, CHART_KEY, ChartValues, ConfigFlavour, ConfigValue, DeploymentMode, known_component,
 };
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::rollout::RolloutStrategy;
-use crate::plan::values::CHART_KEY;
 use crate::plan::values::facts::Effect;
 use crate::sim::Target;
 

@@ -4,13 +4,12 @@ use std::collections::BTreeSet;
 
 use super::facts::{AUTOSCALERS, Effect, FACTS, IMAGE_TAG_KEY, Layout, SWITCHES, key_and_sections};
 use crate::base::version::Version;
-use crate::doctor::config::{ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component};
+use crate::doctor::config::{
+    CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
+};
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::kubernetes::settings::is_risky_setting;
 use crate::sim::Target;
-
-/// The key of the change that stands for another version of the chart.
-pub(in crate::plan) const CHART_KEY: &str = "chart";
 
 /// Each changed key with its effect. `Effect::Unclear` also stands for a key that the table doesn't have.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

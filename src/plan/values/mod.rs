@@ -12,4 +12,4 @@ mod probe;
 #[cfg(test)]
 mod tests;
 
-pub(super) use effects::{CHART_KEY, ValueEffects};
+pub(super) use effects::ValueEffects;

@@ -18,6 +18,9 @@ const MAX_KEY_DEPTH: usize = 100;
 /// The maximum length of a displayed value, in bytes. Longer values are shown as `…`.
 const MAX_VALUE_LEN: usize = 60;
 
+/// The key of the change that stands for another version of the chart.
+pub(crate) const CHART_KEY: &str = "chart";
+
 /// A value that differs between two configurations.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConfigChange {

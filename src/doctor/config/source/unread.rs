@@ -7,7 +7,7 @@ use super::file::ConfigFile;
 use super::wrapper::ChartRef;
 use crate::base::version::Version;
 use crate::doctor::config::ConfigFlavour;
-use crate::doctor::config::edit::changes::{ConfigChange, YamlDiffer, may_be_secret};
+use crate::doctor::config::edit::changes::{CHART_KEY, ConfigChange, YamlDiffer, may_be_secret};
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
 
 /// Returns the location of the first difference that `changes` doesn't account for, such as
@@ -15,7 +15,7 @@ use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
 pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigChange]) -> Option<String> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
-        let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == "chart"));
+        let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == CHART_KEY));
         return find_change_in_tokens(
             &tokenize(old, |_| true),
             &tokenize(new, |_| true),

@@ -318,7 +318,8 @@ fn reason_phrase(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<Stri
             && incident.pods.iter().any(|own| own == pod)
     });
     let names: BTreeSet<_> = groups.map(|group| analysis.groups.peer_name(group.key.peer)).collect();
-    let names = (!names.is_empty()).then(|| format_short_list(&Vec::from_iter(names), 2));
+    let names: Vec<_> = names.into_iter().collect();
+    let names = (!names.is_empty()).then(|| format_short_list(&names, 2));
     Some(Placeholders { names: names.as_deref(), ..Placeholders::default() }.fill(&entry.as_reason))
 }
 

@@ -241,7 +241,7 @@ impl ClusterEvidence<'_> {
     pub(super) fn cautions_for(&self, assessment: &Assessment<'_>) -> Vec<Caution> {
         let (lost, has_no_spare) = (assessment.lost(), assessment.availability == Availability::NoSpare);
         if are_all_stopping(&lost) {
-            return Vec::from_iter(has_no_spare.then_some(Caution::NoRestartMeanwhile));
+            return if has_no_spare { vec![Caution::NoRestartMeanwhile] } else { Vec::new() };
         }
         let can_be_fixed = self.assumptions.ring.replication_factor > 2
             && (!lost.is_empty() || self.has_too_few_ingesters());
