@@ -44,7 +44,7 @@ FIRST_TIME = about $(if $(shell command -v micromamba),10,15) minutes
 # Without the optimising of the page that is published, which takes longer than all the rest.
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change
 	@test -e .tools/trunk-$(TRUNK) || echo 'The first time, this compiles the page and the tools for it: $(FIRST_TIME) on 2 cores. Later it takes seconds.'
-	$(call beside,trunk quick-program wasm-bindgen site)
+	$(call beside,trunk quick-program wasm-bindgen quick-site)
 	@cargo fetch --quiet --locked
 	env -u NO_COLOR $(QUICK) trunk serve --offline --port $(PORT) --dist target/quick
 
@@ -112,7 +112,12 @@ quick-program: toolchain
 
 site: $(SITE)
 
-# The command line beside it, so that `cargo cli` answers at once.
+# Without the command line, whose Kubernetes client and TLS take minutes to compile.
+.PHONY: quick-site
+quick-site: toolchain
+	cargo build --locked --quiet --no-default-features --features site --bin ringside-site
+
+# With the features of the tests, so that the library is compiled once for both.
 $(SITE): $(PAGE) | toolchain
 	cargo build --locked --quiet --bin ringside-site --bin ringside
 	@touch $@

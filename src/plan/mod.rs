@@ -16,6 +16,7 @@ mod report;
 mod request;
 mod rollout;
 mod settings;
+mod step;
 #[cfg(test)]
 mod tests;
 mod tolerance;
@@ -37,6 +38,7 @@ use patch::Patched;
 pub use remedy::Remedy;
 pub use report::html::PlanHtml;
 pub use report::obstacle::HelmObstacle;
+use report::output::manual_steps;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
 pub use report::review::PlanReview;
 pub use report::table::PlanRow;
@@ -143,9 +145,10 @@ impl PlanRequest {
         let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
         let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
         let link = comparison.new.installation.is_none().then(|| self.to_link()).flatten();
+        let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
         let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
         // A single file is only explained, so its concerns don't decide the verdict.
-        Ok(PlanReview::new(plan, if comparison.old.is_some() { &concerns } else { &[] }, gate))
+        Ok(PlanReview::new(plan, steps, if comparison.old.is_some() { &concerns } else { &[] }, gate))
     }
 
     /// Answers "can't tell" if `error` is about a valid way to deploy Loki that has too little to compare.
@@ -163,7 +166,7 @@ impl PlanRequest {
             _ => None,
         };
         let question = doubt.as_ref().and_then(concerns::questions::to_question).ok_or(error)?;
-        Ok(PlanReview::new(Plan::unanswered(&question, gate), &[question], gate))
+        Ok(PlanReview::new(Plan::unanswered(&question, gate), question.steps.clone(), &[question], gate))
     }
 
     /// Whether the input is a diff that also changes other files of the cluster, and `gate` doesn't accept that.

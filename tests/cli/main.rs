@@ -9,6 +9,7 @@ mod credentials;
 mod helm;
 mod plan;
 mod plan_values;
+mod terminal;
 
 use std::path::Path;
 use std::process::{Command, Output};
@@ -43,15 +44,6 @@ fn expect_one_line_error(output: &Output) -> String {
     let text = String::from_utf8(output.stderr.clone()).unwrap();
     assert_eq!(text.lines().count(), 1, "{text}");
     text.trim_end().to_owned()
-}
-
-#[cfg(target_os = "linux")]
-#[test]
-fn output_that_cannot_be_written_is_an_error() {
-    let full_disk = std::fs::File::options().write(true).open("/dev/full").unwrap();
-    let output =
-        Command::new(env!("CARGO_BIN_EXE_ringside")).arg("scenarios").stdout(full_disk).output().unwrap();
-    assert!(expect_one_line_error(&output).contains("the output can’t be written"));
 }
 
 #[test]

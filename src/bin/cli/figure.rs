@@ -15,6 +15,7 @@ use ringside::simulator::share::Permalink;
 use crate::CommandOutcome;
 use crate::input::InputError;
 use crate::simulator::run::{load_permalink, parse_instant};
+use crate::terminal::Progress;
 
 /// Draw a simulated cluster at a given time, as SVG.
 #[derive(Args)]
@@ -65,6 +66,7 @@ impl FigureCommand {
             follow: self.follow,
             ..FigureOptions::from_permalink(permalink, |_| None).map_err(InputError::scenario)?
         };
+        let _progress = Progress::showing("Simulating the cluster");
         let mut figure = Figure::new(options).map_err(InputError::scenario)?;
         figure.finish_pending_work();
         if let Some(target_count) = self.heard {

@@ -14,6 +14,7 @@ use ringside::doctor::config::MAX_BYTES;
 use ringside::plan::{HelmInput, HelmObstacle, MAX_MANIFEST_BYTES, MissingInput, PlanRequest, ValuesLayer};
 
 use crate::input::{self, InputError};
+use crate::terminal::Progress;
 
 const VERSION_PLACEHOLDER: &str = "{version}";
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -310,6 +311,8 @@ impl Helm {
             ),
             _ => InputError::scenario(format!("helm can’t be run: {error}")),
         };
+        let progress = Progress::new();
+        let action = arguments.first().map(|action| action.to_string_lossy()).unwrap_or_default();
         let (mut child, mut waited) = (command.spawn().map_err(cannot_run)?, Duration::ZERO);
         let status = loop {
             if let Some(status) = child.try_wait().map_err(cannot_run)? {
@@ -322,6 +325,7 @@ impl Helm {
                     duration::format(self.timeout)
                 )));
             }
+            progress.set(&format!("Waiting for helm {action}: {} s", waited.as_secs()));
             std::thread::sleep(POLL_INTERVAL);
             waited += POLL_INTERVAL;
         };

@@ -1,7 +1,7 @@
 //! Input handling that the commands share: reading files and standard input, the ring flags, and
 //! `InputError`.
 
-use std::io::Read as _;
+use std::io::{IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -19,6 +19,8 @@ use ringside::doctor::input::{archive, kind, unsupported};
 use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
 use ringside::sim::experiment::convergence::ReferenceError;
+
+use crate::terminal::{self, ProgressReader};
 
 /// A ring, and settings that its JSON does not contain.
 #[derive(Args)]
@@ -190,10 +192,16 @@ pub(crate) fn wrong_command_or(
 /// Opens a file, or standard input for `-`, for streaming.
 pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
     if path == Path::new("-") {
-        return Ok(Box::new(std::io::stdin().lock()));
+        if std::io::stdin().is_terminal() {
+            terminal::print_error("reading standard input: paste the text, then press Ctrl-D");
+        }
+        return Ok(Box::new(ProgressReader::new(std::io::stdin().lock(), display_name(path), None)));
     }
     match std::fs::File::open(path) {
-        Ok(file) => Ok(Box::new(file)),
+        Ok(file) => {
+            let size = file.metadata().ok().filter(std::fs::Metadata::is_file).map(|metadata| metadata.len());
+            Ok(Box::new(ProgressReader::new(file, display_name(path), size)))
+        }
         Err(error) => Err(InputError::unusable(display_name(path), error)),
     }
 }

@@ -20,51 +20,64 @@ mod whatif;
 
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
+use clap::{ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use input::InputError;
+use ringside::base::document::Document;
 
 /// Inspect, check and simulate Loki's hash ring.
 #[derive(Parser)]
-#[command(name = "ringside", version)]
+#[command(name = "ringside", version = ringside_macros::version!())]
 struct Cli {
     #[command(subcommand)]
     command: Command,
+    /// When to use colour; auto follows the terminal and NO_COLOR
+    #[arg(long, global = true, value_name = "WHEN", default_value_t, display_order = 100, help_heading = None)]
+    color: ColorChoice,
 }
 
+// Help lists the commands in this order.
 #[derive(Subcommand)]
 enum Command {
+    /// Check whether a cluster is healthy, from its pages, logs and configurations, or by asking its processes.
+    Check(doctor::check::CheckCommand),
+    /// Serve the whole site on this machine, with the ring of your Loki in it.
+    Serve(serve::ServeCommand),
+    /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
+    Plan(plan::PlanCommand),
+    /// Run a scenario: a whole cluster in virtual time.
+    Run(simulator::run::RunCommand),
+    /// Answer a question about a ring in numbers.
+    Whatif(whatif::WhatifCommand),
+    /// Check a Loki configuration or Helm values for ring and memberlist problems.
+    Config(doctor::config::ConfigCommand),
+    /// Read logs and say whether to ignore, check, wait or act.
+    Decode(doctor::decode::DecodeCommand),
+    /// Show the instances of a ring with state and ownership, and check its health.
+    Ring(doctor::ring::RingCommand),
+    /// Find the owners of a stream: its key and replicas, or the error Loki would return.
+    Owner(doctor::owner::OwnerCommand),
+    /// Let a web page read Loki's ring pages, through a small local server that adds CORS headers.
+    Relay(relay::RelayCommand),
+    /// List the built-in scenarios.
+    Scenarios(simulator::run::ScenariosCommand),
+    /// Draw a simulated cluster at a given time, as SVG.
+    Figure(figure::FigureCommand),
+    /// Print the completions for a shell.
+    Completions(terminal::manual::CompletionsCommand),
+    /// Print the man page, or write one for each command.
+    Man(terminal::manual::ManCommand),
     /// Derive the table of what the Helm chart's values do, by rendering its releases.
     #[command(hide = true)]
     ChartFacts(chart_facts::ChartFactsCommand),
-    /// Check whether a cluster is healthy, from its pages, logs and configurations, or by asking its processes.
-    Check(doctor::check::CheckCommand),
-    /// Check a Loki configuration or Helm values for ring and memberlist problems.
-    Config(doctor::config::ConfigCommand),
     /// Measure how fast simulated clusters converge, and compare with real ones.
+    #[command(hide = true)]
     Convergence(simulator::convergence::ConvergenceCommand),
-    /// Read logs and say whether to ignore, check, wait or act.
-    Decode(doctor::decode::DecodeCommand),
-    /// Draw a simulated cluster at a given time, as SVG.
-    Figure(figure::FigureCommand),
-    /// Find the owners of a stream: its key and replicas, or the error Loki would return.
-    Owner(doctor::owner::OwnerCommand),
     /// Show a page of a simulated process at a given time.
+    #[command(hide = true)]
     Page(simulator::page::PageCommand),
-    /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
-    Plan(plan::PlanCommand),
-    /// Let a web page read Loki's ring pages, through a small local server that adds CORS headers.
-    Relay(relay::RelayCommand),
-    /// Show the instances of a ring with state and ownership, and check its health.
-    Ring(doctor::ring::RingCommand),
-    /// Run a scenario: a whole cluster in virtual time.
-    Run(simulator::run::RunCommand),
-    /// List the built-in scenarios.
-    Scenarios(simulator::run::ScenariosCommand),
-    /// Serve the whole site on this machine, with the ring of your Loki in it.
-    Serve(serve::ServeCommand),
     /// Run random clusters with random faults, and check that every invariant holds.
+    #[command(hide = true)]
     Swarm(simulator::swarm::SwarmCommand),
-    /// Answer a question about a ring in numbers.
-    Whatif(whatif::WhatifCommand),
 }
 
 /// The result of a command, which decides the exit status.
@@ -87,37 +100,22 @@ impl CommandOutcome {
 }
 
 fn main() -> ExitCode {
-    let arguments = match Cli::try_parse() {
-        Ok(arguments) => arguments,
+    let result = match definition().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+        Ok(arguments) => {
+            terminal::set_colour(arguments.color);
+            run(arguments.command)
+        }
         // The user asked for help or the version.
-        Err(help) if !help.use_stderr() => help.exit(),
+        Err(help) if !help.use_stderr() => {
+            terminal::set_colour(colour_of_help());
+            done(terminal::print_help(&help.render()))
+        }
         Err(error) => {
             terminal::print_usage_error(&error);
             return ExitCode::from(2);
         }
     };
-    let result = match arguments.command {
-        Command::ChartFacts(chart_facts) => chart_facts.run(),
-        Command::Check(check) => check.run(),
-        Command::Config(config) => config.run(),
-        Command::Convergence(convergence) => convergence.run(),
-        Command::Decode(decode) => decode.run(),
-        Command::Figure(figure) => figure.run(),
-        Command::Owner(owner) => owner.run(),
-        Command::Page(page) => page.run(),
-        Command::Plan(plan) => plan.run(),
-        Command::Relay(relay) => relay.run().map_err(input::InputError::from),
-        Command::Ring(ring) => ring.run(),
-        Command::Run(run) => run.run(),
-        Command::Scenarios(scenarios) => scenarios.run(),
-        Command::Serve(serve) => serve.run().map_err(input::InputError::from),
-        Command::Swarm(swarm) => swarm.run(),
-        Command::Whatif(whatif) => whatif.run(),
-    };
-    let printed = result.and_then(|(text, outcome)| {
-        terminal::print_stdout(&text).map(|()| outcome).map_err(input::InputError::scenario)
-    });
-    ExitCode::from(match printed {
+    ExitCode::from(match result {
         Ok(CommandOutcome::Healthy) => 0,
         Ok(CommandOutcome::Unhealthy) => 1,
         Ok(CommandOutcome::Unknown) => 3,
@@ -126,4 +124,76 @@ fn main() -> ExitCode {
             2
         }
     })
+}
+
+fn definition() -> clap::Command {
+    terminal::help::with_examples(Cli::command())
+}
+
+/// clap stops at `--help` and returns no other option, so `--color` has to be looked up.
+fn colour_of_help() -> ColorChoice {
+    let arguments: Vec<_> = std::env::args_os().filter_map(|argument| argument.into_string().ok()).collect();
+    let words: Vec<_> = arguments.iter().flat_map(|argument| argument.splitn(2, '=')).collect();
+    let choice = words.array_windows().rfind(|[option, _]| *option == "--color");
+    choice.and_then(|[_, value]| value.parse().ok()).unwrap_or_default()
+}
+
+fn run(command: Command) -> Result<CommandOutcome, InputError> {
+    match command {
+        Command::ChartFacts(chart_facts) => print(chart_facts.run()?),
+        Command::Check(check) => print(check.run()?),
+        Command::Completions(completions) => done(completions.run(&Cli::command())),
+        Command::Config(config) => print(config.run()?),
+        Command::Convergence(convergence) => print(convergence.run()?),
+        Command::Decode(decode) => print(decode.run()?),
+        Command::Figure(figure) => print(figure.run()?),
+        Command::Man(man) => done(man.run(Cli::command())),
+        Command::Owner(owner) => print(owner.run()?),
+        Command::Page(page) => print(page.run()?),
+        Command::Plan(plan) => print(plan.run()?),
+        Command::Relay(relay) => print(relay.run()?),
+        Command::Ring(ring) => print(ring.run()?),
+        Command::Run(run) => print(run.run()?),
+        Command::Scenarios(scenarios) => print(scenarios.run()?),
+        Command::Serve(serve) => print(serve.run()?),
+        Command::Swarm(swarm) => print(swarm.run()?),
+        Command::Whatif(whatif) => print(whatif.run()?),
+    }
+}
+
+/// Prints a command's result. A `String` is printed as it is.
+fn print((output, outcome): (impl Into<Document>, CommandOutcome)) -> Result<CommandOutcome, InputError> {
+    done(terminal::print_document(&output.into())).map(|_| outcome)
+}
+
+/// The result of a command that only writes.
+fn done(written: std::io::Result<()>) -> Result<CommandOutcome, InputError> {
+    written.map(|()| CommandOutcome::Healthy).map_err(InputError::scenario)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::terminal::help::examples;
+
+    /// The words of an example's `ringside` command, without the pipes and redirections around it.
+    fn arguments_of(line: &str) -> Vec<&str> {
+        let command = line.split(['|', '>']).find(|part| part.trim_start().starts_with("ringside ")).unwrap();
+        command.split_whitespace().map(|word| word.trim_matches('\'')).collect()
+    }
+
+    #[test]
+    fn every_visible_command_has_examples_that_parse() {
+        let root = definition();
+        let visible = root.get_subcommands().filter(|command| !command.is_hide_set());
+        for name in visible.chain([&root]).map(clap::Command::get_name) {
+            assert!(!examples(name).is_empty(), "{name} has no example");
+            for (description, line) in examples(name) {
+                let parsed = definition().try_get_matches_from(arguments_of(line));
+                let matches = parsed.unwrap_or_else(|error| panic!("{line}: {error}"));
+                assert!(name == "ringside" || matches.subcommand_name() == Some(name), "{line}");
+                assert!(description.chars().count() <= 56, "{description}");
+            }
+        }
+    }
 }

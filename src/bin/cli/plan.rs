@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use ringside::base::document::Document;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
 
@@ -10,6 +11,7 @@ use crate::CommandOutcome;
 use crate::helm::{HelmArgs, RenderFailure};
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
+use crate::terminal::Progress;
 
 /// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
 ///
@@ -66,7 +68,7 @@ impl PlanCommand {
         Gate::new(fail_on, self.accept.clone())
     }
 
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let new_path = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
@@ -88,12 +90,12 @@ impl PlanCommand {
             PlanVerdict::Unknown => CommandOutcome::Unknown,
         };
         let text = match (self.json, self.markdown) {
-            (true, _) => format!("{}\n", plan.to_json()),
+            (true, _) => format!("{}\n", plan.to_json()).into(),
             (_, true) => {
                 let slash = if self.address.is_empty() || self.address.ends_with('/') { "" } else { "/" };
-                plan.to_markdown(&format!("{}{slash}", self.address))
+                plan.to_markdown(&format!("{}{slash}", self.address)).into()
             }
-            _ => plan.to_text(),
+            _ => plan.to_document(),
         };
         Ok((text, outcome))
     }
@@ -107,6 +109,7 @@ impl PlanCommand {
                 Err(RenderFailure::Input(error)) => return Err(error),
             };
         }
+        let _progress = Progress::showing("Comparing the files and simulating the rollout");
         request
             .review(&self.gate())
             .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))

@@ -1,12 +1,12 @@
 //! The `whatif` command: answers a "What if" question by calculation or from many simulation runs.
 
-use std::io::{IsTerminal as _, Write as _};
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use clap::Args;
+use ringside::base::document::Document;
 use ringside::cluster::endpoints::ring;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::input::kind::InputKind;
@@ -16,6 +16,7 @@ use ringside::whatif::{QUESTIONS, Samples, WhatIfQuery, WhatifError};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
+use crate::terminal::Progress;
 
 /// The size limit for a query file. Any real query or saved answer is far smaller.
 const MAX_FILE_BYTES: usize = 4 << 20;
@@ -50,7 +51,7 @@ pub(crate) struct WhatifCommand {
 }
 
 impl WhatifCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let Some(question) = &self.question else {
             let format_question = |question: &&ringside::whatif::Question| {
                 let defaults: Vec<_> =
@@ -63,7 +64,10 @@ impl WhatifCommand {
                     defaults.join(" ")
                 )
             };
-            return Ok((QUESTIONS.iter().map(format_question).collect(), CommandOutcome::Healthy));
+            return Ok((
+                QUESTIONS.iter().map(format_question).collect::<String>().into(),
+                CommandOutcome::Healthy,
+            ));
         };
         let mut query = self.load_query(question)?;
         if let Some(path) = &self.ring {
@@ -82,22 +86,27 @@ impl WhatifCommand {
         let samples = self.run_all(&query).map_err(InputError::scenario)?;
         let answer = query.build_answer(&samples);
         let text = if self.json {
-            format!("{}\n", answer.to_json(&query))
+            format!("{}\n", answer.to_json(&query)).into()
         } else if self.csv {
-            answer.to_csv()
+            answer.to_csv().into()
         } else {
-            let mut text = format!("{}\n{}\n\n", answer.headline, answer.detail);
+            let mut document = Document::default();
+            document.heading(&answer.headline);
+            document.paragraph(&answer.detail);
+            document.blank_line();
             for point in &answer.points {
                 let metrics =
                     point.metrics.iter().map(|(name, estimate)| format!("{name} {:.4}", estimate.value));
-                text += &format!(
+                document.verbatim(format!(
                     "{} {:>6}  {}\n",
                     answer.axis,
                     point.at,
                     metrics.into_iter().collect::<Vec<_>>().join("  ")
-                );
+                ));
             }
-            format!("{text}\n{}\n", answer.method)
+            document.blank_line();
+            document.paragraph(&answer.method);
+            document
         };
         Ok((text, CommandOutcome::Healthy))
     }
@@ -125,7 +134,7 @@ impl WhatifCommand {
         let total_runs = jobs.len() * runs_per_job;
         let next_index = AtomicUsize::new(0);
         let results = Mutex::new(vec![vec![Vec::new(); runs_per_job]; jobs.len()]);
-        let shows_progress = std::io::stderr().is_terminal() && total_runs > 0;
+        let progress = Progress::new();
         let worker = || -> Result<(), WhatifError> {
             loop {
                 let index = next_index.fetch_add(1, Ordering::Relaxed);
@@ -136,26 +145,18 @@ impl WhatifCommand {
                 let sample = job.run(query.seed, run_index..run_index + 1)?.pop().unwrap_or_default();
                 results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job]
                     [run_index as usize] = sample;
-                if shows_progress {
-                    // Failing to write the progress must not stop the computation.
-                    let _ =
-                        write!(std::io::stderr(), "\r{} of {total_runs} runs", (index + 1).min(total_runs));
-                }
+                progress.set(&format!("{} of {total_runs} runs", index + 1));
             }
         };
         let thread_count = self
             .threads
             .map_or_else(|| std::thread::available_parallelism().map_or(1, NonZero::get), usize::from);
-        let result = std::thread::scope(|scope| {
+        std::thread::scope(|scope| {
             let handles: Vec<_> = (0..thread_count).map(|_| scope.spawn(worker)).collect();
             handles
                 .into_iter()
                 .try_for_each(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-        });
-        if shows_progress {
-            let _ = write!(std::io::stderr(), "\r{:30}\r", "");
-        }
-        result?;
+        })?;
         Ok(results.into_inner().unwrap_or_else(PoisonError::into_inner))
     }
 }

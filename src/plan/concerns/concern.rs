@@ -2,6 +2,7 @@
 
 use crate::plan::PlanVerdict;
 use crate::plan::gate::Scope;
+use crate::plan::step::Step;
 
 /// A reason not to merge, or a reason why the outcome is uncertain.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,7 +17,7 @@ pub(in crate::plan) struct Concern {
     pub(in crate::plan) is_summary_a_sentence: bool,
     pub(in crate::plan) explanation: String,
     /// The steps that avoid the problem, in order; empty if there are none.
-    pub(in crate::plan) steps: Vec<String>,
+    pub(in crate::plan) steps: Vec<Step>,
     /// Whether simulating the upgrade still gives a meaningful result.
     pub(in crate::plan) can_simulate: bool,
     /// Whether the problem is inherent in the change, so that no order of steps avoids it.
@@ -59,8 +60,14 @@ impl Concern {
         Self { key, scope: Scope::Restart, ..self }
     }
 
-    pub(in crate::plan) fn with_steps(self, steps: &[&str]) -> Self {
-        Self { steps: steps.iter().map(|step| (*step).to_owned()).collect(), ..self }
+    pub(in crate::plan) fn with_step(mut self, step: Step) -> Self {
+        self.steps.push(step);
+        self
+    }
+
+    pub(in crate::plan) fn with_steps(mut self, steps: &[&str]) -> Self {
+        self.steps.extend(steps.iter().copied().map(Step::from));
+        self
     }
 
     pub(in crate::plan) fn without_simulation(self) -> Self {

@@ -28,6 +28,7 @@ use super::kubernetes::wording::HazardText;
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use super::rollout::RolloutStrategy;
+use super::step::Step;
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::doctor::config::{CHART_KEY, ConfigChange, ConfigFinding, ConfigValue, Severity, compare};
@@ -123,15 +124,11 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     // The table has the names of a release that isn't renamed.
     let is_renamed = comparison.current().rollout_settings()?.prefix != "loki";
     let names = if is_renamed { vec!["STATEFULSET"] } else { sets.iter().map(String::as_str).collect() };
-    let delete_step = format!(
-        "Run kubectl delete statefulset -n NAMESPACE --cascade=orphan {}: the pods keep running.",
-        names.join(" ")
-    );
     let concern = regression(
         "refused",
         format!("Helm can’t apply {}", if key == CHART_KEY { "this version of the chart" } else { key }),
         "Kubernetes refuses to change the volumes, the service or the pod management of a StatefulSet that exists.",
-    );
+    ).with_step(Step::orphan_pods("NAMESPACE", &names.join(" ")));
     let field = key.rsplit('.').next().unwrap_or(key);
     let removes_volumes = comparison.current().is_persistent() && !comparison.new.is_persistent();
     let may_add_claim =
@@ -144,9 +141,9 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
     };
     let has_ingesters = is_renamed || comparison.new.stateful_sets().any(|set| sets.contains(&set.name));
     Some(if has_ingesters && comparison.loses_volumes() {
-        concern.with_steps(&[&delete_step, FLUSH_STEP, merge_step])
+        concern.with_steps(&[FLUSH_STEP, merge_step])
     } else {
-        concern.with_steps(&[&delete_step, merge_step])
+        concern.with_steps(&[merge_step])
     })
 }
 
@@ -337,7 +334,7 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let explanation = "That change may affect the ingesters.";
     Some(Concern {
         verdict: PlanVerdict::Unknown,
-        steps: vec![questions::WITH_MANIFESTS.to_owned()],
+        steps: vec![questions::WITH_MANIFESTS],
         ..regression(
             "unread",
             format!("the files differ in {difference}, which the plan doesn’t read"),

@@ -11,6 +11,7 @@ use crate::plan::comparison::ClusterComparison;
 use crate::plan::report::format::{describe_failing_requests, describe_share};
 use crate::plan::report::{side_effects, table};
 use crate::plan::rollout::{RolloutStrategy, service_gaps};
+use crate::plan::step::Step;
 use crate::plan::tolerance::LossImpact;
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -65,7 +66,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         steps: removed_set.map_or_else(Vec::new, |set| {
             let name = safe_name_or(&set.name, "the old ingesters");
             vec![
-                format!("Scale {name} down by 1 pod at a time, each when the one before has left the ring. Keep the last pod as long as pushes are sent to it."),
+                Step::Words(format!("Scale {name} down by 1 pod at a time, each when the one before has left the ring. Keep the last pod as long as pushes are sent to it.")),
                 "Merge.".into(),
             ]
         }),

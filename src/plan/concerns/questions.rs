@@ -1,17 +1,30 @@
 //! Words each doubt as an open question, with the command that settles it.
 
+use std::borrow::Cow;
+
 use super::concern::{Concern, open_question};
 use crate::base::text::format_short_list;
 use crate::doctor::config::BlindSpot;
 use crate::plan::PlanVerdict;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::gate::Scope;
+use crate::plan::step::Step;
 
 pub(in crate::plan) const OTHER_FILES_KEY: &str = "other-files";
 
-const WITH_HELM: &str = "Run ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION. It compares what Helm renders.";
-const WITH_LAYERS: &str = "Run ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION -f FILE, with -f for each other values file.";
-pub(super) const WITH_MANIFESTS: &str = "Render both sides (helm template, helmfile template, kustomize build or flux build), and run ringside plan old-manifests.yaml new-manifests.yaml.";
+const WITH_HELM: Step = Step::run(
+    "ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION",
+    ". It compares what Helm renders.",
+);
+const WITH_LAYERS: Step = Step::run(
+    "ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION -f FILE",
+    ", with -f for each other values file.",
+);
+pub(super) const WITH_MANIFESTS: Step = Step::Command {
+    before: "Render both sides (helm template, helmfile template, kustomize build or flux build), and run",
+    command: Cow::Borrowed("ringside plan old-manifests.yaml new-manifests.yaml"),
+    after: ".",
+};
 
 /// Replaces the concerns that the doubts undermine, and adds the doubts themselves.
 pub(super) fn apply_doubts(
@@ -45,7 +58,7 @@ pub(super) fn apply_doubts(
 fn make_conditional(concern: &mut Concern) {
     concern.verdict = PlanVerdict::Unknown;
     concern.summary = format!("if this chart version restarts the ingesters, {}", concern.summary);
-    concern.steps = vec![WITH_HELM.to_owned()];
+    concern.steps = vec![WITH_HELM];
 }
 
 /// `None` for a doubt that only weakens other concerns.
@@ -69,7 +82,7 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
             "kafka",
             "these ingesters consume from Kafka, and the plan only knows the classic ring".into(),
             "Recent queries fail while an active partition has no healthy owner. A partition stays active when its ingester is removed.",
-            "Save /partition-ring, and run ringside check on it to see the owners of each partition.",
+            "Save /partition-ring, and run ringside check on it to see the owners of each partition.".into(),
         ),
         Doubt::MixedModes => (
             "mixed-modes",
@@ -87,13 +100,16 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
             "ingester-count",
             "an autoscaler or a template sets the number of ingesters".into(),
             "What their restart costs depends on how many run.",
-            "Run ringside plan OLD NEW --set ingesters=NUMBER, with the fewest that may run.",
+            Step::run("ringside plan OLD NEW --set ingesters=NUMBER", ", with the fewest that may run."),
         ),
         Doubt::GuessedVersion(version, _) => (
             "chart-version",
             format!("the files don’t name the chart version, and the answer is different for {version}"),
             "The versions have different defaults, and some refuse values that others take.",
-            "Run ringside plan OLD NEW --set chart=VERSION, with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
+            Step::run(
+                "ringside plan OLD NEW --set chart=VERSION",
+                ", with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
+            ),
         ),
         Doubt::ChartUpgrade => (
             "chart-upgrade",
@@ -120,14 +136,14 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
             WITH_HELM,
         ),
     };
-    let question = open_question(key, summary, explanation).with_steps(&[command]);
+    let question = open_question(key, summary, explanation).with_step(command);
     Some(match doubt {
         Doubt::GuessedVersion(_, Scope::Restart) => question.on_every_restart("restart-chart-version"),
         _ => question,
     })
 }
 
-fn describe_blind_spot(spot: BlindSpot) -> (&'static str, String, &'static str, &'static str) {
+fn describe_blind_spot(spot: BlindSpot) -> (&'static str, String, &'static str, Step) {
     match spot {
         BlindSpot::OtherChart => (
             "other-chart",

@@ -7,6 +7,7 @@ use super::transition::Transition;
 use crate::base::text::format_short_list;
 use crate::cluster::platform::safe_name_or;
 use crate::plan::PlanVerdict;
+use crate::plan::step::Step;
 
 /// A hazard in words.
 #[derive(Debug, Clone)]
@@ -16,7 +17,7 @@ pub(crate) struct HazardText {
     pub(crate) verdict: PlanVerdict,
     pub(crate) summary: String,
     pub(crate) explanation: String,
-    pub(crate) steps: Vec<String>,
+    pub(crate) steps: Vec<Step>,
     /// Whether a rollout on the ring would show something that doesn't happen, or that rests on a guess.
     pub(crate) hides_rollout: bool,
     /// Whether every restart of the cluster costs this.
@@ -44,8 +45,9 @@ impl HazardText {
         Self { hides_rollout: true, ..self }
     }
 
-    fn with_steps(self, steps: &[&str]) -> Self {
-        Self { steps: steps.iter().map(|step| (*step).to_owned()).collect(), ..self }
+    fn with_steps(mut self, steps: &[&str]) -> Self {
+        self.steps.extend(steps.iter().copied().map(Step::from));
+        self
     }
 }
 
@@ -263,16 +265,10 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> HazardText {
     // Helm writes `default` if it wasn't told the namespace.
     let namespace =
         if first.namespace == "default" { "NAMESPACE" } else { safe_name_or(&first.namespace, "NAMESPACE") };
-    let delete_step = format!(
-        "Run kubectl delete statefulset -n {namespace} --cascade=orphan {}: the pods keep running.",
-        names.join(" ")
-    );
+    let text = HazardText { steps: vec![Step::orphan_pods(namespace, &names.join(" "))], ..text };
     if refusals.iter().any(|(_, refusal)| *refusal == Refusal::ClaimAdded) {
-        text.with_steps(&[&delete_step, "Merge.", DELETE_PODS_STEP])
+        text.with_steps(&["Merge.", DELETE_PODS_STEP])
     } else {
-        text.with_steps(&[
-            &delete_step,
-            "Merge. The new StatefulSets adopt the pods; claims that exist stay as they are.",
-        ])
+        text.with_steps(&["Merge. The new StatefulSets adopt the pods; claims that exist stay as they are."])
     }
 }

@@ -8,4 +8,5 @@ pub(super) mod output;
 pub(super) mod review;
 pub(super) mod side_effects;
 pub(super) mod table;
+mod text;
 pub(super) mod verdict;

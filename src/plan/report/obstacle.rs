@@ -45,7 +45,7 @@ impl HelmObstacle {
             unknown: Vec::new(),
             link: None,
         };
-        PlanReview::new(plan, &[concern], gate)
+        PlanReview::new(plan, Vec::new(), &[concern], gate)
     }
 
     fn to_concern(&self) -> Concern {

@@ -1,4 +1,4 @@
-//! The plan as data, and its rendering as JSON, as Markdown for a pull request, and as plain text.
+//! The plan as data, and its rendering as JSON and as Markdown for a pull request.
 
 use std::fmt::Write as _;
 
@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::side_effects::describe_side_effects;
 use super::table::{PlanRow, build_rows};
 use super::verdict::{evaluate_plan, judge_concerns, main_concern};
+use crate::base::document::{Span, Style};
 use crate::base::markdown;
 use crate::base::text::{format_short_list, join_sentences};
 use crate::doctor::config::{ConfigChange, ConfigFlavour};
@@ -18,6 +19,7 @@ use crate::plan::gate::Gate;
 use crate::plan::kubernetes::transition::Transition;
 use crate::plan::remedy::Remedy;
 use crate::plan::rollout::{RolloutStrategy, service_gaps};
+use crate::plan::step::Step;
 use crate::plan::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns, rollout};
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -96,8 +98,10 @@ pub struct Assumption {
 }
 
 /// The maximum number of changes listed in Markdown and text. The JSON lists all of them.
-const MAX_LISTED_CHANGES: usize = 8;
-const ESTIMATE_NOTE: &str = "Values alone give an estimate; ringside plan OLD NEW --chart CHART settles it.";
+pub(super) const MAX_LISTED_CHANGES: usize = 8;
+/// A sentence around a command.
+const ESTIMATE_NOTE: [&str; 3] =
+    ["Values alone give an estimate; ", "ringside plan OLD NEW --chart CHART", " settles it."];
 const LIMITS_NOTE: &str = "Limits of machines, object storage and a service mesh are not in the values.";
 
 impl Plan {
@@ -107,16 +111,7 @@ impl Plan {
         let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
         let side_effects = if can_simulate { describe_side_effects(comparison) } else { String::new() };
         let reason = join_sentences([&*reason, &*side_effects]);
-        let top_concern_steps = main_concern(&concerns, &comparison.gate)
-            .map(|top_concern| top_concern.steps.clone())
-            .unwrap_or_default();
-        let manual_steps = match &fix {
-            Some(fix) => fix.order.clone(),
-            None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
-                manual_restart_steps(comparison)
-            }
-            None => top_concern_steps,
-        };
+        let order = manual_steps(comparison, &concerns, fix.as_ref()).iter().map(Step::to_string).collect();
         let template_notes =
             comparison.templated_keys().into_iter().map(|key| format!("{key} is a template."));
         let unanalyzed_note =
@@ -142,7 +137,7 @@ impl Plan {
             reason,
             files: plan_files(comparison),
             fix,
-            order: manual_steps,
+            order,
             rollout: rollout_summary(comparison),
             rows: if comparison.is_cluster_known() { build_rows(comparison) } else { Vec::new() },
             assumed: collect_assumptions(comparison),
@@ -167,7 +162,7 @@ impl Plan {
             reason,
             files: Vec::new(),
             fix: None,
-            order: question.steps.clone(),
+            order: question.steps.iter().map(Step::to_string).collect(),
             rollout: None,
             rows: Vec::new(),
             assumed: Vec::new(),
@@ -257,68 +252,6 @@ impl Plan {
         text
     }
 
-    /// Renders the plan for a terminal.
-    pub fn to_text(&self) -> String {
-        let mut text = format!("{}\n", self.headline);
-        if !self.reason.is_empty() {
-            let _ = writeln!(text, "{}", self.reason);
-        }
-        // Without files, as when Helm refuses them, there is only the next step to show.
-        if self.files.is_empty() {
-            return text + &self.numbered_steps();
-        }
-        for file in &self.files {
-            let _ = write!(text, "\n{}: {}\n", file.name, file.what);
-            for change in file.changes.iter().take(MAX_LISTED_CHANGES) {
-                let line = change.line.map_or_else(String::new, |line| format!("line {line}"));
-                let _ = writeln!(text, "  {line:9} {}", change.describe());
-            }
-            if let Some(more) = file.changes.len().checked_sub(MAX_LISTED_CHANGES + 1) {
-                let _ = writeln!(text, "  and {} more", more + 1);
-            }
-        }
-        let (now, after) = (["now"], ["after"]);
-        let column_width = |cells: &[&str], cell_of: fn(&PlanRow) -> &str| {
-            let cells = cells.iter().copied().chain(self.rows.iter().map(cell_of));
-            cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
-        };
-        let (label_width, now_width, after_width) = (
-            column_width(&[], |row| row.what),
-            column_width(&now, |row| row.now.as_deref().unwrap_or("-")),
-            column_width(&after, |row| row.after.as_deref().unwrap_or("-")),
-        );
-        // A single file only has one column of values.
-        let format_values = |now: &str, after: &str| match self.files.len() {
-            1 => format!("{after:after_width$}"),
-            _ => format!("{now:now_width$}  {after:after_width$}"),
-        };
-        let header =
-            if self.files.len() == 1 { format_values("", now[0]) } else { format_values(now[0], after[0]) };
-        if !self.rows.is_empty() {
-            let _ = write!(text, "\n{}\n", format!("{:label_width$}  {header}", "").trim_end());
-        }
-        for row in &self.rows {
-            let (now, after) = (row.now.as_deref().unwrap_or("-"), row.after.as_deref().unwrap_or("-"));
-            let line = row.line.map_or_else(String::new, |line| format!(" (line {line})"));
-            let row_text =
-                format!("{:label_width$}  {}  {}{line}", row.what, format_values(now, after), row.because);
-            let _ = writeln!(text, "{}", row_text.trim_end());
-        }
-        if let Some(fix) = &self.fix {
-            let _ = write!(text, "\n{}\n{}", fix.headline, fix.patch);
-        }
-        text.push_str(&self.numbered_steps());
-        if !self.assumed.is_empty() {
-            let _ = write!(
-                text,
-                "\nAssumed: {}\nNot known: {}\n",
-                self.format_assumptions(),
-                self.unknown.join(" ")
-            );
-        }
-        text
-    }
-
     fn numbered_steps(&self) -> String {
         let mut text = String::new();
         for (index, step) in self.order.iter().enumerate() {
@@ -328,8 +261,12 @@ impl Plan {
         text
     }
 
-    /// Lists the assumptions, each with the key that overrides it.
     fn format_assumptions(&self) -> String {
+        self.assumption_spans().into_iter().map(|span| span.text).collect()
+    }
+
+    /// Lists the assumptions, each with the key that overrides it.
+    pub(super) fn assumption_spans(&self) -> Vec<Span> {
         let overridable_texts = self.assumed.iter().filter_map(|assumption| {
             let (key, value) = (assumption.key?, assumption.value.as_ref()?);
             let is_number = value.chars().all(|c| c.is_ascii_digit());
@@ -340,28 +277,50 @@ impl Plan {
             };
             Some(format!("{text} ({key})"))
         });
-        let fixed_texts = self
-            .assumed
-            .iter()
-            .filter(|assumption| assumption.key.is_none())
-            .map(|assumption| format!(" {}", assumption.label));
-        format!(
-            "{}.{}",
-            overridable_texts.into_iter().collect::<Vec<_>>().join(", "),
-            fixed_texts.collect::<String>()
-        )
+        let mut spans = vec![Style::Plain.span(overridable_texts.collect::<Vec<_>>().join(", ") + ".")];
+        for Assumption { label, .. } in self.assumed.iter().filter(|assumption| assumption.key.is_none()) {
+            spans.push(Style::Plain.span(" "));
+            if *label == ESTIMATE_NOTE.concat() {
+                let [before, command, after] = ESTIMATE_NOTE;
+                spans.extend([
+                    Style::Plain.span(before),
+                    Style::Code.span(command),
+                    Style::Plain.span(after),
+                ]);
+            } else {
+                spans.push(Style::Plain.span(label));
+            }
+        }
+        spans
     }
 }
 
 impl ValueChange {
     /// Describes the change in one line, such as `loki.image.tag: 3.7.6 (was 3.7.2)`.
-    fn describe(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         let Self { key, was: old_value, is: new_value, .. } = self;
         match (old_value, new_value) {
             (Some(old_value), Some(new_value)) if old_value == new_value => format!("{key}: changed"),
             (Some(old_value), Some(new_value)) => format!("{key}: {new_value} (was {old_value})"),
             (None, Some(new_value)) => format!("{key}: {new_value}"),
             (_, None) => format!("{key}: removed"),
+        }
+    }
+}
+
+/// What the user has to do by hand, in order.
+pub(in crate::plan) fn manual_steps(
+    comparison: &ClusterComparison,
+    concerns: &[Concern],
+    fix: Option<&Remedy>,
+) -> Vec<Step> {
+    match fix {
+        Some(fix) => fix.order.iter().cloned().map(Step::Words).collect(),
+        None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
+            manual_restart_steps(comparison).into_iter().map(Step::Words).collect()
+        }
+        None => {
+            main_concern(concerns, &comparison.gate).map(|concern| concern.steps.clone()).unwrap_or_default()
         }
     }
 }
@@ -484,7 +443,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         assumptions.push(fixed_assumption("The cluster is healthy now."));
     }
     if new.report.flavour == ConfigFlavour::Helm {
-        assumptions.push(fixed_assumption(ESTIMATE_NOTE));
+        assumptions.push(fixed_assumption(&ESTIMATE_NOTE.concat()));
     }
     if new.rollout_settings().is_none() {
         assumptions.push(fixed_assumption("Pods restart one at a time, each when the one before is Ready."));

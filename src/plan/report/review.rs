@@ -6,15 +6,20 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::output::Plan;
+use super::text::verdict_style;
+use crate::base::document::{Document, Style};
 use crate::base::markdown;
 use crate::plan::PlanVerdict;
 use crate::plan::concerns::Concern;
 use crate::plan::gate::{Gate, Scope, worst_verdict};
+use crate::plan::step::Step;
 
 /// A plan, and what a gate makes of its findings.
 #[derive(Debug, Clone, PartialEq)]
 pub struct PlanReview {
     pub plan: Plan,
+    /// The steps of `plan.order`, with their commands.
+    steps: Vec<Step>,
     findings: Vec<GatedFinding>,
 }
 
@@ -39,7 +44,7 @@ impl GatedFinding {
 }
 
 impl PlanReview {
-    pub(in crate::plan) fn new(plan: Plan, concerns: &[Concern], gate: &Gate) -> Self {
+    pub(in crate::plan) fn new(plan: Plan, steps: Vec<Step>, concerns: &[Concern], gate: &Gate) -> Self {
         let to_finding = |concern: &Concern| GatedFinding {
             key: concern.key,
             scope: concern.scope,
@@ -47,7 +52,7 @@ impl PlanReview {
             summary: concern.summary.trim_end_matches('.').to_owned(),
             passes: gate.lets_pass(concern.key, concern.scope),
         };
-        Self { plan, findings: concerns.iter().map(to_finding).collect() }
+        Self { plan, steps, findings: concerns.iter().map(to_finding).collect() }
     }
 
     /// The verdict without the findings that the gate lets pass. It decides the exit status.
@@ -69,14 +74,22 @@ impl PlanReview {
     }
 
     pub fn to_text(&self) -> String {
-        let mut text = self.plan.to_text();
+        self.to_document().to_string()
+    }
+
+    /// Renders the review for a terminal.
+    pub fn to_document(&self) -> Document {
+        let mut document = self.plan.to_document(&self.steps);
         if !self.findings.is_empty() {
-            text.push_str("\nFindings (--accept KEY lets one pass):\n");
+            document.blank_line();
+            document.heading("Findings (--accept KEY lets one pass):");
         }
         for finding in &self.findings {
-            let _ = writeln!(text, "  {} ({}): {}", finding.key, finding.label(), finding.summary);
+            let style = if finding.passes { Style::Plain } else { verdict_style(finding.verdict) };
+            let text = Style::Plain.span(format!(" ({}): {}", finding.label(), finding.summary));
+            document.styled([Style::Plain.span("  ")], [style.span(finding.key), text]);
         }
-        text
+        document
     }
 
     /// See `Plan::to_markdown`.

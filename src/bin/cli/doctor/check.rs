@@ -6,6 +6,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::Args;
+use ringside::base::document::Document;
 use ringside::base::redact::{redact, split_user_info};
 use ringside::cluster::access::address::without_scheme;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
@@ -51,7 +52,7 @@ const ENDPOINT_PATHS: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics",
 type EndpointResults = Vec<(&'static str, Result<(u16, String), String>)>;
 
 impl CheckCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut inputs = CheckInputs::default();
         let is_address = |input: &&String| input.starts_with("http://") || input.starts_with("https://");
         let (addresses, files) = self.inputs.iter().partition::<Vec<_>, _>(is_address);

@@ -1,9 +1,9 @@
 //! `ringside config`: checks Loki configuration files and prints the findings and effective values.
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
+use ringside::base::document::{Document, Style};
 use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;
@@ -16,6 +16,7 @@ use ringside::doctor::input::kind::InputKind;
 use serde::Serialize;
 use serde_json::Value as Json;
 
+use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::format_table;
@@ -74,7 +75,7 @@ struct ValueJson<'a> {
 }
 
 impl ConfigCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut files = Vec::new();
         let mut errors = Vec::new();
         for path in &self.paths {
@@ -112,7 +113,7 @@ impl ConfigCommand {
             CommandOutcome::Healthy
         };
         let text = if self.json {
-            format_json(&files, &cross_file_findings)
+            format_json(&files, &cross_file_findings).into()
         } else {
             self.format_report(&files, &cross_file_findings, &errors)
         };
@@ -124,31 +125,26 @@ impl ConfigCommand {
         files: &[(String, ConfigReport)],
         cross_file_findings: &[ConfigFinding],
         errors: &[InputError],
-    ) -> String {
-        let mut text = String::new();
+    ) -> Document {
+        let mut document = Document::default();
         for error in errors {
-            let _ = writeln!(text, "{error}\n");
+            document.paragraph(error.to_string());
+            document.blank_line();
         }
         if !cross_file_findings.is_empty() {
-            let _ = writeln!(text, "Between the files: {}.", format_finding_counts(cross_file_findings));
-            for finding in cross_file_findings {
-                write_finding(&mut text, "", finding);
-            }
-            text.push('\n');
+            add_findings(&mut document, "Between the files", "", cross_file_findings);
+            document.blank_line();
         }
         for (index, (name, report)) in files.iter().enumerate() {
             if index > 0 {
-                text.push('\n');
+                document.blank_line();
             }
-            let location =
-                if report.place.is_empty() { String::new() } else { format!(", {}", report.place) };
-            let _ = writeln!(text, "{name}{location}: {}.", format_finding_counts(&report.findings));
-            for finding in &report.findings {
-                write_finding(&mut text, name, finding);
-            }
-            text.push_str(&self.format_values(report));
+            let subject =
+                if report.place.is_empty() { name.clone() } else { format!("{name}, {}", report.place) };
+            add_findings(&mut document, &subject, name, &report.findings);
+            document.verbatim(self.format_values(report));
         }
-        text
+        document
     }
 
     /// Formats the table of effective values. Without `--all`, values that equal Loki's defaults are left
@@ -186,14 +182,14 @@ impl ConfigCommand {
         let mut text =
             format!("\n{}", format_table(&std::iter::once(header).chain(visible_rows).collect::<Vec<_>>()));
         if hidden_count > 0 {
-            let _ = writeln!(text, "{hidden_count} more with --all");
+            text += &format!("{hidden_count} more with --all\n");
         }
         text
     }
 }
 
 /// Checks one configuration. Other commands call this when the user passes them one by mistake.
-pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(String, CommandOutcome), InputError> {
+pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, CommandOutcome), InputError> {
     let report = config::examine(text).map_err(|error| InputError::unusable(name, error))?;
     let needs_action = report.max_severity() == Some(Severity::Act);
     let command = ConfigCommand { paths: Vec::new(), json: false, all: false };
@@ -211,26 +207,36 @@ fn common_dir_len<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
     first.as_bytes()[..shared_len].iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)
 }
 
-fn write_finding(text: &mut String, name: &str, finding: &ConfigFinding) {
+/// Adds how many findings `subject` has, in the colour of the worst, and then each of them.
+fn add_findings(document: &mut Document, subject: &str, name: &str, findings: &[ConfigFinding]) {
+    let worst = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
+    let counts = verdict_style(worst.into()).span(format!("{}.", format_finding_counts(findings)));
+    document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
+    for finding in findings {
+        add_finding(document, name, finding);
+    }
+}
+
+fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
     let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix } = finding;
     let location = match line {
-        Some(line) => format!(" {name}:{line}"),
+        Some(line) => format!("{name}:{line} "),
         None if name.is_empty() => String::new(),
-        None => format!(" {name}"),
+        None => format!("{name} "),
     };
     let verdict = Verdict::from(*severity);
-    let label =
-        if verdict.needs_attention() { verdict.title().to_lowercase() } else { "good to know".into() };
-    let _ = writeln!(
-        text,
-        "\n[{label}]{location} {summary}\n  why   {reason}\n  do    {advice}\n  see   {rule}; {source}"
-    );
+    let label = if verdict.needs_attention() { verdict.title() } else { "Good to know" };
+    add_title(document, verdict, label, &format!("{location}{summary}"));
+    add_row(document, "why", reason);
+    add_row(document, "do", advice);
+    add_row(document, "see", &format!("{rule}; {source}"));
     if let Some(scenario) = finding.scenario() {
-        let _ = writeln!(text, "  try   ringside run {scenario}");
+        add_scenario(document, &row_prefix("try"), &scenario);
     }
     // Users pipe the whole output into `patch`, so notes, which need no change, get no diff.
     if let Some(fix) = fix.as_ref().filter(|_| verdict.needs_attention()) {
-        let _ = write!(text, "\n{}", fix.diff(name));
+        document.blank_line();
+        document.diff(fix.diff(name));
     }
 }
 

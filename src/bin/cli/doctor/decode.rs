@@ -1,14 +1,14 @@
 //! `ringside decode`: analyzes logs and prints the incidents as text, Markdown or JSON.
 
-use std::fmt::Write as _;
 use std::fs::File;
 use std::io::{Read, Seek as _, Write};
 use std::path::PathBuf;
 
 use clap::Args;
+use ringside::base::document::{Document, Style};
 use ringside::base::text::plural_without_separators;
 use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::finding::Urgency;
+use ringside::doctor::finding::{Urgency, Verdict};
 use ringside::doctor::input::file::OpenedFile;
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::input::unsupported::UnsupportedInput;
@@ -20,6 +20,7 @@ use ringside::doctor::logs::{
 };
 use serde::Serialize;
 
+use super::blocks::{add_advice, add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::{self, BufferedStdout};
@@ -83,10 +84,10 @@ struct SummaryJson<'a> {
 }
 
 impl DecodeCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut spool = self.json.then(RecordSpool::new).transpose()?;
         let is_text_output = !self.json && !self.markdown;
-        let mut other_reports = String::new();
+        let mut reports = Vec::new();
         let mut outcome = CommandOutcome::Healthy;
         let (mut has_log, mut inputs) = (false, ClusterInputs::default());
         let (log_report, verdicts) = {
@@ -104,23 +105,22 @@ impl DecodeCommand {
                 for file in opened.map_err(|error| InputError::unusable(name, error))? {
                     match analyze_file(&mut analyzer, &mut inputs, file, is_text_output) {
                         Ok(None) => has_log = true,
-                        Ok(Some((text, other_outcome))) => {
-                            other_reports.push_str(&text);
-                            other_reports.push('\n');
+                        Ok(Some((report, other_outcome))) => {
+                            reports.push(report);
                             outcome = outcome.worst(other_outcome);
                         }
                         Err(error) => unusable_inputs.push(error),
                     }
                 }
             }
-            if !has_log && other_reports.is_empty() && !unusable_inputs.is_empty() {
+            if !has_log && reports.is_empty() && !unusable_inputs.is_empty() {
                 return Err(unusable_inputs.swap_remove(0));
             }
             unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
             analyzer.finish_with_verdicts()
         };
-        if !has_log && !other_reports.is_empty() {
-            return Ok((other_reports.trim_end().to_owned() + "\n", outcome));
+        if !has_log && !reports.is_empty() {
+            return Ok((join_reports(reports), outcome));
         }
         let log_report = inputs.explain(log_report);
         if log_report.verdict == Urgency::Act {
@@ -129,10 +129,10 @@ impl DecodeCommand {
         let text = match spool {
             Some(spool) => {
                 spool.print(&log_report, &verdicts)?;
-                format_summary_line(&log_report)
+                format_summary_line(&log_report).into()
             }
-            None if self.markdown => markdown::render_markdown(&log_report),
-            None => other_reports + &format_report(&log_report),
+            None if self.markdown => markdown::render_markdown(&log_report).into(),
+            None => join_reports(reports.into_iter().chain([format_report(&log_report)])),
         };
         Ok((text, outcome))
     }
@@ -145,7 +145,7 @@ fn analyze_file(
     inputs: &mut ClusterInputs<'static>,
     mut file: OpenedFile<'_>,
     allow_other_kinds: bool,
-) -> Result<Option<(String, CommandOutcome)>, InputError> {
+) -> Result<Option<(Document, CommandOutcome)>, InputError> {
     let path = file.name.clone();
     let read_error = |error: std::io::Error| InputError::unusable(&path, error);
     match file.kind() {
@@ -294,85 +294,94 @@ fn format_summary_line(log_report: &LogReport) -> String {
     text
 }
 
-fn format_report(log_report: &LogReport) -> String {
-    let mut out = String::new();
-    let _ = writeln!(out, "{}: {}", log_report.verdict.title().to_uppercase(), log_report.headline);
+fn join_reports(reports: impl IntoIterator<Item = Document>) -> Document {
+    let mut document = Document::default();
+    for report in reports {
+        if !document.is_empty() {
+            document.blank_line();
+        }
+        document.append(report);
+    }
+    document
+}
+
+fn format_report(log_report: &LogReport) -> Document {
+    let mut document = Document::default();
+    let title = format!("{}: ", log_report.verdict.title().to_uppercase());
+    let title = verdict_style(log_report.verdict.into()).span(title);
+    document.styled([], [title, Style::Strong.span(&log_report.headline)]);
     let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
-    if let Some(incident) =
-        log_report.incidents.first().filter(|incident| needs_attention && !incident.check.is_empty())
-    {
-        let _ = writeln!(out, "First: {}", incident.check);
+    if let Some(incident) = log_report.incidents.first().filter(|_| needs_attention) {
+        add_advice(&mut document, "First: ", &incident.check);
     }
-    if !log_report.fix().is_empty() {
-        let _ = writeln!(out, "Then: {}", log_report.fix());
-    }
-    let _ = writeln!(out, "{}", log_report.why);
-    log_report.avoid.iter().for_each(|avoid| _ = writeln!(out, "{avoid}"));
+    add_advice(&mut document, "Then: ", log_report.fix());
+    document.paragraph(&log_report.why);
+    log_report.avoid.iter().for_each(|avoid| document.paragraph(avoid));
     let (routine_incidents, incidents): (Vec<_>, Vec<_>) =
         log_report.incidents.iter().partition(|incident| incident.routine);
     for incident in incidents {
-        write_incident(&mut out, incident);
+        add_incident(&mut document, incident);
     }
     if !routine_incidents.is_empty() {
         let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
         let ids = routine_incidents.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
-        let _ = writeln!(
-            out,
-            "\n[harmless] {}: {ids}",
-            plural_without_separators(count as usize, "routine line")
-        );
+        let title = format!("{}: {ids}", plural_without_separators(count as usize, "routine line"));
+        add_title(&mut document, Verdict::Harmless, Verdict::Harmless.title(), &title);
     }
     if !log_report.unknown.is_empty() {
-        let _ = writeln!(out, "\nNot in the catalogue:");
+        document.blank_line();
+        document.heading("Not in the catalogue:");
         for line in log_report.unknown.iter().take(MAX_UNKNOWN_LINES) {
-            let _ = writeln!(out, "  {}× {} {}", line.count, line.level, line.text);
+            document.verbatim(format!("  {}× {} {}\n", line.count, line.level, line.text));
         }
         let hidden_count =
             log_report.unknown.iter().skip(MAX_UNKNOWN_LINES).map(|line| line.count).sum::<u64>()
                 + log_report.unknown_others;
         if hidden_count > 0 {
-            let _ = writeln!(out, "  and {hidden_count} more lines");
+            document.item("  ", format!("and {hidden_count} more lines"));
         }
     }
     let totals = &log_report.totals;
-    let _ = writeln!(
-        out,
-        "\n{}: {} recognised, {}, {}.",
+    document.blank_line();
+    document.paragraph(format!(
+        "{}: {} recognised, {}, {}.",
         plural_without_separators(totals.lines as usize, "line"),
         totals.matched,
         plural_without_separators(totals.errors as usize, "error"),
         plural_without_separators(totals.warnings as usize, "warning")
-    );
-    totals.left_out.notes().iter().for_each(|note| _ = writeln!(out, "{note}"));
-    out
+    ));
+    totals.left_out.notes().into_iter().for_each(|note| document.paragraph(note));
+    document
 }
 
-fn write_incident(out: &mut String, incident: &Incident) {
+fn add_incident(document: &mut Document, incident: &Incident) {
     let Incident { id, title, happened: description, why: reason, until: wait_until, check, .. } = incident;
-    let _ = writeln!(out, "\n[{}] {title}\n  {description}", incident.verdict.title().to_lowercase());
-    let mut write_row = |name: &str, text: &str| {
-        if !text.is_empty() {
-            let _ = writeln!(out, "  {name:5} {text}");
-        }
-    };
-    write_row("why", reason);
-    write_row("until", wait_until.as_deref().unwrap_or_default());
+    add_title(document, incident.verdict.into(), incident.verdict.title(), title);
+    document.item("  ", description);
+    add_row(document, "why", reason);
+    add_advice(document, &row_prefix("until"), wait_until.as_deref().unwrap_or_default());
     if incident.verdict > Urgency::Harmless {
-        write_row("check", check);
-        write_row("do", &incident.advice());
+        add_advice(document, &row_prefix("check"), check);
+        add_advice(document, &row_prefix("do"), &incident.advice());
     }
-    write_row("says", &format_related_lines(&incident.reasons));
-    write_row("so", &format_related_lines(&incident.symptoms));
+    add_row(document, "says", &format_related_lines(&incident.reasons));
+    add_row(document, "so", &format_related_lines(&incident.symptoms));
     // `--json` and docs/extending.md refer to the incident by this ID.
     match incident.links.first().filter(|_| incident.verdict > Urgency::Harmless) {
-        Some(link) => write_row("see", &format!("{id}; {link}")),
-        None => write_row("see", id),
+        Some(link) => add_row(document, "see", &format!("{id}; {link}")),
+        None => add_row(document, "see", id),
     }
     if let Some(scenario) = &incident.scenario {
-        write_row("try", &format!("ringside run {scenario}"));
+        add_scenario(document, &row_prefix("try"), scenario);
     }
     for evidence in incident.evidence.iter().take(2) {
-        write_row("line", &format!("{}:{} {}", evidence.file, evidence.line, evidence.text));
+        document.verbatim(format!(
+            "{}{}:{} {}\n",
+            row_prefix("line"),
+            evidence.file,
+            evidence.line,
+            evidence.text
+        ));
     }
 }
 

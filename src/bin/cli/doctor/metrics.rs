@@ -1,8 +1,8 @@
 //! Reports on rings when the only input is a `/metrics` response.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 
+use ringside::base::document::{Document, Style};
 use ringside::base::text::plural_without_separators;
 use ringside::cluster::endpoints::metrics::MetricsPage;
 use ringside::dskit::ring::{push_quorum, query_quorum};
@@ -17,7 +17,7 @@ const STATES: [&str; 5] = ["PENDING", "JOINING", "ACTIVE", "LEAVING", "Unhealthy
 const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
 /// Reports on the rings from one process's `ring_members` counts; `None` if the response has no such metrics.
-pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(String, CommandOutcome)> {
+pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(Document, CommandOutcome)> {
     let mut rings: BTreeMap<&str, [u64; STATES.len()]> = BTreeMap::new();
     for ((ring, state), count) in &page.ring_members {
         if let Some(index) = STATES.iter().position(|state_name| state_name.eq_ignore_ascii_case(state)) {
@@ -25,18 +25,20 @@ pub(crate) fn report_for_metrics(page: &MetricsPage) -> Option<(String, CommandO
         }
     }
     let (headline, outcome) = summarize(&rings, page.replication_factor)?;
-    let mut text = format!("{headline}\n\n");
+    let style = if matches!(outcome, CommandOutcome::Healthy) { Style::Good } else { Style::Bad };
+    let mut document = Document::default();
+    document.styled([], [style.span(headline)]);
+    document.blank_line();
     let mut rows = vec![["RING", STATES[0], STATES[1], STATES[2], STATES[3], STATES[4]].map(str::to_owned)];
     rows.extend(rings.iter().map(|(ring, counts)| {
         let [pending, joining, active, leaving, unhealthy] = counts.map(|count| count.to_string());
         [(*ring).to_owned(), pending, joining, active, leaving, unhealthy]
     }));
-    text.push_str(&format_table(&rows));
-    let _ = writeln!(
-        text,
-        "\nMetrics only count; /ring names the instances:\n  curl -s -H 'Accept: application/json' http://LOKI:3100/ring"
-    );
-    Some((text, outcome))
+    document.verbatim(format_table(&rows));
+    document.blank_line();
+    document.paragraph("Metrics only count; /ring names the instances:");
+    document.command(2, "curl -s -H 'Accept: application/json' http://LOKI:3100/ring");
+    Some((document, outcome))
 }
 
 /// The headline and the outcome for the ingester ring, or for the first ring if there is none. `rings` holds
@@ -109,7 +111,7 @@ mod tests {
              loki_ring_members{{name=\"ingester\",state=\"{state}\"}} {other_count}\n\
              loki_distributor_replication_factor {factor}\n"
         );
-        report_for_metrics(&parse(&page).unwrap()).unwrap().0
+        report_for_metrics(&parse(&page).unwrap()).unwrap().0.to_string()
     }
 
     fn report_for(active: u64, unhealthy: u64) -> String {

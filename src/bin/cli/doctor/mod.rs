@@ -1,5 +1,6 @@
 //! Commands that diagnose a real cluster.
 
+mod blocks;
 pub(crate) mod check;
 pub(crate) mod config;
 pub(crate) mod decode;

@@ -1,7 +1,6 @@
 //! Formats a diagnosis, as text or as JSON.
 
-use std::fmt::Write as _;
-
+use ringside::base::document::Document;
 use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
 use ringside::cluster::pasted::{self, ProcessPages};
@@ -11,6 +10,7 @@ use ringside::doctor::config;
 use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 use serde_json::{Value, json};
 
+use super::blocks::{add_advice, add_scenario, verdict_style};
 use super::metrics;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
@@ -28,7 +28,7 @@ pub(crate) struct Diagnosed {
 }
 
 impl Diagnosed {
-    pub(crate) fn format(self, as_json: bool) -> (String, CommandOutcome) {
+    pub(crate) fn format(self, as_json: bool) -> (Document, CommandOutcome) {
         let Self { result, report, has_only_configs, skipped_files, failed_pages, unusable } = self;
         let diagnosis = &result.situation;
         if as_json {
@@ -36,42 +36,46 @@ impl Diagnosed {
             output["compared"] = result.together.iter().map(contradiction_json).collect();
             let config_findings = report.configs.iter().flat_map(|config| &config.examined.findings);
             output["configuration"] = config_findings.map(contradiction_json).collect();
-            return (format!("{output}\n"), to_outcome(diagnosis));
+            return (format!("{output}\n").into(), to_outcome(diagnosis));
         }
-        let mut output = format_diagnosis(diagnosis) + &format_contradictions(&result);
-        output.push_str(&format_other_findings(&report, has_only_configs));
+        let mut document = format_diagnosis(diagnosis);
+        add_contradictions(&mut document, &result);
+        add_other_findings(&mut document, &report, has_only_configs);
         if !skipped_files.is_empty() {
-            let _ = writeln!(
-                output,
-                "Skipped, as they are not pages, logs or configurations of Loki: {}",
-                format_short_list(&skipped_files, 5)
-            );
+            let names = format_short_list(&skipped_files, 5);
+            document.paragraph(format!(
+                "Skipped, as they are not pages, logs or configurations of Loki: {names}"
+            ));
         }
         if !failed_pages.is_empty() {
-            let _ = writeln!(output, "Not shown: {}", failed_pages.join("; "));
+            document.item("Not shown: ", failed_pages.join("; "));
         }
         for error in unusable {
-            let _ = writeln!(output, "Not used: {error}");
+            document.item("Not used: ", error.to_string());
         }
-        (output, to_outcome(diagnosis))
+        (document, to_outcome(diagnosis))
     }
 }
 
-/// Formats the contradictions between the inputs that are more severe than a note, unless they are already
+/// Adds the contradictions between the inputs that are more severe than a note, unless they are already
 /// among the findings.
-fn format_contradictions(
+fn add_contradictions(
+    document: &mut Document,
     CheckResult { situation: diagnosis, together: contradictions }: &CheckResult,
-) -> String {
+) {
     let is_unreported = |contradiction: &&config::ConfigFinding| {
         Verdict::from(contradiction.severity).needs_attention()
             && diagnosis.findings.iter().all(|finding| finding.key != contradiction.rule)
     };
-    let unreported = contradictions.iter().filter(is_unreported);
-    unreported
-        .map(|config::ConfigFinding { what: summary, why: reason, advice, .. }| {
-            format!("\n{summary}\n  {reason} {advice}\n")
-        })
-        .collect()
+    for contradiction in contradictions.iter().filter(is_unreported) {
+        add_config_finding(document, "", contradiction);
+    }
+}
+
+fn add_config_finding(document: &mut Document, location: &str, finding: &config::ConfigFinding) {
+    document.blank_line();
+    document.heading(format!("{location}{}", finding.what));
+    document.item("  ", format!("{} {}", finding.why, finding.advice));
 }
 
 fn contradiction_json(
@@ -80,9 +84,8 @@ fn contradiction_json(
     json!({ "rule": rule, "severity": severity.name(), "what": summary, "why": reason, "do_first": advice })
 }
 
-/// Formats what `ringside config` and `ringside decode` find, and the diagnosis leaves out.
-fn format_other_findings(report: &InputsReport, has_only_configs: bool) -> String {
-    let mut out = String::new();
+/// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out.
+fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_configs: bool) {
     for NamedConfigReport { name, examined } in &report.configs {
         let (problems, notes) = examined
             .findings
@@ -93,24 +96,24 @@ fn format_other_findings(report: &InputsReport, has_only_configs: bool) -> Strin
             .filter(|finding| !has_only_configs && Verdict::from(finding.severity) != Verdict::Act)
         {
             let line = finding.line.map_or_else(String::new, |line| format!(":{line}"));
-            let _ = writeln!(out, "\n{name}{line} {}\n  {} {}", finding.what, finding.why, finding.advice);
+            add_config_finding(document, &format!("{name}{line} "), finding);
         }
         if !notes.is_empty() {
-            let _ = writeln!(out, "{name}: {} good to know, shown by `ringside config`.", notes.len());
+            document.paragraph(format!("{name}: {} good to know, shown by `ringside config`.", notes.len()));
         }
     }
     let incidents = report.log.iter().flat_map(|log| log.incidents.iter().skip(1));
     let incidents = incidents.filter(|incident| Verdict::from(incident.verdict).needs_attention());
     let titles: Vec<_> = incidents.map(|incident| &incident.title).collect();
     if !titles.is_empty() {
-        let _ = writeln!(out, "\nAlso in the log, explained by `ringside decode`:");
-        titles.iter().for_each(|title| _ = writeln!(out, "  {title}"));
+        document.blank_line();
+        document.heading("Also in the log, explained by `ringside decode`:");
+        titles.into_iter().for_each(|title| document.item("  ", title));
     }
-    out
 }
 
 /// Diagnoses a saved endpoint response. Other commands call this when the user passes them one by mistake.
-pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(String, CommandOutcome), InputError> {
+pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(Document, CommandOutcome), InputError> {
     if let Ok(ProcessPages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
         && let Some(report) = metrics::report_for_metrics(&metrics)
     {
@@ -160,34 +163,40 @@ pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
     })
 }
 
-pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> String {
-    let mut out = format!("{}\n{}\n", diagnosis.verdict.title().to_uppercase(), diagnosis.headline);
+pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
+    const FIRST: &str = "First: ";
+
+    let mut document = Document::default();
+    document.styled([], [verdict_style(diagnosis.verdict).span(diagnosis.verdict.title().to_uppercase())]);
+    document.heading(&diagnosis.headline);
     if let Some(since) = diagnosis.since {
-        // Writing to a String cannot fail.
-        let _ = writeln!(out, "Since about {}.", since.to_rfc3339());
+        document.paragraph(format!("Since about {}.", since.to_rfc3339()));
     }
     if !diagnosis.first.what.is_empty() {
-        let _ = writeln!(out, "\nFirst: {}", diagnosis.first.what);
+        document.blank_line();
+        add_advice(&mut document, FIRST, &diagnosis.first.what);
         if let Some(command) = &diagnosis.first.command {
-            let _ = writeln!(out, "  {command}");
+            document.command(FIRST.len(), command);
         }
     }
     if let Some((label, fix)) = diagnosis.follow_up() {
-        let _ = writeln!(out, "{label}: {fix}");
+        add_advice(&mut document, &format!("{label}: "), fix);
     }
     if let Some(avoid) = &diagnosis.avoid {
-        let _ = writeln!(out, "{avoid}");
+        document.paragraph(avoid);
     }
     for (index, finding) in diagnosis.findings.iter().enumerate() {
-        let heading = if index == 0 { "Why" } else { &finding.what };
-        let _ = writeln!(out, "\n{heading}\n  {}", diagnosis.explanation_for(finding));
+        document.blank_line();
+        document.heading(if index == 0 { "Why" } else { &finding.what });
+        document.item("  ", diagnosis.explanation_for(finding));
         for (label, text) in finding.steps().filter(|_| index > 0) {
-            let _ = writeln!(out, "  {label}: {text}");
+            add_advice(&mut document, &format!("  {label}: "), text);
         }
         if let Some(scenario) = &finding.scenario {
-            let _ = writeln!(out, "  See it happen: ringside run {scenario}");
+            add_scenario(&mut document, "  ", scenario);
         }
     }
-    let _ = writeln!(out, "\n{}", diagnosis.rests_on);
-    out
+    document.blank_line();
+    document.paragraph(&diagnosis.rests_on);
+    document
 }

@@ -13,6 +13,7 @@ use ringside::sim::experiment::convergence::{self, ConvergenceMetric, KsComparis
 
 use crate::CommandOutcome;
 use crate::input::InputError;
+use crate::terminal::Progress;
 
 /// Measure how fast simulated clusters converge, and compare with real ones.
 #[derive(Args)]
@@ -68,6 +69,7 @@ impl ConvergenceCommand {
     /// number of threads.
     fn run_trials(&self, node_count: usize) -> Samples {
         let config = Config::dskit();
+        let progress = Progress::new();
         let next_chunk = AtomicU32::new(0);
         let chunk_count = self.trials.div_ceil(TRIALS_PER_CHUNK);
         let worker = || {
@@ -78,6 +80,7 @@ impl ConvergenceCommand {
                     return results;
                 }
                 let trials = chunk * TRIALS_PER_CHUNK..self.trials.min((chunk + 1) * TRIALS_PER_CHUNK);
+                progress.set(&format!("{node_count} nodes: {} of {} trials", trials.start, self.trials));
                 results.push((chunk, convergence::run(&config, node_count, self.seed, trials)));
             }
         };

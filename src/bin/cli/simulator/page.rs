@@ -7,7 +7,7 @@ use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::sim::{self, Simulation};
 
-use super::run::{load_scenario, parse_instant};
+use super::run::{load_scenario, parse_instant, show_simulating};
 use crate::CommandOutcome;
 use crate::input::InputError;
 
@@ -35,6 +35,7 @@ impl PageCommand {
         let mut simulation = Simulation::from_scenario(&scenario).map_err(InputError::scenario)?;
         let pod = simulation.find_pod(&self.node).map_err(InputError::scenario)?;
         let at = self.at.unwrap_or(scenario.until.0);
+        let _progress = show_simulating(at);
         simulation.run_until(Instant::START + at);
         let response = sim::http_get(&mut simulation, pod, &self.path);
         // Status 0 means that the process didn't respond; the body has the reason.

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
+use crate::terminal::Progress;
 
 /// Run a scenario: a whole cluster in virtual time.
 #[derive(Args)]
@@ -64,6 +65,10 @@ pub(crate) fn parse_instant(text: &str) -> Result<Duration, String> {
     Ok(instant)
 }
 
+pub(crate) fn show_simulating(time: Duration) -> Progress {
+    Progress::showing(&format!("Simulating {} of virtual time", duration::format(time)))
+}
+
 /// Reads a scenario from a file, or returns the built-in one with this name.
 pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
     Ok(load_permalink(name)?.scenario)
@@ -106,6 +111,7 @@ impl RunCommand {
             // The output is rendered from the journal, so the journal must keep every entry.
             scenario.options.journal = usize::MAX;
         }
+        let _progress = show_simulating(scenario.until.0);
         let report = ScenarioReport::run(&scenario).map_err(InputError::scenario)?;
         let pod = match &self.node {
             None => None,

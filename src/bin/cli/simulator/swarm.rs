@@ -10,6 +10,7 @@ use ringside::sim::experiment::swarm;
 
 use crate::CommandOutcome;
 use crate::input::InputError;
+use crate::terminal::Progress;
 
 /// Run random clusters with random faults, and check that every invariant holds.
 #[derive(Args)]
@@ -53,6 +54,7 @@ impl SwarmCommand {
     /// Runs all seeds on all CPUs. Returns the failures sorted by seed, the total number of events, and a
     /// combined fingerprint of the runs that does not depend on the number of threads.
     fn run_all(&self) -> (Vec<swarm::SwarmOutcome>, u64, u64) {
+        let progress = Progress::new();
         let next_index = AtomicU64::new(0);
         let results = Mutex::new((Vec::new(), 0, 0));
         let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
@@ -64,6 +66,7 @@ impl SwarmCommand {
                         if index >= self.seeds {
                             break;
                         }
+                        progress.set(&format!("Running seed {} of {}", index + 1, self.seeds));
                         let outcome = swarm::run_seed(self.from.wrapping_add(index));
                         let Ok(mut results) = results.lock() else { break };
                         results.1 += outcome.events;

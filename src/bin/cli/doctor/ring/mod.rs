@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use partitions::PartitionsCopy;
+use ringside::base::document::Document;
 use ringside::base::go::strconv::format_3g;
 use ringside::base::time::{WallTime, format_age};
 use ringside::cluster::endpoints::response;
@@ -63,7 +64,7 @@ struct RingCopy<'w> {
 }
 
 impl RingCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut inputs = ClusterInputs::default();
         for path in &self.inputs {
             if path.is_dir() {
@@ -111,15 +112,17 @@ impl RingCommand {
             output["pages"] = copies.iter().map(RingCopy::to_json).collect();
             output["partitions"] = partitions.iter().map(PartitionsCopy::to_json).collect();
             output["memberlists"] = memberlists.iter().map(members::to_json).collect();
-            format!("{output}\n")
+            format!("{output}\n").into()
         } else if self.svg {
-            render_diagram(&copies, &partitions)
+            render_diagram(&copies, &partitions).into()
         } else {
             let memberlist_tables =
                 memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
             let extra_tables =
                 partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
-            format!("{}{}{extra_tables}", report::format_diagnosis(&diagnosis), format_tables(&copies))
+            let mut document = report::format_diagnosis(&diagnosis);
+            document.verbatim(format_tables(&copies) + &extra_tables);
+            document
         };
         Ok((text, report::to_outcome(&diagnosis)))
     }

@@ -3,23 +3,43 @@
 //! The output includes names from untrusted rings, logs, configurations and files, so control characters are
 //! escaped and passwords in addresses are redacted.
 
-use std::borrow::Cow;
-use std::fmt::Write as _;
+pub(crate) mod check_list;
+mod escape;
+pub(crate) mod help;
+mod layout;
+pub(crate) mod manual;
+mod progress;
+
 use std::io::{self, BufWriter, StdoutLock, Write as _};
 
-use ringside::base::go::strconv;
-use ringside::base::redact::redact;
+use clap::ColorChoice;
+use clap::builder::StyledStr;
+use escape::{sanitize, sanitize_line};
+use layout::Layout;
+pub(crate) use progress::{Progress, ProgressReader};
+use ringside::base::document::Document;
+
+/// Applies `--color`. With `auto`, the terminal and the variables NO_COLOR, CLICOLOR_FORCE and TERM decide.
+pub(crate) fn set_colour(choice: ColorChoice) {
+    match choice {
+        ColorChoice::Auto => anstream::ColorChoice::Auto,
+        ColorChoice::Always => anstream::ColorChoice::Always,
+        ColorChoice::Never => anstream::ColorChoice::Never,
+    }
+    .write_global();
+}
 
 /// Buffered standard output, for commands that may print millions of lines.
 pub(crate) struct BufferedStdout(BufWriter<StdoutLock<'static>>);
 
 impl BufferedStdout {
     pub(crate) fn new() -> Self {
+        progress::clear();
         Self(BufWriter::with_capacity(256 << 10, io::stdout().lock()))
     }
 
     pub(crate) fn write(&mut self, text: &str) -> io::Result<()> {
-        self.0.write_all(escape_controls(&redact(text)).as_bytes())
+        self.0.write_all(sanitize(text).as_bytes())
     }
 
     pub(crate) fn flush(&mut self) -> io::Result<()> {
@@ -28,8 +48,25 @@ impl BufferedStdout {
 }
 
 pub(crate) fn print_stdout(text: &str) -> io::Result<()> {
-    let mut output = BufferedStdout::new();
-    ignore_closed_pipe(output.write(text).and_then(|()| output.flush()))
+    print_trusted(sanitize(text).as_bytes())
+}
+
+/// Prints a report, with the colours and the width that standard output has.
+pub(crate) fn print_document(document: &Document) -> io::Result<()> {
+    print_trusted(Layout::of_stdout().render(document).as_bytes())
+}
+
+/// Prints the help or the version that the user asked for.
+pub(crate) fn print_help(help: &StyledStr) -> io::Result<()> {
+    let text = if Layout::of_stdout().has_colour { help.ansi().to_string() } else { help.to_string() };
+    print_trusted(text.as_bytes())
+}
+
+/// Prints text that is sanitized already, or that contains no input.
+fn print_trusted(bytes: &[u8]) -> io::Result<()> {
+    progress::clear();
+    let mut stdout = io::stdout().lock();
+    ignore_closed_pipe(stdout.write_all(bytes).and_then(|()| stdout.flush()))
 }
 
 /// The other end of a pipe, such as `head`, may have exited, which is not an error.
@@ -42,32 +79,12 @@ pub(crate) fn ignore_closed_pipe(result: io::Result<()>) -> io::Result<()> {
 
 /// Writes an error to standard error, always on one line.
 pub(crate) fn print_error(error: &str) {
-    let error = redact(error).replace('\n', "\\n");
-    let _ = writeln!(io::stderr(), "ringside: {}", escape_controls(&error));
+    progress::clear();
+    let _ = writeln!(io::stderr(), "ringside: {}", sanitize_line(error));
 }
 
 pub(crate) fn print_usage_error(error: &clap::Error) {
-    let _ = write!(io::stderr(), "{}", escape_controls(&redact(&error.render().to_string())));
-}
-
-/// Escapes control characters as JSON does, so that JSON output keeps its meaning.
-fn escape_controls(text: &str) -> Cow<'_, str> {
-    // U+202F, the narrow no-break space, is allowed because Ringside prints it before a percent sign.
-    let is_harmless = |c: char| matches!(c, '\n' | '\u{202f}') || strconv::is_print(c);
-    if text.bytes().all(|byte| matches!(byte, b'\n' | b' '..=b'~')) {
-        return Cow::Borrowed(text);
-    }
-    let mut escaped = String::with_capacity(text.len() + 16);
-    for c in text.chars() {
-        if is_harmless(c) {
-            escaped.push(c);
-        } else {
-            for unit in c.encode_utf16(&mut [0; 2]) {
-                let _ = write!(escaped, "\\u{unit:04x}");
-            }
-        }
-    }
-    Cow::Owned(escaped)
+    let _ = write!(io::stderr(), "{}", sanitize(&error.render().to_string()));
 }
 
 /// Formats rows as a table whose columns are as wide as their widest cell.
@@ -84,18 +101,4 @@ pub(crate) fn format_table(rows: &[impl AsRef<[String]>]) -> String {
         text.push('\n');
     }
     text
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn control_characters_are_escaped_and_json_stays_valid() {
-        let hostile = "\u{1b}[2J \u{9b}31m \u{202e} \u{7f} \r \u{e0001} é 漢\n";
-        let escaped = escape_controls(hostile);
-        assert_eq!(escaped, "\\u001b[2J \\u009b31m \\u202e \\u007f \\u000d \\udb40\\udc01 é 漢\n");
-        let json = serde_json::to_string(hostile).unwrap();
-        assert_eq!(serde_json::from_str::<String>(&escape_controls(&json)).unwrap(), hostile);
-    }
 }

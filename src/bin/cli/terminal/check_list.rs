@@ -1,0 +1,63 @@
+//! A list of what was checked, one line each.
+
+#![cfg_attr(not(test), expect(dead_code, reason = "no command prints a check list"))]
+
+use ringside::base::document::{Document, Span, Style};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CheckStatus {
+    Passed,
+    Warning,
+    Failed,
+    Skipped,
+}
+
+impl CheckStatus {
+    /// The marks differ in shape as well, for output without colour.
+    fn mark(self) -> Span {
+        match self {
+            Self::Passed => Style::Good.span("√"),
+            Self::Warning => Style::Warning.span("!"),
+            Self::Failed => Style::Bad.span("×"),
+            Self::Skipped => Style::Faint.span("-"),
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct CheckLine {
+    pub(crate) status: CheckStatus,
+    /// What was checked, in a word or two.
+    pub(crate) label: &'static str,
+    /// What was found.
+    pub(crate) text: String,
+}
+
+/// Formats the lines so that their texts form a column.
+pub(crate) fn format_check_list(lines: &[CheckLine]) -> Document {
+    let width = lines.iter().map(|line| line.label.chars().count()).max().unwrap_or(0);
+    let mut document = Document::default();
+    for CheckLine { status, label, text } in lines {
+        let prefix = [status.mark(), Style::Plain.span(format!(" {label:width$}  "))];
+        document.styled(prefix, [Style::Plain.span(text)]);
+    }
+    document
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_status_has_its_own_mark_and_the_texts_are_aligned() {
+        let lines = [
+            (CheckStatus::Passed, "pods"),
+            (CheckStatus::Warning, "events"),
+            (CheckStatus::Failed, "ring"),
+            (CheckStatus::Skipped, "logs"),
+        ]
+        .map(|(status, label)| CheckLine { status, label, text: "text".to_owned() });
+        let expected = "√ pods    text\n! events  text\n× ring    text\n- logs    text\n";
+        assert_eq!(format_check_list(&lines).to_string(), expected);
+    }
+}
