@@ -5,6 +5,8 @@ pub mod access;
 pub(crate) mod command;
 pub mod compare;
 pub mod endpoints;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) mod follow;
 pub mod history;
 pub mod pasted;
 pub mod platform;

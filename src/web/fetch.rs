@@ -14,6 +14,7 @@ use web_sys::{AbortController, ReadableStreamDefaultReader, RequestMode};
 use super::browser;
 use crate::cluster::access::failure::{BrowserPermission, FailedRequest, FetchFailure, ProbeResults};
 use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use crate::cluster::follow::answer;
 
 /// The timeout for the complete response, including its body.
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -75,6 +76,17 @@ pub(super) async fn fetch_endpoint(
             Err(FetchError::Failed(request_info, failure))
         }
     }
+}
+
+/// Fetches a path of the site's own server, which explains its errors in the body. `None` if nothing came back
+/// in time.
+pub(super) async fn fetch_from_server(path: &str) -> Option<answer::Response> {
+    let controller = AbortController::new().ok()?;
+    let _deadline = Deadline::new(&controller, RESPONSE_TIMEOUT);
+    let request = with_headers(Request::get(path), &UserHeaders::default());
+    let request = request.cache(web_sys::RequestCache::NoStore).abort_signal(Some(&controller.signal()));
+    let response = request.send().await.ok()?;
+    Some(answer::Response { status: response.status(), body: read_body(&response).await.ok()? })
 }
 
 fn with_headers(request: RequestBuilder, headers: &UserHeaders) -> RequestBuilder {

@@ -4,6 +4,8 @@
 pub mod config_causes;
 pub mod cross_check;
 mod diagnosis;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) mod followed;
 pub mod report;
 
 use std::borrow::Cow;

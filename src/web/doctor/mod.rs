@@ -52,7 +52,13 @@ pub(super) fn ClusterPage() -> impl IntoView {
     session.sync_displayed_ring(diagnosis);
     apply_url(session, &browser::hash());
 
-    let poll_timer = set_interval_with_handle(move || session.poll_due_sources(), Duration::from_millis(250));
+    // Results may have grown old while another page was open.
+    session.poll_cluster();
+    let poll = move || {
+        session.poll_due_sources();
+        session.poll_cluster();
+    };
+    let poll_timer = set_interval_with_handle(poll, Duration::from_millis(250));
     let tick_timer =
         set_interval_with_handle(move || session.tick.update(|tick| *tick += 1), Duration::from_secs(1));
     on_cleanup(move || {
@@ -75,6 +81,7 @@ pub(super) fn ClusterPage() -> impl IntoView {
             session.poll_interval.get(),
             &settings,
             show_connect,
+            session.is_following(),
         );
         if !is_embedded && browser::hash() != hash && is_cluster_route(&browser::hash()) {
             browser::replace_hash(&hash);
@@ -114,6 +121,10 @@ fn apply_url(session: ClusterSession, hash: &str) {
     }
     if let Some(interval) = url_state.interval {
         session.set_interval(interval);
+    }
+    // This needs no consent, because the link can't say where the requests go.
+    if url_state.is_following {
+        session.follow_cluster();
     }
     let current_addresses = untrack(|| session.polled_addresses());
     for address in url_state.addresses.iter().filter(|address| !current_addresses.contains(*address)) {

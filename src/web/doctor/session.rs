@@ -3,8 +3,8 @@
 //!
 //! Most of its methods are in other modules: [`super::input::dispatch`] adds texts and files,
 //! [`super::input::ring_pages`] adds endpoint responses, [`super::logs::progress`] reads logs in the
-//! background, [`super::live::polling`] polls, [`super::verdict::diagnosis`] diagnoses, and [`super::ring`]
-//! draws the selected ring.
+//! background, [`super::live`] polls addresses and follows a cluster, [`super::verdict::diagnosis`] diagnoses,
+//! and [`super::ring`] draws the selected ring.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,6 +18,7 @@ use super::ring::model::DisplayedRing;
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::command::Environment;
+use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
 use crate::cluster::ring_kind;
@@ -25,7 +26,7 @@ use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::{Source, time_range};
 use crate::doctor::case::report;
 use crate::doctor::case::report::NamedConfigReport;
-use crate::doctor::config::ConfigReport;
+use crate::doctor::config::{self, ConfigReport};
 use crate::doctor::input::kind::InputKind;
 use crate::doctor::logs::LogReport;
 use crate::doctor::logs::report::commands::DraftReport;
@@ -37,11 +38,16 @@ use crate::simulator::setup::demo::DemoCluster;
 use crate::web::fetch::UserHeaders;
 use crate::web::page::PageContext;
 
+/// The name of the followed cluster's configuration: that of the file in Loki's Helm chart.
+const FOLLOWED_CONFIG_NAME: &str = "config.yaml";
+
 /// A process that is polled, or whose endpoint responses were pasted or dropped.
 pub(super) struct TrackedSource {
     pub(super) id: u32,
     pub(super) source: Source,
     pub(super) is_example: bool,
+    /// Whether it is a pod of the followed cluster, which decides when to ask it and how long to keep it.
+    pub(super) is_followed: bool,
     pub(super) poller: Option<Poller>,
     pub(super) headers: UserHeaders,
     /// Other endpoints to fetch from the same process. One that fails isn't requested again.
@@ -101,6 +107,8 @@ pub(crate) struct ClusterSession {
     pub(super) tracked_sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
     /// The pods in the pasted lists. It is reset when a source is removed, because that may be one of them.
     pub(super) pod_census: RwSignal<PodCensus>,
+    /// The cluster that the site's own server lists.
+    pub(super) followed: RwSignal<Option<FollowedCluster>>,
     /// The simulated cluster behind the demo's sources.
     pub(super) demo: StoredValue<Option<DemoCluster>, LocalStorage>,
     pub(super) poll_interval: RwSignal<Duration>,
@@ -154,7 +162,13 @@ pub(crate) struct ClusterSession {
 impl ClusterSession {
     pub(in crate::web) fn new(page: PageContext) -> Self {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
-        let configs = Memo::new(move |_| Arc::new(files.with(|files| parsed_configs(files))));
+        let followed = RwSignal::new(None::<FollowedCluster>);
+        let followed_config = followed_config(followed);
+        let configs = Memo::new(move |_| {
+            let mut configs = files.with(|files| parsed_configs(files));
+            configs.extend(followed_config.get());
+            Arc::new(configs)
+        });
         let raw_log_report = RwSignal::new(None::<DraftReport>);
         let tracked_sources = RwSignal::new_local(Vec::<TrackedSource>::new());
         let environment = Memo::new(move |_| {
@@ -172,6 +186,7 @@ impl ClusterSession {
             last_id: StoredValue::new(0),
             tracked_sources,
             pod_census: RwSignal::default(),
+            followed,
             demo: StoredValue::new_local(None),
             poll_interval: RwSignal::new(Duration::from_secs(5)),
             tick: RwSignal::new(0),
@@ -220,6 +235,14 @@ impl ClusterSession {
         self.tracked_sources.with(|sources| index_of(sources, id).map(|index| read(&sources[index])))
     }
 
+    pub(super) fn with_followed<T>(self, read: impl FnOnce(&FollowedCluster) -> T) -> Option<T> {
+        self.followed.with(|cluster| cluster.as_ref().map(read))
+    }
+
+    pub(super) fn is_following(self) -> bool {
+        self.followed.with(Option::is_some)
+    }
+
     pub(super) fn with_file<T>(self, id: u32, read: impl FnOnce(&InputFile) -> T) -> Option<T> {
         self.files.with(|files| files.iter().find(|file| file.id == id).map(read))
     }
@@ -234,13 +257,17 @@ impl ClusterSession {
     }
 
     /// Reads the sources that hold copies of the selected ring. Sources of other rings are left out, because
-    /// they can't be compared with it.
+    /// they can't be compared with it, and so are followed pods whose ring is from another round.
     pub(super) fn with_ring_copies<T>(self, read: impl FnOnce(&[&Source]) -> T) -> Option<T> {
         let ring_kind =
             |source: &Source| ring_kind::from_address(&source.address).unwrap_or(RingKind::Ingester);
         let selected_kind = self.with_selected_source(ring_kind)?;
-        Some(self.with_sources(|sources| {
-            let same_ring = sources.iter().copied().filter(|source| ring_kind(source) == selected_kind);
+        let at = self.cursor.get().or_else(|| Some(self.recorded_range()?.1));
+        Some(self.tracked_sources.with(|sources| {
+            let (followed, others) = split_followed(sources);
+            let followed = at.map(|at| contemporaries(&followed, at)).unwrap_or_default();
+            let sources = followed.into_iter().chain(others.into_iter().map(|tracked| &tracked.source));
+            let same_ring = sources.filter(|source| ring_kind(source) == selected_kind);
             read(&same_ring.into_iter().collect::<Vec<_>>())
         }))
     }
@@ -291,16 +318,36 @@ impl ClusterSession {
         untrack(|| self.example_flags().contains(&false))
     }
 
-    /// For each input (files, then sources), whether it is an example.
+    /// For each input (files, sources, the followed cluster), whether it is an example.
     fn example_flags(self) -> Vec<bool> {
         let mut flags = self.files.with(|files| files.iter().map(|file| file.is_example).collect::<Vec<_>>());
         self.tracked_sources.with(|sources| flags.extend(sources.iter().map(|tracked| tracked.is_example)));
+        flags.extend(self.is_following().then_some(false));
         flags
     }
 }
 
 fn index_of(sources: &[TrackedSource], id: u32) -> Option<usize> {
     sources.binary_search_by_key(&id, |tracked| tracked.id).ok()
+}
+
+/// The sources of the followed cluster's pods, and all others.
+pub(super) fn split_followed(sources: &[TrackedSource]) -> (Vec<&Source>, Vec<&TrackedSource>) {
+    let (followed, others) = sources.iter().partition::<Vec<_>, _>(|tracked| tracked.is_followed);
+    (followed.into_iter().map(|tracked| &tracked.source).collect(), others)
+}
+
+/// The report on the followed cluster's configuration, which is only examined again when its text changes.
+fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<NamedConfigReport>> {
+    let text = Memo::new(move |_| {
+        followed.with(|cluster| {
+            cluster.as_ref().filter(|cluster| cluster.live_at().is_some())?.config().map(str::to_owned)
+        })
+    });
+    Memo::new(move |_| {
+        let examined = config::examine(&text.get()?).ok()?;
+        Some(NamedConfigReport { name: FOLLOWED_CONFIG_NAME.to_owned(), examined })
+    })
 }
 
 fn parsed_configs(files: &[InputFile]) -> Vec<NamedConfigReport> {

@@ -43,6 +43,11 @@ impl PodCensus {
         }
     }
 
+    /// Adds pods that are asked without the user having to paste anything.
+    pub(crate) fn add_queried(&mut self, names: impl Iterator<Item = String>) {
+        self.queried.extend(names);
+    }
+
     pub(crate) fn listed(&self) -> impl Iterator<Item = &ListedPod> {
         self.listed.values()
     }

@@ -15,6 +15,7 @@ use crate::cluster::poller::Poller;
 use crate::cluster::watch::SourceKind;
 use crate::doctor::input::kind::InputKind;
 use crate::web::browser;
+use crate::web::doctor::live::pods::ClusterChip;
 use crate::web::doctor::live::polling::format_coarse_age;
 use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, TrackedSource};
 use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
@@ -55,8 +56,10 @@ pub(crate) fn InputList() -> impl IntoView {
     // (collapsed) if its process also has an ingester ring in the list.
     let processes = Memo::new(move |_| {
         session.tracked_sources.with(|sources| {
-            let (other_rings, ingester_rings) =
-                sources.iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
+            let (other_rings, ingester_rings) = sources
+                .iter()
+                .filter(|tracked| !tracked.is_followed)
+                .partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
             let origin_of =
                 |tracked: &TrackedSource| address::split_origin(&tracked.source.address).0.to_owned();
             let origins: BTreeSet<_> = ingester_rings.iter().map(|tracked| origin_of(tracked)).collect();
@@ -88,6 +91,7 @@ pub(crate) fn InputList() -> impl IntoView {
     });
     view! {
         <ul class="chips" class:folded=move || is_collapsed.get() && is_collapsible.get() id="sources" aria-label="Inputs">
+            <Show when=move || session.is_following()><ClusterChip /></Show>
             <For each=move || rendered_processes.get() key=|entry| *entry
                 children=|(id, is_secondary)| view! { <ProcessChip id is_secondary /> } />
             <For each=move || files.get() key=|id| *id children=|id| view! { <FileChip id /> } />

@@ -198,7 +198,17 @@ impl ClusterSession {
         self.remove_where(|input_id, _| input_id == id);
     }
 
+    /// Removes the followed cluster with the histories of its pods.
+    pub(crate) fn stop_following(self) {
+        self.followed.set(None);
+        let ids: Vec<_> = self.tracked_sources.with_untracked(|sources| {
+            sources.iter().filter(|tracked| tracked.is_followed).map(|tracked| tracked.id).collect()
+        });
+        self.remove_where(|id, _| ids.contains(&id));
+    }
+
     pub(crate) fn start_over(self) {
+        self.followed.set(None);
         self.remove_where(|_, _| true);
         self.input_error.set(None);
     }

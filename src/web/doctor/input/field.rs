@@ -15,11 +15,9 @@ use crate::base::go::duration;
 use crate::cluster::access::address;
 use crate::cluster::pasted::BOOKMARKLET;
 use crate::cluster::settings::RingSettings;
-use crate::doctor::rings::fetch_all_rings_step;
 use crate::web::browser;
-use crate::web::doctor::live::connect::HowToConnect;
+use crate::web::doctor::live::connect::{FromKubernetes, HowToConnect};
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::prose::CommandBlock;
 use crate::web::fetch::UserHeaders;
 
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
@@ -209,14 +207,7 @@ fn FirstSteps() -> impl IntoView {
         if session.show_connect.get() {
             view! { <HowToConnect /> }.into_any()
         } else {
-            view! {
-                <section id="ask-all">
-                    <h2>"In Kubernetes, start with the rings of all pods"</h2>
-                    <p class="note">"Run this, and paste what it prints:"</p>
-                    {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
-                </section>
-            }
-            .into_any()
+            view! { <section id="ask-all"><FromKubernetes /></section> }.into_any()
         }
     }
 }

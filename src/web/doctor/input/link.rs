@@ -17,6 +17,8 @@ pub(crate) struct UrlState {
     pub(crate) settings: RingSettings,
     /// Whether the page prompts for an address to connect to.
     pub(crate) show_connect: bool,
+    /// Whether to follow the cluster that the site's own server lists.
+    pub(crate) is_following: bool,
 }
 
 impl UrlState {
@@ -33,6 +35,7 @@ impl UrlState {
                 }
                 ("every", Some(value)) => state.interval = duration::parse(&value).ok(),
                 ("connect", Some(_)) => state.show_connect = true,
+                ("discover", Some(value)) => state.is_following = value == "1",
                 _ => {}
             }
         }
@@ -56,10 +59,12 @@ pub(crate) fn format_hash(
     interval: Duration,
     settings_query: &str,
     show_connect: bool,
+    is_following: bool,
 ) -> String {
     let interval = duration::format(interval);
     let mut pairs: Vec<_> = addresses.iter().map(|address| ("url", &**address)).collect();
     pairs.extend(show_connect.then_some(("connect", "1")));
+    pairs.extend(is_following.then_some(("discover", "1")));
     if interval != "5s" {
         pairs.push(("every", &interval));
     }

@@ -224,6 +224,7 @@ impl ClusterSession {
             id,
             source,
             is_example: false,
+            is_followed: false,
             poller: None,
             headers: UserHeaders::default(),
             extra_paths: Vec::new(),

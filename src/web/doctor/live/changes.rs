@@ -1,8 +1,12 @@
 //! The list of changes since the page was opened, and the differences between two times.
 
+use std::cmp::Reverse;
+
 use leptos::prelude::*;
 
 use crate::base::text;
+use crate::base::time::WallTime;
+use crate::cluster::follow::pod::{PodChange, PodEvent};
 use crate::cluster::history::{InstanceChange, changes_between};
 use crate::cluster::watch::max_heartbeat_gap_for;
 use crate::web::browser;
@@ -11,15 +15,14 @@ use crate::web::doctor::session::ClusterSession;
 const MAX_ROWS: usize = 200;
 
 /// The time, the instance ID, the description, and whether the change is a problem.
-type ChangeRow = (String, String, String, bool);
+type ChangeRow = (WallTime, String, String, bool);
 
 fn change_row(change: &InstanceChange) -> ChangeRow {
-    (
-        browser::format_time_of_day(change.at),
-        change.id.to_string(),
-        change.what.to_string(),
-        change.what.is_problem(),
-    )
+    (change.at, change.id.to_string(), change.what.to_string(), change.what.is_problem())
+}
+
+fn pod_row(event: &PodEvent) -> ChangeRow {
+    (event.at, event.pod.clone(), event.change.to_string(), matches!(event.change, PodChange::Down(_)))
 }
 
 #[component]
@@ -36,7 +39,14 @@ pub(crate) fn Changes() -> impl IntoView {
             let rows = changes.rev().map(change_row).filter(is_match).take(MAX_ROWS);
             (rows.into_iter().collect::<Vec<_>>(), total, source.history.dropped_change_count())
         });
-        result.unwrap_or_default()
+        let (mut rows, mut total, dropped) = result.unwrap_or_default();
+        session.with_followed(|cluster| {
+            rows.extend(cluster.events().iter().rev().map(pod_row).filter(is_match).take(MAX_ROWS));
+            total += cluster.events().len() as u64;
+        });
+        rows.sort_by_key(|row| Reverse(row.0));
+        rows.truncate(MAX_ROWS);
+        (rows, total, dropped)
     });
     let rows = Signal::derive(move || filtered_changes.with(|(rows, ..)| rows.clone()));
     let count_text = move || {
@@ -76,7 +86,7 @@ fn ChangeTable(rows: Signal<Vec<ChangeRow>>, id: &'static str, label: &'static s
                 <tbody>
                     {move || rows.get().into_iter().map(|(at, id, description, is_bad)| view! {
                         <tr data-testid="change">
-                            <td class="mono">{at}</td>
+                            <td class="mono">{browser::format_time_of_day(at)}</td>
                             <th scope="row"><bdi>{id}</bdi></th>
                             <td class=if is_bad { "bad" } else { "" }>{description}</td>
                         </tr>

@@ -1,13 +1,18 @@
-//! Instructions for letting the browser read Loki's endpoints, with this site's origin filled into each
-//! command and configuration.
+//! Instructions for getting at a cluster: with Ringside's CLI, or by letting the browser read Loki's
+//! endpoints, with this site's origin filled into each command and configuration.
 
 use leptos::prelude::*;
 
 use crate::cluster::access::address;
 use crate::cluster::access::cors::{ProxySnippet, snippets};
 use crate::cluster::access::origin::Origin;
+use crate::doctor::rings::fetch_all_rings_step;
 use crate::web::browser;
+use crate::web::doctor::widgets::fold::Fold;
 use crate::web::doctor::widgets::prose::CommandBlock;
+
+pub(super) const SERVE_COMMAND: &str = "ringside serve -n loki";
+const SAVE_COMMAND: &str = "ringside check -n loki --save loki.tar.gz";
 
 /// A process's address after `kubectl port-forward`, and its default address without Kubernetes.
 const LOCAL_ADDRESS: &str = "http://127.0.0.1:3100";
@@ -26,24 +31,52 @@ fn access_snippets(address: &str, needs_consent: bool) -> Vec<ProxySnippet> {
     }
 }
 
-/// The connection instructions. The option that changes nothing in the cluster is shown first, and the others
-/// are collapsed.
+/// The command that shows a cluster live.
+#[component]
+fn ServeStep() -> impl IntoView {
+    view! {
+        <h2>"In Kubernetes, one command shows your cluster live"</h2>
+        <CommandBlock command=SERVE_COMMAND.to_owned() />
+        <p class="note">"It finds Loki’s pods in that namespace through your kubeconfig, and only reads."</p>
+    }
+}
+
+/// The ways to get at a cluster in Kubernetes. The one that needs only kubectl is collapsed.
+#[component]
+pub(crate) fn FromKubernetes() -> impl IntoView {
+    view! {
+        <ServeStep />
+        <p class="note">"Or save its rings, pods and logs, and drop that file here:"</p>
+        <CommandBlock command=SAVE_COMMAND.to_owned() />
+        <Fold id="with-kubectl" title="With only kubectl">
+            <p class="note">"Run this, and paste what it prints:"</p>
+            {fetch_all_rings_step().command.map(|command| view! { <CommandBlock command /> })}
+        </Fold>
+    }
+}
+
+/// The connection instructions. The ways that need a relay or a change to a proxy are collapsed.
 #[component]
 pub(crate) fn HowToConnect() -> impl IntoView {
     let mut remaining_snippets = access_snippets(LOCAL_ADDRESS, false).into_iter();
-    let first_option = remaining_snippets.next().map(|ProxySnippet { text, note, .. }| {
+    let relay = remaining_snippets.next().map(|ProxySnippet { text, note, .. }| {
         view! {
-            <h2>"Let this page read your ring"</h2>
-            <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
-                and only to this page. Then enter the address that the last one prints."</p>
-            <CommandBlock command=text />
-            <p class="note">{note}</p>
+            <details id="with-relay">
+                <summary>"To stay on this page: run a relay"</summary>
+                <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
+                    and only to this page. Then enter the address that the last one prints."</p>
+                <CommandBlock command=text />
+                <p class="note">{note}</p>
+            </details>
         }
     });
     view! {
         <section id="how-to-connect">
-            {first_option}
-            <SnippetList title="For a whole team: configure the proxy in front of Loki" options=remaining_snippets.collect() />
+            <ServeStep />
+            <div>
+                {relay}
+                <SnippetList title="For a whole team: configure the proxy in front of Loki" options=remaining_snippets.collect() />
+            </div>
         </section>
     }
 }

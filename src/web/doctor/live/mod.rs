@@ -4,6 +4,8 @@ mod beliefs;
 pub(super) mod changes;
 pub(super) mod connect;
 pub(super) mod disagreements;
+mod following;
+pub(super) mod pods;
 pub(super) mod polling;
 pub(super) mod source_failures;
 pub(super) mod time_travel;

@@ -11,6 +11,7 @@ use crate::base::time::{DurationStyle, Instant, format_age};
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
+use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
 use crate::cluster::recording;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
@@ -57,7 +58,9 @@ impl ClusterSession {
         };
         // A recording is never turned into a polled source.
         let is_same_source = |tracked: &&TrackedSource| {
-            *tracked.source.address == *address && tracked.source.kind != SourceKind::Recorded
+            *tracked.source.address == *address
+                && !tracked.is_followed
+                && tracked.source.kind != SourceKind::Recorded
         };
         let existing = self
             .tracked_sources
@@ -320,7 +323,9 @@ impl ClusterSession {
         let (kind, is_paused, is_failing) = self.with_source(id, |tracked| {
             tracked.source.history.latest_frame().filter(|_| !tracked.is_example)?;
             let is_paused = tracked.poller_is(Poller::is_paused);
-            Some((tracked.source.kind, is_paused, tracked.failure.is_some()))
+            let is_lost =
+                tracked.is_followed && self.with_followed(FollowedCluster::live_at).flatten().is_none();
+            Some((tracked.source.kind, is_paused, tracked.failure.is_some() || is_lost))
         })??;
         if let Some(cursor) = self.cursor.get() {
             return Some(format!("PAST: the ring at {}", browser::format_time_of_day(cursor)));

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::connect::AccessOptions;
+use super::connect::{AccessOptions, SERVE_COMMAND};
 use crate::base::text::format_short_list;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
@@ -90,7 +90,9 @@ fn RingPathList() -> impl IntoView {
 fn CorsWorkarounds(request: FailedRequest) -> impl IntoView {
     view! {
         <div class="ways">
-            <p>"Run this and paste what it prints, or use the bookmarklet under "<strong>"Options"</strong>":"</p>
+            <p>"In Kubernetes, this shows all pods live, and needs no CORS headers:"</p>
+            <CommandBlock command=SERVE_COMMAND.to_owned() />
+            <p>"Or run this and paste what it prints, or use the bookmarklet under "<strong>"Options"</strong>":"</p>
             <CommandBlock command=address::curl_command(&request.address) />
             <AccessOptions address=request.address needs_consent=request.needs_consent />
         </div>

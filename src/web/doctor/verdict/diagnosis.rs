@@ -6,18 +6,20 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
+use crate::cluster::follow::{Coverage, FollowedCluster, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::SourceKind;
-use crate::doctor::case::ClusterInputs;
+use crate::doctor::case::{ClusterInputs, followed};
 use crate::doctor::finding::FindingKind;
+use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions};
+use crate::doctor::rings::{ClusterDiagnosis, NextStep, ProcessEvidence, RingAssumptions, Verdict};
 use crate::doctor::{config, rings};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::DisplayedState;
 use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
+use crate::web::doctor::session::{ClusterSession, split_followed};
 
 /// The cluster's diagnosis, with the additional results that the My cluster page shows.
 #[derive(Debug, Clone, PartialEq)]
@@ -72,8 +74,9 @@ impl DiagnosisMemo {
 impl ClusterSession {
     fn diagnose(self) -> Option<PageDiagnosis> {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
-        let inputs = ClusterInputs::new(self.collect_evidence(), &configs, log_report.as_deref())
-            .with_census(self.pod_census.get());
+        let (mut evidence, mut census) = (self.collect_evidence(), self.pod_census.get());
+        self.add_followed_evidence(&mut evidence, &mut census);
+        let inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
         if inputs.is_empty() {
             return None;
         }
@@ -83,7 +86,10 @@ impl ClusterSession {
         let states_by_instance = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
-        let (diagnosis, contradictions) = (result.situation, result.together);
+        let (mut diagnosis, contradictions) = (result.situation, result.together);
+        if let Some(coverage) = self.with_followed(FollowedCluster::coverage).flatten() {
+            wait_for_unasked_pods(&mut diagnosis, coverage);
+        }
         Some(PageDiagnosis {
             diagnosis,
             contradictions,
@@ -98,8 +104,11 @@ impl ClusterSession {
     fn collect_evidence(self) -> Vec<ProcessEvidence> {
         let (cursor, selected) = (self.cursor.get(), self.selected_source_id.get());
         self.tracked_sources.with(|sources| {
+            let (_, sources) = split_followed(sources);
             let at = if sources.iter().any(|tracked| tracked.source.kind == SourceKind::Polled) {
                 self.tick.track();
+                cursor.unwrap_or_else(browser::wall_clock)
+            } else if self.is_following() {
                 cursor.unwrap_or_else(browser::wall_clock)
             } else {
                 let last_response_at = sources
@@ -112,7 +121,7 @@ impl ClusterSession {
             };
             let mut evidence = Vec::new();
             let (other_rings, ingester_rings) =
-                sources.iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
+                sources.into_iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
             for tracked in ingester_rings.into_iter().chain(other_rings) {
                 let Some(mut process) = ProcessEvidence::from_source(&tracked.source, at) else { continue };
                 if let Ok(pages) = &mut process.answer {
@@ -122,6 +131,26 @@ impl ClusterSession {
             }
             evidence
         })
+    }
+
+    /// Adds the followed cluster as of its last round. For a time in the past, only its rings are kept.
+    fn add_followed_evidence(self, evidence: &mut Vec<ProcessEvidence>, census: &mut PodCensus) {
+        self.tracked_sources.with(|sources| {
+            let (sources, _) = split_followed(sources);
+            self.with_followed(|cluster| match self.cursor.get() {
+                None => followed::add_followed(evidence, census, cluster, &sources),
+                Some(at) => evidence.extend(
+                    contemporaries(&sources, at)
+                        .into_iter()
+                        .filter_map(|source| ProcessEvidence::from_source(source, at)),
+                ),
+            });
+            let is_followed = |name: &str| sources.iter().any(|source| *source.name == *name);
+            let processes = evidence.iter_mut().filter(|process| is_followed(&process.name));
+            for pages in processes.filter_map(|process| process.answer.as_mut().ok()) {
+                self.apply_overrides(pages, false);
+            }
+        });
     }
 
     /// Applies the user's overrides: the time of evaluation and, for the selected source, the kind of ring.
@@ -184,6 +213,14 @@ impl ClusterSession {
         if majority_id.is_some() {
             self.selected_source_id.set(majority_id);
         }
+    }
+}
+
+/// If all that the diagnosis lacks is the answers of pods whose turn is yet to come, there is nothing to do.
+fn wait_for_unasked_pods(diagnosis: &mut ClusterDiagnosis, coverage: Coverage) {
+    if coverage.unasked > 0 && diagnosis.is_all_clear() && diagnosis.verdict == Verdict::CantTell {
+        let what = format!("Wait until all pods have been asked: {} to go.", coverage.unasked);
+        diagnosis.first = NextStep { what, command: None };
     }
 }
 

@@ -12,6 +12,7 @@ use diagnosis::{DiagnosisMemo, PageDiagnosis};
 use leptos::prelude::*;
 use pending::NoVerdict;
 
+use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
 use super::widgets::findings::{badge_class, verdict_label};
 use super::widgets::prose::{CommandBlock, labelled_text, render_text};
@@ -42,7 +43,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let verdict = diagnosis.select(|result| result.diagnosis.verdict);
     let details = move || {
         if has_diagnosis.get() {
-            view! { <VerdictDetails /> }.into_any()
+            view! { <VerdictDetails /><ClusterGaps /> }.into_any()
         } else {
             view! { <NoVerdict /> }.into_any()
         }

@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
-use super::NextSteps;
 use crate::base::text::format_short_list;
+use crate::cluster::follow::Contact;
 use crate::cluster::poller::Poller;
-use crate::doctor::rings::fetch_all_rings_step;
 use crate::web::doctor::input::consent::ConsentButton;
+use crate::web::doctor::live::connect::FromKubernetes;
+use crate::web::doctor::live::pods::{ContactHelp, contact_headline};
 use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, LogReadState, TrackedSource};
 
 /// The maximum number of names that fit in a headline.
@@ -16,6 +17,8 @@ const MAX_HEADLINE_NAMES: usize = 3;
 enum NoVerdictReason {
     /// Files are still being opened, or logs are being read.
     ReadingInputs,
+    /// The followed cluster can't be read, or has no pods.
+    Followed(Contact),
     /// The first request to these processes is in flight.
     Fetching(Vec<String>),
     /// These addresses came from a link, and wait for the user's consent.
@@ -29,6 +32,9 @@ impl NoVerdictReason {
     fn from_session(session: ClusterSession) -> Self {
         if session.opening_count.get() > 0 || matches!(session.log_state.get(), LogReadState::Running(_)) {
             return Self::ReadingInputs;
+        }
+        if let Some(contact) = session.with_followed(|cluster| cluster.contact().clone()) {
+            return Self::Followed(contact);
         }
         let name_of = |tracked: &TrackedSource| tracked.source.name.to_string();
         let sources_by_status = session.tracked_sources.with(|sources| {
@@ -69,6 +75,7 @@ impl NoVerdictReason {
     fn headline(&self) -> String {
         match self {
             Self::ReadingInputs => "Reading…".to_owned(),
+            Self::Followed(contact) => contact_headline(contact).to_owned(),
             Self::Fetching(names) => {
                 format!("Asking {}…", format_short_list(names, MAX_HEADLINE_NAMES))
             }
@@ -90,17 +97,18 @@ pub(crate) fn NoVerdict() -> impl IntoView {
     let reason = Memo::new(move |_| NoVerdictReason::from_session(session));
     let details = move || match reason.get() {
         NoVerdictReason::ReadingInputs | NoVerdictReason::Fetching(_) => ().into_any(),
+        NoVerdictReason::Followed(contact) => view! { <ContactHelp contact /> }.into_any(),
         NoVerdictReason::AwaitingConsent(_) => view! {
             <p class="soft">"This comes from the link that you opened. Nothing has been sent there yet."</p>
             <div><ConsentButton /></div>
         }
         .into_any(),
         NoVerdictReason::Unreadable(_, message) => {
-            view! { <p>{message}</p><NextSteps first=fetch_all_rings_step() then=None avoid=None /> }
+            view! { <p>{message}</p><div class="do-first" id="verdict-first"><FromKubernetes /></div> }
                 .into_any()
         }
         NoVerdictReason::NothingRead => {
-            view! { <NextSteps first=fetch_all_rings_step() then=None avoid=None /> }.into_any()
+            view! { <div class="do-first" id="verdict-first"><FromKubernetes /></div> }.into_any()
         }
     };
     view! {

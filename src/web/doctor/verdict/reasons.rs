@@ -4,10 +4,12 @@
 use leptos::prelude::*;
 
 use super::diagnosis::{DiagnosisMemo, PageDiagnosis};
+use crate::cluster::follow::FollowedCluster;
 use crate::doctor::config::{ConfigFinding, Severity};
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{Finding, NextStep};
 use crate::web::browser;
+use crate::web::doctor::live::pods::describe_coverage;
 use crate::web::doctor::ring::settings_form::open_settings;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, scenario_link};
@@ -139,6 +141,9 @@ pub(crate) fn Basis() -> impl IntoView {
             view! {
                 <p class="basis">
                     <span id="verdict-basis">{inputs}</span>
+                    {move || session.with_followed(FollowedCluster::coverage).flatten().map(|coverage| {
+                        format!(" {}", describe_coverage(coverage))
+                    })}
                     {(!settings.is_empty()).then(|| settings_view(settings))}
                 </p>
             }

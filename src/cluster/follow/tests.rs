@@ -1,0 +1,283 @@
+//! Follows a pretended cluster round by round, as the web UI does.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use serde_json::json;
+
+use super::answer::{Answers, ListingFailure, Reply, Response, parse_discovery};
+use super::pod::PodState;
+use super::round::Visit;
+use super::{Contact, FollowedCluster, contemporaries};
+use crate::base::time::WallTime;
+use crate::cluster::access::discovery::Discovery;
+use crate::cluster::endpoints::ring;
+use crate::cluster::watch::{Source, SourceKind};
+
+const INTERVAL: Duration = Duration::from_secs(5);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Fault {
+    /// The process is gone, and Kubernetes hasn't noticed.
+    Refuses,
+    CrashLoop,
+    Forbidden,
+    /// The pod answers, and has a ring of its own.
+    Alone,
+}
+
+/// Ingesters named `loki-0` and so on, and the state of the page that follows them.
+pub(crate) struct Rig {
+    pub(crate) pod_count: usize,
+    /// Each fault with the Unix time at which it began.
+    faults: BTreeMap<usize, (Fault, i64)>,
+    now_secs: i64,
+    pub(crate) cluster: FollowedCluster,
+    pub(crate) sources: BTreeMap<String, Source>,
+}
+
+fn response(status: u16, body: &str) -> Response {
+    Response { status, body: body.to_owned() }
+}
+
+impl Rig {
+    pub(crate) fn new(pod_count: usize) -> Self {
+        let (faults, sources) = (BTreeMap::new(), BTreeMap::new());
+        Self { pod_count, faults, now_secs: 1_790_000_000, cluster: FollowedCluster::default(), sources }
+    }
+
+    pub(crate) fn now(&self) -> WallTime {
+        WallTime::from_unix_secs(self.now_secs)
+    }
+
+    pub(crate) fn break_pod(&mut self, pod: usize, fault: Fault) {
+        self.faults.insert(pod, (fault, self.now_secs));
+    }
+
+    fn has(&self, pod: usize, fault: Fault) -> bool {
+        self.faults.get(&pod).is_some_and(|(own, _)| *own == fault)
+    }
+
+    fn discovery(&self) -> Discovery {
+        let item = |pod: usize| {
+            let is_down = self.has(pod, Fault::CrashLoop);
+            let state = if is_down { json!({"waiting": {"reason": "CrashLoopBackOff"}}) } else { json!({}) };
+            json!({
+                "metadata": {"name": format!("loki-{pod}"), "namespace": "logs"},
+                "status": {"phase": "Running", "containerStatuses": [{"name": "loki", "ready": !is_down, "state": state}]},
+            })
+        };
+        let running = (0..self.pod_count).filter(|pod| !self.has(*pod, Fault::CrashLoop));
+        Discovery {
+            rings: running.map(|pod| format!("/relay/namespaces/logs/pods/loki-{pod}/proxy/ring")).collect(),
+            pods: json!({"kind": "PodList", "items": (0..self.pod_count).map(item).collect::<Vec<_>>()}),
+            ..Discovery::default()
+        }
+    }
+
+    fn ring_of(&self, viewer: usize) -> ring::RingPage {
+        let is_known =
+            |pod: &usize| *pod == viewer || !self.has(*pod, Fault::Alone) && !self.has(viewer, Fault::Alone);
+        let shard = |pod: usize| {
+            let heartbeat = match self.faults.get(&pod) {
+                Some((Fault::Refuses | Fault::CrashLoop, since)) => *since,
+                _ => self.now_secs,
+            };
+            let state = if self.now_secs - heartbeat > 60 { "UNHEALTHY" } else { "ACTIVE" };
+            let (id, address) = (format!("loki-{pod}"), format!("10.0.{}.{}:9095", pod / 200, pod % 200 + 1));
+            json!({
+                "id": id, "state": state, "address": address, "timestamp": heartbeat,
+                "registered_timestamp": 1_780_000_000, "tokens": [pod * (4_000_000_000 / self.pod_count) + 1],
+            })
+        };
+        let shards: Vec<_> = (0..self.pod_count).filter(is_known).map(shard).collect();
+        ring::parse(&json!({"shards": shards, "now": self.now_secs}).to_string()).unwrap()
+    }
+
+    fn answer(&self, visit: &Visit) -> Answers {
+        let pod = visit.pod.trim_start_matches("loki-").parse().unwrap();
+        let ready = match self.faults.get(&pod) {
+            Some((Fault::Refuses, _)) => response(502, "connection refused"),
+            Some((Fault::Forbidden, _)) => response(403, "pods is forbidden"),
+            _ => response(200, "ready\n"),
+        };
+        let mut answers = Answers::new(Reply::from_ready(Some(&ready)));
+        answers.ring =
+            (visit.wants_ring && answers.reply.is_answer()).then(|| (self.now(), self.ring_of(pod)));
+        answers
+    }
+
+    fn list(&mut self, listing: Result<Discovery, ListingFailure>) {
+        self.now_secs += 5;
+        assert!(self.cluster.start_round(self.now(), INTERVAL));
+        self.cluster.on_listing(listing, self.now(), INTERVAL);
+    }
+
+    /// Plays one round, and returns its visits.
+    pub(crate) fn round(&mut self) -> Vec<Visit> {
+        self.list(Ok(self.discovery()));
+        let (now, mut visits) = (self.now(), Vec::new());
+        while let Some(visit) = self.cluster.next_visit(now) {
+            let answers = self.answer(&visit);
+            self.cluster.on_answers(&visit, &answers, now);
+            if visit.wants_ring {
+                let new_source = || Source::new(&visit.pod, &visit.ring_path, SourceKind::Polled);
+                answers.record(
+                    self.sources.entry(visit.pod.clone()).or_insert_with(new_source),
+                    now,
+                    INTERVAL * 6,
+                );
+            }
+            visits.push(visit);
+        }
+        assert!(self.cluster.publish(now, INTERVAL));
+        let kept = self.cluster.histories_to_keep(|name| self.sources.contains_key(name));
+        self.sources.retain(|name, _| kept.contains(&**name));
+        visits
+    }
+
+    pub(crate) fn rounds(&mut self, count: usize) -> Vec<Visit> {
+        (0..count).flat_map(|_| self.round()).collect()
+    }
+
+    pub(crate) fn lose_contact(&mut self) {
+        self.list(Err(ListingFailure::ServerSilent));
+        assert!(self.cluster.publish(self.now(), INTERVAL));
+    }
+
+    fn state_of(&self, name: &str) -> PodState {
+        self.cluster.pods().iter().find(|pod| pod.name == name).unwrap().state(self.now())
+    }
+}
+
+#[test]
+fn all_pods_of_a_small_cluster_are_asked_for_their_ring_in_each_round() {
+    let mut rig = Rig::new(32);
+    for _ in 0..2 {
+        let visits = rig.round();
+        assert_eq!(visits.iter().filter(|visit| visit.wants_ring).count(), 32);
+        assert_eq!(visits.iter().filter(|visit| visit.wants_partitions).count(), 1);
+    }
+}
+
+#[test]
+fn a_large_cluster_is_covered_in_rounds_of_bounded_size_and_stays_covered() {
+    let mut rig = Rig::new(300);
+    let mut ring_pods = BTreeSet::new();
+    for round in 1..=30 {
+        let visits = rig.round();
+        let coverage = rig.cluster.coverage().unwrap();
+        assert!(visits.len() <= 56 && coverage.asked == visits.len(), "{coverage:?}");
+        assert_eq!((coverage.rings, rig.sources.len()), (6, 6));
+        assert_eq!(coverage.unasked == 0, round >= 6, "round {round}: {coverage:?}");
+        ring_pods.extend(visits.into_iter().filter(|visit| visit.wants_ring).map(|visit| visit.pod));
+    }
+    assert_eq!(ring_pods.len(), 4 + 2 * 30);
+    assert_eq!(rig.sources["loki-0"].history.recorded_count(), 30);
+}
+
+#[test]
+fn a_pod_that_the_ring_misses_is_asked_out_of_turn_and_then_for_its_ring() {
+    let mut rig = Rig::new(300);
+    rig.rounds(6);
+    rig.break_pod(290, Fault::Alone);
+    rig.round();
+    assert_eq!(rig.round()[6].pod, "loki-290");
+    assert!(rig.round().iter().any(|visit| visit.pod == "loki-290" && visit.wants_ring));
+}
+
+#[test]
+fn pods_that_hang_leave_connections_to_the_others_and_do_not_hold_up_the_results() {
+    let mut rig = Rig::new(12);
+    (0..8).for_each(|pod| rig.break_pod(pod, Fault::Refuses));
+    rig.round();
+    rig.list(Ok(rig.discovery()));
+    let now = rig.now();
+    let started: Vec<_> = std::iter::from_fn(|| rig.cluster.next_visit(now)).map(|visit| visit.pod).collect();
+    assert_eq!(started, ["loki-0", "loki-1", "loki-2", "loki-8", "loki-9"]);
+    assert!(!rig.cluster.publish(now, INTERVAL));
+    assert!(rig.cluster.publish(now.add_nanos(2_000_000_000), INTERVAL));
+}
+
+#[test]
+fn pods_come_and_go_and_the_events_tell_of_it() {
+    let mut rig = Rig::new(3);
+    rig.round();
+    rig.pod_count = 4;
+    rig.round();
+    rig.cluster.show("loki-3");
+    rig.break_pod(0, Fault::CrashLoop);
+    rig.round();
+    assert_eq!((rig.cluster.shown(), rig.sources.len()), (Some("loki-3"), 4));
+    rig.pod_count = 3;
+    rig.round();
+    assert_eq!((rig.cluster.shown(), rig.sources.len()), (Some("loki-1"), 3));
+    let events: Vec<_> =
+        rig.cluster.events().iter().map(|event| format!("{} {}", event.pod, event.change)).collect();
+    assert_eq!(
+        events,
+        ["loki-3 pod created", "loki-0 pod isn’t running: CrashLoopBackOff", "loki-3 pod deleted"]
+    );
+}
+
+#[test]
+fn a_pod_that_may_not_be_asked_is_unknown_and_one_that_refuses_is_silent() {
+    let mut rig = Rig::new(3);
+    rig.break_pod(0, Fault::Forbidden);
+    rig.break_pod(1, Fault::Refuses);
+    rig.round();
+    assert_eq!(
+        ["loki-0", "loki-1", "loki-2"].map(|name| rig.state_of(name)),
+        [PodState::Unknown("403 pods is forbidden".to_owned()), PodState::Silent, PodState::Ready]
+    );
+    assert!(matches!(Reply::from_ready(None), Reply::Unknown(_)));
+    assert!(Reply::from_ready(Some(&response(503, "Ingester not ready: waiting"))).is_answer());
+}
+
+#[test]
+fn results_stop_being_live_when_the_list_fails_or_grows_old() {
+    let mut rig = Rig::new(3);
+    rig.round();
+    rig.lose_contact();
+    assert_eq!((rig.cluster.live_at(), rig.cluster.pods().len()), (None, 3));
+    rig.round();
+    assert_eq!(rig.cluster.live_at(), Some(rig.now()));
+    let later = rig.now().add_nanos(16_000_000_000);
+    assert!(rig.cluster.publish(later, INTERVAL) && !rig.cluster.publish(later, INTERVAL));
+    assert_eq!(rig.cluster.contact(), &Contact::Waiting);
+}
+
+#[test]
+fn only_relayed_ring_paths_are_asked() {
+    let mut rig = Rig::new(1);
+    let mut discovery = rig.discovery();
+    let others = ["http://elsewhere.example/ring", "/relay/namespaces/a/pods/b/proxy/ingester/shutdown"];
+    discovery.rings.extend(others.map(str::to_owned));
+    rig.list(Ok(discovery));
+    let now = rig.now();
+    assert_eq!(std::iter::from_fn(|| rig.cluster.next_visit(now)).count(), 1);
+}
+
+#[test]
+fn a_failed_list_says_why_without_secrets() {
+    let failure = |status, body| parse_discovery(Some(response(status, body))).unwrap_err();
+    for (status, body) in [(404, "not found"), (200, "<!doctype html>"), (403, "<html>")] {
+        assert_eq!(failure(status, body), ListingFailure::NotServed);
+    }
+    let ListingFailure::Refused(reason) = failure(502, "can’t reach https://me:hunter2@api.example\nmore")
+    else {
+        panic!("the server gave a reason")
+    };
+    assert!(reason.ends_with("api.example") && !reason.contains("hunter2"), "{reason}");
+}
+
+#[test]
+fn a_ring_from_an_earlier_round_is_not_compared() {
+    let mut rig = Rig::new(3);
+    rig.round();
+    let earlier = rig.now();
+    rig.break_pod(2, Fault::Forbidden);
+    rig.round();
+    let sources: Vec<_> = rig.sources.values().collect();
+    assert_eq!([earlier, rig.now()].map(|at| contemporaries(&sources, at).len()), [3, 2]);
+}
