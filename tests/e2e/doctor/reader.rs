@@ -24,7 +24,7 @@ pub(crate) const WAIT_FOR_PAINT_SCRIPT: &str =
 pub(crate) const HEALTHY_EXAMPLE_ROUTE: &str = "#/cluster?sample=three-healthy";
 
 /// My cluster in its own browser: a [`Page`] with additional helpers.
-pub(crate) struct ClusterPage(Page);
+pub(crate) struct ClusterPage(pub(crate) Page);
 
 /// A row of the table of instances.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

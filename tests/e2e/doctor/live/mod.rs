@@ -3,6 +3,7 @@
 
 mod failures;
 mod faults;
+mod following;
 mod history;
 mod hostile;
 mod on_call;
