@@ -29,6 +29,11 @@ pub(crate) struct Environment {
     pub(crate) pod: Option<String>,
     /// The HTTP port, if it isn't Loki's default.
     pub(crate) port: Option<u16>,
+    /// `server.http_path_prefix`.
+    pub(crate) path_prefix: Option<String>,
+    /// The context and the kubeconfig, if the user chose others than kubectl would.
+    pub(crate) context: Option<String>,
+    pub(crate) kubeconfig: Option<String>,
 }
 
 impl From<Runtime> for Environment {
@@ -81,6 +86,9 @@ impl Environment {
             unit: self.unit.or_else(|| other.unit.clone()),
             pod: self.pod.or_else(|| other.pod.clone()),
             port: self.port.or(other.port),
+            path_prefix: self.path_prefix.or_else(|| other.path_prefix.clone()),
+            context: self.context.or_else(|| other.context.clone()),
+            kubeconfig: self.kubeconfig.or_else(|| other.kubeconfig.clone()),
         }
     }
 

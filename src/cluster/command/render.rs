@@ -25,8 +25,8 @@ enum LogRange {
 
 /// The families of platforms, with the name of the executable.
 #[derive(Clone, Copy)]
-enum Cli {
-    Kubernetes(&'static str),
+enum Cli<'c> {
+    Kubernetes(&'c str),
     Containers(&'static str),
     Systemd,
     Unknown,
@@ -35,15 +35,17 @@ enum Cli {
 struct Renderer<'c> {
     command: &'c Command,
     environment: &'c Environment,
-    cli: Cli,
+    cli: Cli<'c>,
 }
 
 impl Command {
     /// The command line. `None` if the platform is unknown or has no such command.
     pub(crate) fn render(&self, environment: &Environment) -> Option<String> {
+        let (kubectl, oc) =
+            (with_cluster_flags("kubectl", environment), with_cluster_flags("oc", environment));
         let cli = match environment.runtime {
-            Some(Runtime::Kubernetes) => Cli::Kubernetes("kubectl"),
-            Some(Runtime::OpenShift) => Cli::Kubernetes("oc"),
+            Some(Runtime::Kubernetes) => Cli::Kubernetes(&kubectl),
+            Some(Runtime::OpenShift) => Cli::Kubernetes(&oc),
             Some(Runtime::Docker | Runtime::Compose) => Cli::Containers("docker"),
             Some(Runtime::Podman) => Cli::Containers("podman"),
             Some(Runtime::Systemd) => Cli::Systemd,
@@ -279,7 +281,8 @@ impl Renderer<'_> {
             Cli::Kubernetes(cli) => (
                 format!("ns={}; for pod in $({cli} -n $ns get pods -o name)", self.namespace_or_word()),
                 format!(
-                    "{cli} get --request-timeout=5s --raw /api/v1/namespaces/$ns/pods/${{pod#pod/}}:{port}/proxy/{endpoint}"
+                    "{cli} get --request-timeout=5s --raw /api/v1/namespaces/$ns/pods/${{pod#pod/}}:{port}/proxy{}/{endpoint}",
+                    self.path_prefix()
                 ),
             ),
             Cli::Containers(cli) => (
@@ -308,9 +311,11 @@ impl Renderer<'_> {
     fn in_pod_network(&self, tool: &str) -> Option<String> {
         match self.cli {
             // `oc debug` would start a copy of the pod, which has another address.
-            Cli::Kubernetes(_) => {
-                Some(format!("{} debug {} -it --image=busybox -- {tool}", self.scoped("kubectl"), self.pod()))
-            }
+            Cli::Kubernetes(_) => Some(format!(
+                "{} debug {} -it --image=busybox -- {tool}",
+                self.scoped(&with_cluster_flags("kubectl", self.environment)),
+                self.pod()
+            )),
             Cli::Containers(cli) => Some(format!(
                 "{cli} run --rm --network container:{} {BUSYBOX_IMAGE} {tool}",
                 self.container(cli)
@@ -339,11 +344,16 @@ impl Renderer<'_> {
 
     fn proxy_path(&self) -> String {
         format!(
-            "/api/v1/namespaces/{}/pods/{}:{}/proxy",
+            "/api/v1/namespaces/{}/pods/{}:{}/proxy{}",
             self.namespace_or_word(),
             self.pod(),
-            self.http_port()
+            self.http_port(),
+            self.path_prefix()
         )
+    }
+
+    fn path_prefix(&self) -> &str {
+        self.environment.path_prefix.as_deref().filter(|prefix| quote(prefix) == *prefix).unwrap_or_default()
     }
 
     /// The CLI with the namespace. Without one, it uses that of the user's context.
@@ -391,6 +401,14 @@ impl Renderer<'_> {
     fn http_port(&self) -> u16 {
         self.environment.port.unwrap_or(DEFAULT_HTTP_PORT)
     }
+}
+
+/// The executable with the flags that choose the cluster. Without them, a command would go to another one.
+fn with_cluster_flags(executable: &str, environment: &Environment) -> String {
+    let flags = [("--kubeconfig", &environment.kubeconfig), ("--context", &environment.context)];
+    let flags =
+        flags.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quote(value.as_ref()?))));
+    executable.to_owned() + &flags.collect::<String>()
 }
 
 /// Makes `text` one word of a shell command.

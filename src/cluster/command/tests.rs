@@ -38,13 +38,35 @@ fn commands_named(action: Action, name: &str, address: &str) -> [Command; 2] {
 
 fn environment_named(runtime: Option<Runtime>, name: &str) -> Environment {
     let name = Some(name.to_owned());
-    Environment { runtime, namespace: name.clone(), unit: name.clone(), pod: name, port: None }
+    Environment { runtime, namespace: name.clone(), unit: name.clone(), pod: name, ..Environment::default() }
 }
 
 fn assert_valid_shell(command: &str) {
     let mut shell = std::process::Command::new("sh").arg("-n").stdin(Stdio::piped()).spawn().unwrap();
     shell.stdin.take().unwrap().write_all(command.as_bytes()).unwrap();
     assert!(shell.wait().unwrap().success(), "{command}");
+}
+
+#[test]
+fn kubectl_commands_go_to_the_cluster_and_the_path_that_were_checked() {
+    let environment = Environment {
+        context: Some("it's prod".into()),
+        kubeconfig: Some("/my config".into()),
+        path_prefix: Some("/logs".into()),
+        ..Environment::example()
+    };
+    for (name, action) in all_actions() {
+        let Some(command) = action.on("loki-0").render(&environment) else { continue };
+        assert_valid_shell(&command);
+        let with_flags =
+            command.matches(r"kubectl --kubeconfig '/my config' --context 'it'\''s prod' ").count();
+        assert_eq!(with_flags, command.matches("kubectl ").count(), "{name}: {command}");
+        assert_eq!(
+            command.matches(":3100/proxy/").count(),
+            command.matches("/proxy/logs/").count(),
+            "{name}"
+        );
+    }
 }
 
 #[test]

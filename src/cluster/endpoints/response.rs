@@ -71,8 +71,8 @@ pub struct SavedResponse<'t> {
     pub request: Option<&'t str>,
     /// The request's `Host` header.
     pub host: Option<&'t str>,
-    /// The status line, such as `HTTP/1.1 200 OK`, if the headers were saved; or kubectl's error message in
-    /// its place.
+    /// The status line, such as `HTTP/1.1 200 OK`, if the headers were saved; or in its place kubectl's error
+    /// message, or a line that begins with [`NO_RESPONSE_PREFIX`].
     pub status: Option<&'t str>,
     pub body: &'t str,
     headers: &'t str,
@@ -90,7 +90,7 @@ impl<'t> SavedResponse<'t> {
         let offset = if text.starts_with("HTTP/") {
             0
         } else if text.starts_with('#') {
-            match text.find("\nHTTP/") {
+            match text.find("\nHTTP/").or_else(|| text.find(&format!("\n{NO_RESPONSE_PREFIX}"))) {
                 Some(offset) => offset + 1,
                 None => return body_only(),
             }
@@ -138,6 +138,9 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
 
 /// The prefix of kubectl's message when the Kubernetes API server returns an error.
 pub const KUBECTL_ERROR_PREFIX: &str = "Error from server";
+
+/// In a saved exchange, begins the line that says why a request got no response.
+pub const NO_RESPONSE_PREFIX: &str = "### failed: ";
 
 /// Removes the command before a JSON response and the shell prompt after it, as copied from a terminal.
 fn strip_prompt(text: &str) -> &str {

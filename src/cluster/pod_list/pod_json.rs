@@ -1,5 +1,6 @@
-//! Parses the output of `kubectl get pods -o json`.
+//! Parses the output of `kubectl get pods -o json`, which may also have StatefulSets and events.
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use serde::Deserialize;
@@ -13,6 +14,12 @@ use crate::cluster::platform::{Platform, is_valid_namespace};
 /// The first object must declare its kind within this many bytes.
 const SNIFF_BYTES: usize = 2_000;
 
+/// The most pods that a StatefulSet is believed to have.
+const MAX_REPLICAS: u32 = 1_000;
+
+/// The status of a pod that a StatefulSet should have, but that isn't in the list.
+const NOT_CREATED: &str = "NotCreated";
+
 /// The top-level object of the output. A list has its pods in `items`; for a single pod only `kind` is used.
 #[derive(Deserialize)]
 struct KubeObject {
@@ -23,11 +30,30 @@ struct KubeObject {
 }
 
 #[derive(Default, Deserialize)]
-#[serde(default)]
+#[serde(default, rename_all = "camelCase")]
 struct KubePod {
     kind: String,
     metadata: KubeMetadata,
     status: PodStatus,
+    /// Of a StatefulSet.
+    spec: StatefulSetSpec,
+    /// Of an event.
+    involved_object: KubeMetadata,
+    /// Of an event.
+    message: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct StatefulSetSpec {
+    replicas: u32,
+    ordinals: Ordinals,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Ordinals {
+    start: u32,
 }
 
 #[derive(Default, Deserialize)]
@@ -76,13 +102,13 @@ struct StateDetails {
 /// it.
 pub(super) fn looks_like_pod_json(text: &str) -> bool {
     let prefix = &text[..text.floor_char_boundary(SNIFF_BYTES)];
-    let Some((_, rest)) = prefix.split_once("\"kind\"") else { return false };
+    let Some((before, rest)) = prefix.split_once("\"kind\"") else { return false };
     let kind = rest.trim_start_matches([' ', ':', '"']);
     let is_object = prefix.trim_start().starts_with('{') || prefix.contains("\n{");
     // Events also contain `"kind": "Pod"`, in their `involvedObject`, so they must be excluded.
     is_object
         && prefix.contains("\"apiVersion\"")
-        && !prefix.contains("\"involvedObject\"")
+        && !before.contains("\"involvedObject\"")
         && (kind.starts_with("Pod\"") || kind.starts_with("PodList\""))
 }
 
@@ -98,28 +124,57 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     };
     // The items of a `PodList` have no `kind`.
     let is_pod = |pod: &KubePod| matches!(pod.kind.as_str(), "" | "Pod") && !pod.metadata.name.is_empty();
-    Some(
-        pods.into_iter()
-            .filter(is_pod)
-            .filter(|pod| pod.status.phase != "Succeeded")
-            .map(to_listed_pod)
-            .collect(),
-    )
+    let (pods, others) = pods.into_iter().partition::<Vec<_>, _>(is_pod);
+    let missing = missing_pods(&pods, &others);
+    let killed: BTreeSet<_> = others.iter().filter_map(killed_container).collect();
+    let pods = pods.into_iter().filter(|pod| pod.status.phase != "Succeeded");
+    Some(pods.map(|pod| to_listed_pod(pod, &killed)).chain(missing).collect())
 }
 
-fn to_listed_pod(KubePod { metadata, status, .. }: KubePod) -> ListedPod {
+/// The pods that the StatefulSets among `others` lack. Without this, their entries in the ring would look like
+/// those of pods that were scaled away.
+fn missing_pods(pods: &[KubePod], others: &[KubePod]) -> Vec<ListedPod> {
+    let present: BTreeSet<_> =
+        pods.iter().map(|pod| (&*pod.metadata.namespace, &*pod.metadata.name)).collect();
+    let mut missing = Vec::new();
+    for KubePod { metadata, spec, .. } in others.iter().filter(|object| object.kind == "StatefulSet") {
+        let ordinals =
+            (0..spec.replicas.min(MAX_REPLICAS)).map(|index| index.saturating_add(spec.ordinals.start));
+        let names = ordinals.map(|ordinal| format!("{}-{ordinal}", metadata.name));
+        let names = names.filter(|name| !present.contains(&(&*metadata.namespace, &**name)));
+        missing.extend(names.take(MAX_REPLICAS as usize - missing.len()).map(|name| ListedPod {
+            name,
+            is_down: Some(NOT_CREATED.to_owned()),
+            place: platform_in(&metadata.namespace),
+            ..ListedPod::default()
+        }));
+    }
+    missing
+}
+
+/// The pod and the container, if this is the event of a failed liveness probe.
+fn killed_container(event: &KubePod) -> Option<(&str, &str)> {
+    let (before, _) = event.message.split_once(" failed liveness probe")?;
+    Some((&event.involved_object.name, before.rsplit(' ').next()?))
+}
+
+fn platform_in(namespace: &str) -> Platform {
+    Platform { namespace: is_valid_namespace(namespace).then(|| namespace.to_owned()), ..Platform::default() }
+}
+
+fn to_listed_pod(KubePod { metadata, status, .. }: KubePod, killed: &BTreeSet<(&str, &str)>) -> ListedPod {
     let unfinished_init_containers = status.init_container_statuses.into_iter().filter(|init| !init.ready);
-    let containers: Vec<_> =
+    let mut containers: Vec<_> =
         unfinished_init_containers.chain(status.container_statuses).map(to_container_info).collect();
+    for container in &mut containers {
+        container.is_killed_by_probe = killed.contains(&(&*metadata.name, &*container.name));
+    }
     let phase = if status.reason.is_empty() { status.phase } else { status.reason };
     let mut pod = ListedPod {
         name: metadata.name,
         is_down: Some(phase).filter(|phase| !matches!(phase.as_str(), "" | "Running")),
         ip: Some(status.pod_ip).filter(|ip| ip.parse::<IpAddr>().is_ok()),
-        place: Platform {
-            namespace: Some(metadata.namespace).filter(|name| is_valid_namespace(name)),
-            ..Platform::default()
-        },
+        place: platform_in(&metadata.namespace),
         ..ListedPod::default()
     };
     termination::apply_container_states(&mut pod, &containers);
@@ -144,6 +199,20 @@ fn to_container_info(ContainerStatus { name, ready, state, last_state }: Contain
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_statefulset_shows_which_pod_is_missing_and_an_event_why_one_restarted() {
+        let list = r#"{"apiVersion":"v1","items":[
+            {"kind":"Pod","metadata":{"name":"loki-0"},"status":{"phase":"Running","containerStatuses":[
+                {"name":"loki","ready":true,"lastState":{"terminated":{"reason":"Error","exitCode":137}}}]}},
+            {"kind":"StatefulSet","metadata":{"name":"loki"},"spec":{"replicas":2}},
+            {"kind":"Event","involvedObject":{"kind":"Pod","name":"loki-0"},
+             "message":"Container loki failed liveness probe, will be restarted"}],"kind":"List"}"#;
+        let pods = parse(list).unwrap();
+        let summaries: Vec<_> =
+            pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref(), pod.is_killed_by_probe)).collect();
+        assert_eq!(summaries, [("loki-0", None, true), ("loki-1", Some(NOT_CREATED), false)]);
+    }
 
     #[test]
     fn reports_why_a_pod_is_down() {

@@ -32,6 +32,10 @@ impl LogFacts {
     pub fn from_report(report: &LogReport) -> Self {
         let evidence_lines = || report.incidents.iter().flat_map(|incident| &incident.evidence);
         let join_events = report.timeline.iter().filter(|event| event.kind == LogEventKind::Joined);
+        // A log without its first lines only has the name of its file, which no ring would have.
+        let is_file =
+            |pod: &str| pod.contains('.') && report.totals.files.iter().any(|file| file.ends_with(pod));
+        let join_events = join_events.filter(|event| !is_file(&event.pod));
         Self {
             words: evidence_lines().map(|line| line.text.clone()).collect(),
             joined: join_events.map(|event| event.pod.clone()).collect::<BTreeSet<_>>().into_iter().collect(),

@@ -6,12 +6,14 @@ pub mod cross_check;
 mod diagnosis;
 #[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod followed;
+mod live;
 pub mod report;
 
 use std::borrow::Cow;
 use std::io::Read;
 
 pub use diagnosis::CheckResult;
+pub use live::LiveAccess;
 
 use super::config::{self, ConfigReport, NamedConfigReport};
 use super::input::file;

@@ -27,6 +27,7 @@ pub use compare::compare;
 pub(crate) use edit::changes::CHART_KEY;
 pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
+pub use edit::mask::{find_scalar, mask_config};
 pub(crate) use edit::redact::redact_changed_config;
 pub use edit::redact::redact_config;
 pub use examine::{build_setting_fix, examine, syntax_error_report};

@@ -20,6 +20,7 @@ mod timestamp;
 
 pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
+pub use analysis::secrets::{is_secret_name, mask_line};
 pub(super) use cause::CauseKind;
 pub use decoder::{LineVerdicts, LogAnalyzer};
 pub use model::{

@@ -269,6 +269,9 @@ pub(crate) fn detect_environment(
     census: &PodCensus,
     log_report: Option<&LogReport>,
 ) -> Environment {
+    if let Some(environment) = &census.live {
+        return environment.clone();
+    }
     let listed =
         Environment::from_pods(processes.iter().filter_map(ProcessEvidence::pod).chain(census.listed()));
     let logged = log_report.map(|report| report.totals.place.clone()).unwrap_or_default();

@@ -2,6 +2,7 @@
 
 pub(crate) mod changes;
 pub(super) mod diff;
+pub(super) mod mask;
 pub(crate) mod redact;
 
 use std::ops::Range;

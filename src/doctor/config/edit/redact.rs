@@ -27,12 +27,38 @@ pub(crate) fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Opt
 type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 
 fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
+    replace_scalars(text, is_changed, &mut |scalar| match scalar {
+        Scalar { is_template: true, .. } => Some("${x}"),
+        Scalar { path, text, .. } if !text.contains('\n') && is_safe_to_show(path, text) => None,
+        Scalar { is_changed: true, .. } => Some("y"),
+        _ => Some("x"),
+    })
+}
+
+/// A value that isn't null.
+pub(super) struct Scalar<'a> {
+    pub(super) path: &'a str,
+    pub(super) text: &'a str,
+    pub(super) is_template: bool,
+    is_changed: bool,
+}
+
+/// What stands for a value; `None` to keep it.
+type Placeholder<'a> = dyn FnMut(Scalar<'_>) -> Option<&'static str> + 'a;
+
+/// Replaces values, the keys that may be secrets, and comments.
+pub(super) fn replace_scalars(
+    text: &str,
+    is_changed: IsChanged<'_>,
+    placeholder: &mut Placeholder<'_>,
+) -> Option<String> {
     let mut tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
     wrapper::expand_embedded_yaml(&mut tree, text);
     let mut redactor = Redactor {
         text,
         tree: &tree,
         is_changed,
+        placeholder,
         token_spans: Vec::new(),
         edits: Vec::new(),
         seen: BTreeSet::new(),
@@ -62,6 +88,7 @@ struct Redactor<'a> {
     text: &'a str,
     tree: &'a YamlTree,
     is_changed: IsChanged<'a>,
+    placeholder: &'a mut Placeholder<'a>,
     /// The byte ranges of keys and scalar values. A `#` inside one doesn't start a comment.
     token_spans: Vec<Range<usize>>,
     edits: Vec<(Range<usize>, String)>,
@@ -96,16 +123,13 @@ impl Redactor<'_> {
             }
             NodeKind::Scalar { text, .. } => {
                 self.token_spans.push(node.span.clone());
-                if node.is_null() || !node.is_template && !text.contains('\n') && is_safe_to_show(path, text)
-                {
+                let scalar = Scalar { path, text, is_template: node.is_template, is_changed };
+                let Some(placeholder) =
+                    Some(scalar).filter(|_| !node.is_null()).and_then(&mut self.placeholder)
+                else {
                     return;
-                }
-                let source = self.text.get(node.span.clone()).unwrap_or_default();
-                let placeholder = match (node.is_template, is_changed) {
-                    (true, _) => "${x}",
-                    (_, true) => "y",
-                    _ => "x",
                 };
+                let source = self.text.get(node.span.clone()).unwrap_or_default();
                 // Keeps the newlines, so that later lines keep their numbers.
                 let replacement = format!("{placeholder}{}", "\n".repeat(source.matches('\n').count()));
                 self.edits.push((node.span.clone(), replacement));

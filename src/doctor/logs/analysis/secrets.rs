@@ -16,13 +16,13 @@ impl LogAnalysis<'_> {
         let exit_errors = runs.flat_map(|run| &mut run.facts.exit_errors).map(|error| &mut error.text);
         let store_errors = self.observations.store_outages.values_mut().map(|outage| &mut outage.error);
         for text in lines.chain(exit_errors).chain(store_errors).chain(self.unknown_lines.texts_mut()) {
-            *text = mask(text);
+            *text = mask_line(text);
         }
     }
 }
 
 /// Masks the values of secret fields, HTTP credentials, and `user:password@`. Logfmt and JSON stay valid.
-fn mask(text: &str) -> String {
+pub fn mask_line(text: &str) -> String {
     let (mut masked, mut copied) = (String::new(), 0);
     for (offset, separator) in text.match_indices(['=', ':', ' ']) {
         let (before, after) = (&text[..offset], &text[offset + 1..]);
@@ -72,8 +72,13 @@ fn find_secret(before: &str, separator: &str, after: &str) -> Option<(usize, usi
     }
 }
 
-fn is_secret_name(name: &str) -> bool {
-    const ENDINGS: [&str; 9] = [
+/// Whether a field, a key or a variable with this name holds a secret.
+pub fn is_secret_name(name: &str) -> bool {
+    const ENDINGS: [&str; 13] = [
+        "connectionstring",
+        "cookie",
+        "credential",
+        "credentials",
         "password",
         "passwd",
         "secret",
@@ -104,7 +109,7 @@ mod tests {
             "header Authorization: Bearer § was refused",
             "dial loki:§@tcp(db:3306)",
         ] {
-            assert_eq!(mask(&template.replace('§', "FAKE-secret/123")), template.replace('§', MASK));
+            assert_eq!(mask_line(&template.replace('§', "FAKE-secret/123")), template.replace('§', MASK));
         }
     }
 
@@ -116,7 +121,7 @@ mod tests {
             "Basic authentication failed for grafana/loki:3.5@sha256:ab",
             "password= é:",
         ] {
-            assert_eq!(mask(text), text);
+            assert_eq!(mask_line(text), text);
         }
     }
 }

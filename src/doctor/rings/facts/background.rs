@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::role;
 use crate::base::redact::redact;
+use crate::cluster::command::Environment;
 use crate::cluster::endpoints::response::{self, SavedResponse};
 use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
@@ -20,6 +21,8 @@ pub(crate) struct Background {
 /// `ProcessEvidence`, so only this shows that a pod is missing from a list.
 #[derive(Debug, Default, Clone, PartialEq)]
 pub(crate) struct PodCensus {
+    /// How the cluster was reached, if Ringside itself asked all its pods.
+    pub(crate) live: Option<Environment>,
     /// The pods in lists, by name.
     listed: BTreeMap<String, ListedPod>,
     /// The pods that the loop over all pods queried.
@@ -36,7 +39,7 @@ impl PodCensus {
             self.queried.extend(queried.map(str::to_owned));
             let pods = pod_list::parse(response).unwrap_or_default();
             // A description, or a list of one, is about a pod that the user picked.
-            if pods.len() > 1 {
+            if pods.len() > 1 || self.live.is_some() {
                 let pods = pods.into_iter().filter(|pod| !pod.is_described);
                 self.listed.extend(pods.map(|pod| (pod.name.clone(), pod)));
             }
@@ -57,7 +60,7 @@ impl PodCensus {
     }
 
     pub(crate) fn were_all_queried(&self) -> bool {
-        !self.queried.is_empty()
+        !self.queried.is_empty() || self.live.is_some()
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {

@@ -10,7 +10,7 @@ use crate::base::time::WallTime;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::host_of;
 use crate::cluster::endpoints::memberlist::MemberlistPage;
-use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, SavedResponse};
+use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use crate::cluster::endpoints::{ready, response};
 use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::platform::neutralize_commands;
@@ -152,6 +152,9 @@ fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
             Err("timed out".to_owned())
         }
         (Err(_), None) if ready::names_blocking_instance(saved_response.body) => return None,
+        (Err(_), Some(line)) if let Some(reason) = line.strip_prefix(NO_RESPONSE_PREFIX) => {
+            Err(reason.to_owned())
+        }
         (Err(_), _) if readiness.is_some() => Ok(ProcessPages::default()),
         (Err(_), Some(error)) if error.starts_with(KUBECTL_ERROR_PREFIX) => {
             match parse_kubectl_error(name, error).filter(|_| saved_response.name.is_none_or(role::runs_loki))

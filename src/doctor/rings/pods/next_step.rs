@@ -36,6 +36,7 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
         CauseLocation::Log => vec![last_lines],
         CauseLocation::LogAndLimits => vec![last_lines, command(Action::MemoryLimit)],
         CauseLocation::Events | CauseLocation::Start => vec![command(Action::Describe)],
+        CauseLocation::Owner => vec![command(Action::ListEvents)],
         CauseLocation::Node => vec![command(Action::Locate), command(Action::ListNodes)],
         CauseLocation::List => vec![command(Action::ListPods)],
         CauseLocation::Known => return Some(NextStep { what: description, command: None }),
@@ -65,8 +66,9 @@ impl ClusterEvidence<'_> {
         let others = self.processes.iter().map(|process| process.name.as_str());
         let name = unverified.chain(finding.about.iter().map(String::as_str)).chain(others).next()?;
         Some(if census.contains(name) {
+            let verb = if census.live.is_some() { "Read" } else { "Paste" };
             NextStep::with_command(
-                format!("Paste the end of the log of {name}"),
+                format!("{verb} the end of the log of {name}"),
                 Action::RecentLines.on(name),
             )
         } else {

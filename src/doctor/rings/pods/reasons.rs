@@ -50,6 +50,8 @@ pub(crate) enum CauseLocation {
     Events,
     /// In the pod's events. There may be no fault, because the pod may just be starting.
     Start,
+    /// In the events of the StatefulSet, because there is no pod.
+    Owner,
     /// On the pod's node.
     Node,
     /// In the list of pods, because no pod has this name.
