@@ -61,8 +61,10 @@ fn credentials_in_logs_configurations_and_pages_are_not_printed() {
 fn error_for_an_invalid_address_omits_the_password() {
     for address in ["http://bob:hunter/hunter hunter@127.0.0.1:1", "bob:hunter@127.0.0.1:1"] {
         assert_no_secret_printed(&["ring", address], "");
-        assert_no_secret_printed(&["serve", address], "");
-        assert_no_secret_printed(&["relay", "--allow-origin", "https://docs.example", "--to", address], "");
+        let invalid = format!("{address}/..?token=hunter");
+        assert_no_secret_printed(&["check", &invalid], "");
+        assert_no_secret_printed(&["serve", &invalid], "");
+        assert_no_secret_printed(&["relay", "--allow-origin", "https://docs.example", "--to", &invalid], "");
     }
 }
 

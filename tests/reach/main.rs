@@ -1,10 +1,12 @@
-//! Tests how the web UI reaches a real cluster, against real servers: the CLI's own server, and third-party
+//! Tests how the web UI and the CLI reach a real cluster, against real servers: the CLI's own server, and third-party
 //! proxies that are configured with Ringside's snippets.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its servers has failed")]
 
+mod addresses;
 mod caddy;
 mod docs;
+mod kubernetes;
 mod nginx;
 mod proxy;
 mod relay;

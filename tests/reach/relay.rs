@@ -260,8 +260,8 @@ fn a_relay_with_invalid_or_unsafe_arguments_does_not_start() {
     let used_address = listener.local_addr().unwrap().to_string();
     let loki_url = "http://127.0.0.1:3100";
     for (arguments, message) in [
-        (["--to", "https://loki.example", "--allow-origin", WEB_UI_ORIGIN], "kubectl proxy"),
-        (["--to", "http://loki.example/loki/ring", "--allow-origin", WEB_UI_ORIGIN], "--to: remove /ring"),
+        (["--to", "ftp://loki.example", "--allow-origin", WEB_UI_ORIGIN], "--to: an origin starts with"),
+        (["--to", "loki.example/a/../ring", "--allow-origin", WEB_UI_ORIGIN], "--to: a path may only"),
         (
             ["--to", loki_url, "--allow-origin", "docs.example"],
             "--allow-origin: an origin starts with http:// or https://",

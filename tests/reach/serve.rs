@@ -164,9 +164,9 @@ fn a_server_without_a_site_or_with_unsafe_arguments_does_not_start() {
         (&["--site", &format!("{archive}.half")], ".half: "),
         (&["--site", "Cargo.toml"], "Cargo.toml: "),
         (&["--site", &site], "choose another address"),
-        (&["--site", &site, "https://loki.example"], "plain http"),
-        (&["--site", &site, "loki:3100"], "ADDRESS: an origin starts with http://"),
-        (&["--site", &site, "http://bob:s3cret@loki"], "ADDRESS: an origin has no user name"),
+        (&["--site", &site, "ftp://loki:3100"], "ADDRESS: an origin starts with http://"),
+        (&["--site", &site, "loki:3100", "--cacert", "Cargo.toml"], "no certificate"),
+        (&["--site", &site, "loki:3100", "-n", "loki"], "cannot be used with"),
         (&["--site", &site, "--host", "a b"], "--host: "),
     ] {
         assert_refuses_to_start(&[&["serve", "--listen", &used_address], arguments].concat(), message);

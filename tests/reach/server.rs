@@ -1,4 +1,4 @@
-//! Runs the CLI's servers, `relay` and `serve`.
+//! Runs the CLI and its servers, `relay` and `serve`.
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::{Child, Command, Stdio};
@@ -50,4 +50,11 @@ pub(crate) fn assert_refuses_to_start(arguments: &[&str], message: &str) {
     assert_eq!(line, "", "it starts");
     assert!(error.contains(message), "{error}");
     assert_eq!(child.wait().unwrap().code(), Some(2));
+}
+
+/// Runs the CLI with only these environment variables, and returns its exit status and all that it printed.
+pub(crate) fn run(arguments: &[&str], variables: &[(&str, &str)]) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
+    let output = command.args(arguments).env_clear().envs(variables.iter().copied()).output().unwrap();
+    (output.status.code().unwrap(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
 }

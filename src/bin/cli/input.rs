@@ -66,6 +66,12 @@ pub(crate) enum InputError {
     Relay(#[from] crate::relay::RelayError),
     #[error(transparent)]
     Serve(#[from] crate::serve::ServeError),
+    #[error("{name}: {error}")]
+    Address { name: String, error: crate::remote::AddressError },
+    #[error(transparent)]
+    Http(#[from] crate::remote::HttpError),
+    #[error(transparent)]
+    Kubernetes(#[from] crate::kubernetes::KubernetesError),
     #[error("--labels: {0}")]
     Labels(#[from] ringside::loki::LabelsError),
 }

@@ -10,9 +10,11 @@ mod figure;
 mod hashed;
 mod helm;
 mod input;
+mod kubernetes;
 mod listen;
 mod plan;
 mod relay;
+mod remote;
 mod serve;
 mod simulator;
 mod terminal;
@@ -38,7 +40,7 @@ struct Cli {
 // Help lists the commands in this order.
 #[derive(Subcommand)]
 enum Command {
-    /// Check whether a cluster is healthy, from its pages, logs and configurations, or by asking its processes.
+    /// Check whether a cluster is healthy: through Kubernetes, at its addresses, or from saved files.
     Check(doctor::check::CheckCommand),
     /// Serve the whole site on this machine, with the ring of your Loki in it.
     Serve(serve::ServeCommand),

@@ -1,35 +1,49 @@
-//! `ringside check`: diagnoses a cluster from files, folders and live addresses.
+//! `ringside check`: diagnoses a cluster from files and folders, through Kubernetes, or at its addresses.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
 use clap::Args;
 use ringside::base::document::Document;
-use ringside::base::redact::{redact, split_user_info};
-use ringside::cluster::access::address::without_scheme;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::config;
-use ringside::doctor::rings::ProcessEvidence;
-use ringside::doctor::rings::facts::gather;
 
-use super::report::Diagnosed;
+use super::live::{LiveCluster, parse_timeout};
+use super::report::{Diagnosed, format_all};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
+use crate::kubernetes::{KubernetesArgs, KubernetesError};
+use crate::remote::{HttpArgs, Snapshot, is_address};
+use crate::terminal::Progress;
 
-/// Check whether a cluster is healthy, from its pages, logs and configurations (files or folders), or by asking its
-/// processes.
+/// The pause between two checks of `--wait`.
+const WAIT_INTERVAL: Duration = Duration::from_secs(3);
+
+/// Check whether a cluster is healthy: through Kubernetes, at its addresses, or from saved pages, logs and
+/// configurations.
 #[derive(Args)]
 pub(crate) struct CheckCommand {
     /// Saved pages (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
-    /// `kubectl cluster-info dump`, addresses such as http://loki-0:3100, or `-` for standard input
-    #[arg(value_name = "FILE|DIR|URL", required = true)]
+    /// `kubectl cluster-info dump`, addresses such as loki-0:3100, or `-` for standard input
+    #[arg(value_name = "FILE|DIR|URL", required_unless_present = "kubernetes")]
     inputs: Vec<String>,
     /// Print one JSON object: verdict, headline, since, do_first, findings, and contradictions between the inputs
     #[arg(long)]
     json: bool,
+    /// Check again until the ring is healthy and the rollout is over, for at most this long, such as 10m
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
+    wait: Option<Duration>,
+    /// Write what was read to a .tar.gz, with secrets masked; `ringside check` and My cluster open it
+    #[arg(long, value_name = "FILE")]
+    save: Option<PathBuf>,
+    /// The time limit of each request; all together get 6 times as long
+    #[arg(long, value_name = "DURATION", default_value = "5s", value_parser = parse_timeout)]
+    timeout: Duration,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+    #[command(flatten)]
+    http: HttpArgs,
 }
 
 /// Everything that was read from the command's inputs.
@@ -39,49 +53,119 @@ struct CheckInputs {
     /// Files in folders and archives that are not endpoint responses, logs or configurations.
     skipped_files: Vec<String>,
     unusable_inputs: Vec<InputError>,
-    /// The endpoints that failed on a process that was otherwise reachable, each as `host/path (reason)`.
-    failed_endpoints: Vec<String>,
 }
-
-/// The timeout for one request.
-const FETCH_TIMEOUT: Duration = Duration::from_secs(3);
-/// The endpoints that are fetched from each process.
-const ENDPOINT_PATHS: [&str; 5] = ["/ring", "/ready", "/memberlist", "/metrics", "/partition-ring"];
-
-/// For each endpoint path, the status and body of the response, or the error.
-type EndpointResults = Vec<(&'static str, Result<(u16, String), String>)>;
 
 impl CheckCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
-        let mut inputs = CheckInputs::default();
-        let is_address = |input: &&String| input.starts_with("http://") || input.starts_with("https://");
-        let (addresses, files) = self.inputs.iter().partition::<Vec<_>, _>(is_address);
-        inputs.fetch_all(
-            &addresses.into_iter().map(|address| address.trim_end_matches('/')).collect::<Vec<_>>(),
-        );
-        for input in files {
-            if Path::new(input).is_dir() {
-                for path in input::list_files(Path::new(input))? {
-                    inputs.add_file(&path, false)?;
-                }
-            } else {
-                inputs.add_file(Path::new(input), true)?;
+        let (addresses, files) =
+            self.inputs.iter().map(String::as_str).partition::<Vec<_>, _>(|input| is_address(input));
+        let misuse = |message: &str| Err(InputError::scenario(message));
+        let cluster = match (self.kubernetes.is_given(), addresses.is_empty()) {
+            (true, true) => LiveCluster::in_kubernetes(&self.kubernetes)?,
+            (false, false) => LiveCluster::at_addresses(&addresses, &self.http)?,
+            (true, false) => return misuse("give either addresses or flags for Kubernetes, not both"),
+            (false, true) if self.wait.is_some() || self.save.is_some() => {
+                return misuse("--wait and --save need a running cluster: add -n NAMESPACE, or addresses");
             }
+            (false, true) => return Ok(format_all(vec![diagnose(&files, Snapshot::default())?], self.json)),
+        };
+        if self.wait.is_some() && files.contains(&"-") {
+            return misuse("--wait can’t read standard input more than once: save it to a file");
         }
-        let CheckInputs {
-            cluster_inputs,
-            skipped_files,
-            unusable_inputs: mut unusable,
-            failed_endpoints: failed_pages,
-        } = inputs;
-        if cluster_inputs.is_empty() && !unusable.is_empty() {
-            return Err(unusable.swap_remove(0));
+        let diagnoses = self.check_until_healthy(&cluster, &files)?;
+        let is_unfinished = self.wait.is_some() && !diagnoses.iter().all(Diagnosed::is_settled);
+        // The verdict is worth more than the archive, so a failure to save doesn't hide it.
+        let saved = self.save.as_deref().map(|path| (path, diagnoses[0].snapshot.save(path)));
+        let (mut document, outcome) = format_all(diagnoses, self.json);
+        if let Some(wait) = self.wait.filter(|_| is_unfinished && !self.json) {
+            document.blank_line();
+            document.paragraph(format!("After {}, the cluster hasn’t settled.", duration::format(wait)));
         }
-        let has_only_configs = cluster_inputs.has_only_configs();
-        let (result, report) = cluster_inputs.diagnose_in_full(input::system_now());
-        let diagnosed = Diagnosed { result, report, has_only_configs, skipped_files, failed_pages, unusable };
-        Ok(diagnosed.format(self.json))
+        match saved {
+            Some((path, Err(error))) => {
+                crate::terminal::print_document(&document).map_err(InputError::scenario)?;
+                return Err(InputError::unusable(format!("--save {}", path.display()), error));
+            }
+            Some((path, Ok(()))) if !self.json => {
+                document.blank_line();
+                document.paragraph(format!(
+                    "Saved to {}. Known secrets are masked; names, addresses and log lines are in it, so look \
+                     before you share it.",
+                    path.display()
+                ));
+            }
+            _ => {}
+        }
+        Ok((document, if is_unfinished { CommandOutcome::Unhealthy } else { outcome }))
     }
+
+    /// Returns one diagnosis for each Loki. Without `--wait`, it checks once.
+    fn check_until_healthy(
+        &self,
+        cluster: &LiveCluster,
+        files: &[&str],
+    ) -> Result<Vec<Diagnosed>, InputError> {
+        let (progress, started) = (Progress::showing("Reading the cluster"), tokio::time::Instant::now());
+        let mut is_first = true;
+        loop {
+            let diagnoses = cluster.read(self.timeout).map_err(InputError::from).and_then(|snapshots| {
+                if snapshots.len() > 1 && (self.save.is_some() || !files.is_empty()) {
+                    return Err(
+                        KubernetesError::Several(snapshots.into_iter().map(|it| it.name).collect()).into()
+                    );
+                }
+                snapshots.into_iter().map(|snapshot| diagnose(files, snapshot)).collect::<Result<Vec<_>, _>>()
+            });
+            let remaining = self.wait.unwrap_or_default().saturating_sub(started.elapsed());
+            let reason = match &diagnoses {
+                Ok(diagnoses) => diagnoses.iter().find(|it| !it.is_settled()).map(Diagnosed::waiting_reason),
+                // The pods of a new release take a moment to appear, and an API server that was there may be back.
+                Err(InputError::Kubernetes(error @ KubernetesError::NoLoki { .. })) => {
+                    Some(error.to_string())
+                }
+                Err(InputError::Kubernetes(error @ KubernetesError::List { .. })) if !is_first => {
+                    Some(error.to_string())
+                }
+                Err(_) => None,
+            };
+            let Some(reason) = reason.filter(|_| !remaining.is_zero()) else { return diagnoses };
+            progress.set(&format!("Waiting, {} s left: {reason}", remaining.as_secs()));
+            std::thread::sleep(WAIT_INTERVAL.min(remaining));
+            is_first = false;
+        }
+    }
+}
+
+/// Diagnoses what was read from a running cluster together with the user's files.
+fn diagnose(files: &[&str], snapshot: Snapshot) -> Result<Diagnosed, InputError> {
+    let mut inputs = CheckInputs::default();
+    if let Some(access) = &snapshot.access {
+        inputs.cluster_inputs.set_live_access(access);
+    }
+    for (name, text) in &snapshot.files {
+        if let Err(error) = inputs.cluster_inputs.add_input(name, text.as_bytes()) {
+            inputs.add_unusable(name.clone(), error);
+        }
+    }
+    for path in files.iter().map(Path::new) {
+        if path.is_dir() {
+            for path in input::list_files(path)? {
+                inputs.add_file(&path, false)?;
+            }
+        } else {
+            inputs.add_file(path, true)?;
+        }
+    }
+    let CheckInputs { cluster_inputs, skipped_files, unusable_inputs: mut unusable } = inputs;
+    if cluster_inputs.is_empty() && !unusable.is_empty() {
+        return Err(unusable.swap_remove(0));
+    }
+    let has_only_configs = cluster_inputs.has_only_configs();
+    let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
+    if let Some(obstacle) = &snapshot.obstacle {
+        result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
+    }
+    Ok(Diagnosed { result, report, has_only_configs, skipped_files, unusable, snapshot })
 }
 
 impl CheckInputs {
@@ -115,72 +199,4 @@ impl CheckInputs {
             None => self.unusable_inputs.push(InputError::unusable(name, error)),
         }
     }
-
-    /// Fetches the endpoints of all processes concurrently, so that the times in their responses can be
-    /// compared.
-    fn fetch_all(&mut self, addresses: &[&str]) {
-        let results = std::thread::scope(|scope| {
-            let handles: Vec<_> =
-                addresses.iter().map(|address| scope.spawn(|| fetch_endpoints(address))).collect();
-            handles.into_iter().map(|handle| handle.join().unwrap_or_default()).collect::<Vec<_>>()
-        });
-        for (address, endpoint_results) in addresses.iter().zip(results) {
-            let address = redact(&split_user_info(address).1).into_owned();
-            let host = without_scheme(&address);
-            let is_reachable = endpoint_results.iter().any(|(_, result)| result.is_ok());
-            let processes = &mut self.cluster_inputs.witnesses;
-            for (path, result) in endpoint_results {
-                match result {
-                    Ok((status, body)) => {
-                        let saved_response = format!(
-                            "### request\nGET {path} HTTP/1.1\nHost: {host}\n### response\nHTTP/1.1 {status}\n\n{body}"
-                        );
-                        gather::add_pages(processes, host, &saved_response);
-                    }
-                    Err(reason) if is_reachable => {
-                        self.failed_endpoints.push(format!("{host}{path} ({reason})"))
-                    }
-                    // An unreachable process is recorded only once, with its first error.
-                    Err(_) if processes.iter().any(|process| process.host.as_deref() == Some(host)) => {}
-                    Err(reason) => processes.push(ProcessEvidence {
-                        name: host.to_owned(),
-                        host: Some(host.to_owned()),
-                        answer: Err(reason),
-                        readiness: None,
-                        over_time: Vec::new(),
-                    }),
-                }
-            }
-        }
-    }
-}
-
-/// Fetches the endpoints of one process, but gives up if the first two requests fail.
-fn fetch_endpoints(address: &str) -> EndpointResults {
-    let config = ureq::Agent::config_builder().max_redirects(0).max_redirects_will_error(false);
-    let agent = config.http_status_as_error(false).timeout_global(Some(FETCH_TIMEOUT)).build().new_agent();
-    // Split off the credentials first: the HTTP client would misparse a password that contains a slash as a
-    // host and a path, and quote it in errors.
-    let (user_info, address) = split_user_info(address);
-    let get = |path: &str| {
-        let mut request = agent.get(format!("{address}{path}")).header("Accept", "application/json");
-        if let Some(user_info) = user_info {
-            let colon = if user_info.contains(':') { "" } else { ":" };
-            let credentials = BASE64_STANDARD.encode(format!("{user_info}{colon}"));
-            request = request.header("Authorization", format!("Basic {credentials}"));
-        }
-        let mut response = request.call().map_err(|error| error.to_string())?;
-        let body = response.body_mut().with_config().limit(MAX_PAGE_BYTES as u64).read_to_string();
-        body.map(|body| (response.status().as_u16(), body)).map_err(|error| error.to_string())
-    };
-    let mut results = EndpointResults::new();
-    for path in ENDPOINT_PATHS {
-        results.push((path, get(path)));
-        // One endpoint may fail by itself. If the first two both fail, the process is assumed to be
-        // unreachable.
-        if results.len() == 2 && results.iter().all(|(_, result)| result.is_err()) {
-            break;
-        }
-    }
-    results
 }

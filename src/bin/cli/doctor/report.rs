@@ -14,6 +14,8 @@ use super::blocks::{add_advice, add_scenario, verdict_style};
 use super::metrics;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
+use crate::remote::Snapshot;
+use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
 
 /// What `ringside check` found, and which of its inputs it could not use.
 pub(crate) struct Diagnosed {
@@ -22,38 +24,104 @@ pub(crate) struct Diagnosed {
     pub(crate) has_only_configs: bool,
     /// Files in folders and archives that are not endpoint responses, logs or configurations.
     pub(crate) skipped_files: Vec<String>,
-    /// The endpoints that failed on a process that was otherwise reachable, each as `host/path (reason)`.
-    pub(crate) failed_pages: Vec<String>,
     pub(crate) unusable: Vec<InputError>,
+    /// Empty unless a running cluster was read.
+    pub(crate) snapshot: Snapshot,
+}
+
+/// Formats the diagnosis of each Loki. In JSON, the most urgent one holds the others.
+pub(crate) fn format_all(mut diagnoses: Vec<Diagnosed>, as_json: bool) -> (Document, CommandOutcome) {
+    diagnoses.sort_by_key(|diagnosed| diagnosed.result.situation.verdict);
+    let outcomes = diagnoses.iter().map(|diagnosed| to_outcome(&diagnosed.result.situation));
+    let outcome = outcomes.fold(CommandOutcome::Healthy, CommandOutcome::worst);
+    if as_json {
+        let mut objects = diagnoses.iter().map(Diagnosed::to_json);
+        let mut output = objects.next().unwrap_or_default();
+        if objects.len() > 0 {
+            output["others"] = objects.collect();
+        }
+        return (format!("{output}\n").into(), outcome);
+    }
+    let mut document = Document::default();
+    // The most urgent comes last, where the terminal still shows it.
+    for diagnosed in diagnoses.iter().rev() {
+        if !document.is_empty() {
+            document.blank_line();
+        }
+        document.append(diagnosed.to_document());
+    }
+    (document, outcome)
 }
 
 impl Diagnosed {
-    pub(crate) fn format(self, as_json: bool) -> (Document, CommandOutcome) {
-        let Self { result, report, has_only_configs, skipped_files, failed_pages, unusable } = self;
-        let diagnosis = &result.situation;
-        if as_json {
-            let mut output = diagnosis_json(diagnosis);
-            output["compared"] = result.together.iter().map(contradiction_json).collect();
-            let config_findings = report.configs.iter().flat_map(|config| &config.examined.findings);
-            output["configuration"] = config_findings.map(contradiction_json).collect();
-            return (format!("{output}\n").into(), to_outcome(diagnosis));
+    /// Whether `--wait` is over.
+    pub(crate) fn is_settled(&self) -> bool {
+        !self.result.situation.verdict.needs_attention() && !self.snapshot.is_rolling_out
+    }
+
+    pub(crate) fn waiting_reason(&self) -> String {
+        let diagnosis = &self.result.situation;
+        if diagnosis.verdict.needs_attention() {
+            &diagnosis.headline
+        } else {
+            "Some pods aren’t ready or updated yet."
         }
-        let mut document = format_diagnosis(diagnosis);
-        add_contradictions(&mut document, &result);
-        add_other_findings(&mut document, &report, has_only_configs);
+        .to_owned()
+    }
+
+    fn to_json(&self) -> Value {
+        let mut output = diagnosis_json(&self.result.situation);
+        output["compared"] = self.result.together.iter().map(contradiction_json).collect();
+        let config_findings = self.report.configs.iter().flat_map(|config| &config.examined.findings);
+        output["configuration"] = config_findings.map(contradiction_json).collect();
+        if !self.snapshot.checks.is_empty() {
+            output["checks"] = json!(self.snapshot.checks);
+            output["missing_role"] = json!(self.snapshot.missing_role);
+        }
+        if let Some(access) = &self.snapshot.access {
+            output["namespace"] = json!(access.namespace);
+            output["rolling_out"] = json!(self.snapshot.is_rolling_out);
+        }
+        output
+    }
+
+    fn to_document(&self) -> Document {
+        let Self { result, report, has_only_configs, skipped_files, unusable, snapshot } = self;
+        let mut document = Document::default();
+        if snapshot.is_from_kubernetes {
+            document.append(format_check_list(&snapshot.checks));
+            document.blank_line();
+        }
+        document.append(format_diagnosis(&result.situation));
+        add_contradictions(&mut document, result);
+        add_other_findings(&mut document, report, *has_only_configs, !snapshot.is_from_kubernetes);
+        if !snapshot.is_from_kubernetes {
+            add_failed_checks(&mut document, &snapshot.checks);
+        }
         if !skipped_files.is_empty() {
-            let names = format_short_list(&skipped_files, 5);
+            let names = format_short_list(skipped_files, 5);
             document.paragraph(format!(
                 "Skipped, as they are not pages, logs or configurations of Loki: {names}"
             ));
         }
-        if !failed_pages.is_empty() {
-            document.item("Not shown: ", failed_pages.join("; "));
-        }
         for error in unusable {
             document.item("Not used: ", error.to_string());
         }
-        (document, to_outcome(diagnosis))
+        if let Some(manifest) = &snapshot.missing_role {
+            document.blank_line();
+            document.heading("A full check needs these rights. Apply them with `kubectl apply -f FILE`:");
+            document.blank_line();
+            document.verbatim(manifest);
+        }
+        document
+    }
+}
+
+pub(crate) fn add_failed_checks(document: &mut Document, checks: &[CheckLine]) {
+    let failed: Vec<_> = checks.iter().filter(|check| check.status != CheckStatus::Passed).cloned().collect();
+    if !failed.is_empty() {
+        document.blank_line();
+        document.append(format_check_list(&failed));
     }
 }
 
@@ -84,8 +152,14 @@ fn contradiction_json(
     json!({ "rule": rule, "severity": severity.name(), "what": summary, "why": reason, "do_first": advice })
 }
 
-/// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out.
-fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_configs: bool) {
+/// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out. `has_files` says that
+/// the user has files to give to these commands.
+fn add_other_findings(
+    document: &mut Document,
+    report: &InputsReport,
+    has_only_configs: bool,
+    has_files: bool,
+) {
     for NamedConfigReport { name, examined } in &report.configs {
         let (problems, notes) = examined
             .findings
@@ -98,7 +172,7 @@ fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_c
             let line = finding.line.map_or_else(String::new, |line| format!(":{line}"));
             add_config_finding(document, &format!("{name}{line} "), finding);
         }
-        if !notes.is_empty() {
+        if has_files && !notes.is_empty() {
             document.paragraph(format!("{name}: {} good to know, shown by `ringside config`.", notes.len()));
         }
     }
@@ -107,7 +181,8 @@ fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_c
     let titles: Vec<_> = incidents.map(|incident| &incident.title).collect();
     if !titles.is_empty() {
         document.blank_line();
-        document.heading("Also in the log, explained by `ringside decode`:");
+        let hint = if has_files { "" } else { " of the archive from --save" };
+        document.heading(format!("Also in the log, explained by `ringside decode`{hint}:"));
         titles.into_iter().for_each(|title| document.item("  ", title));
     }
 }

@@ -1,34 +1,40 @@
-//! The relay's HTTP handler: proxies the requests that the rules allow to one Loki process.
+//! The relay's HTTP handler: proxies the requests that the rules allow to a Loki process.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
 use axum::body::{Body, Bytes};
-use axum::extract::{Request, State};
-use axum::http::{HeaderName, HeaderValue, StatusCode, header};
+use axum::extract::Request;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::rules::{RelayAction, RelayRules, RequestHead};
-use super::upstream::{self, BaseUrl, UpstreamClient};
+use crate::remote::{self, Address, Endpoint, Failure, HttpClient};
 
-/// The maximum number of responses in memory at a time, each up to `MAX_PAGE_BYTES`. Further requests wait.
+/// The maximum number of responses of one address that are in memory at a time, each up to `MAX_PAGE_BYTES`.
 const MAX_CONCURRENT: usize = 4;
 
-struct RelayState {
-    rules: Arc<RelayRules>,
-    upstream: UpstreamClient,
-    /// Limits the number of responses in memory to `MAX_CONCURRENT`.
+/// Applies the rules to requests, and limits how many are forwarded at once and for how long.
+pub(crate) struct Relay {
+    pub(crate) rules: Arc<RelayRules>,
     permits: Arc<Semaphore>,
-    /// How long a request waits for a permit.
-    queue_timeout: Duration,
+    /// Limits both the wait for a permit and Loki's response time.
+    pub(crate) timeout: Duration,
+}
+
+/// The parts of a request that reach Loki.
+pub(crate) struct Forwarded {
+    pub(crate) endpoint: Endpoint,
+    pub(crate) query: String,
+    headers: HeaderMap,
 }
 
 /// A response body that holds its concurrency permit until it has been sent.
 struct BodyWithPermit {
-    body: Vec<u8>,
+    body: Bytes,
     _permit: OwnedSemaphorePermit,
 }
 
@@ -38,47 +44,95 @@ impl AsRef<[u8]> for BodyWithPermit {
     }
 }
 
-/// Builds a router that proxies requests to the Loki process at `base_url`. `timeout` limits both the wait in
-/// the queue and Loki's response time.
-pub(crate) fn router(base_url: &BaseUrl, rules: Arc<RelayRules>, timeout: Duration) -> Router {
-    let (upstream, permits) =
-        (UpstreamClient::new(base_url, timeout), Arc::new(Semaphore::new(MAX_CONCURRENT)));
-    Router::new().fallback(handle).with_state(Arc::new(RelayState {
-        rules,
-        upstream,
-        permits,
-        queue_timeout: timeout,
-    }))
+/// Builds a router that proxies requests to the Loki process at `address`.
+pub(crate) fn router(
+    address: Address,
+    client: Arc<HttpClient>,
+    rules: Arc<RelayRules>,
+    timeout: Duration,
+) -> Router {
+    let state = Arc::new((Relay::new(rules, MAX_CONCURRENT, timeout), address, client));
+    Router::new().fallback(async move |request: Request| {
+        let ((relay, address, client), (head, _)) = (&*state, request.into_parts());
+        let head = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
+        let get = |Forwarded { endpoint, query, headers }| async move {
+            client.get(address, endpoint, &query, headers).await
+        };
+        relay.handle(&head, &address.to_string(), get).await
+    })
 }
 
-async fn handle(State(state): State<Arc<RelayState>>, request: Request) -> Response {
-    let request_head =
-        RequestHead { method: request.method(), uri: request.uri(), headers: request.headers() };
-    let decision = state.rules.decide(&request_head);
-    let mut response = match decision.action {
-        RelayAction::Reject(status, reason) => error_response(status, reason),
-        RelayAction::Preflight => preflight_response(&request_head),
-        RelayAction::Forward => proxy(&state, &request_head).await,
-    };
-    let status = response.status();
-    let headers = response.headers_mut();
-    if status == StatusCode::METHOD_NOT_ALLOWED {
-        headers.insert(header::ALLOW, HeaderValue::from_static("GET, OPTIONS"));
+impl Relay {
+    pub(crate) fn new(rules: Arc<RelayRules>, max_concurrent: usize, timeout: Duration) -> Self {
+        Self { rules, permits: Arc::new(Semaphore::new(max_concurrent)), timeout }
     }
-    headers.insert(header::VARY, HeaderValue::from_static("Origin"));
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    if let Some(origin) = decision.allow_origin {
-        headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+
+    /// Answers a request, with `get` if the rules allow it. `name` is what errors call the process.
+    pub(crate) async fn handle<F: Future<Output = Result<remote::Response, Failure>>>(
+        &self,
+        request: &RequestHead<'_>,
+        name: &str,
+        get: impl FnOnce(Forwarded) -> F,
+    ) -> Response {
+        let decision = self.rules.decide(request);
+        let mut response = match decision.action {
+            RelayAction::Reject(status, reason) => error_response(status, &reason),
+            RelayAction::Preflight => preflight_response(request),
+            RelayAction::Forward(endpoint) => {
+                let query = request.uri.query().unwrap_or_default().to_owned();
+                self.proxy(
+                    name,
+                    get(Forwarded { endpoint, query, headers: forwarded_headers(request.headers) }),
+                )
+                .await
+            }
+        };
+        let status = response.status();
+        let headers = response.headers_mut();
+        if status == StatusCode::METHOD_NOT_ALLOWED {
+            headers.insert(header::ALLOW, HeaderValue::from_static("GET, OPTIONS"));
+        }
+        headers.insert(header::VARY, HeaderValue::from_static("Origin"));
+        if let Some(origin) = decision.allow_origin {
+            headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+        }
+        response
     }
-    response
+
+    async fn proxy(
+        &self,
+        name: &str,
+        request: impl Future<Output = Result<remote::Response, Failure>>,
+    ) -> Response {
+        let permit = tokio::time::timeout(self.timeout, Arc::clone(&self.permits).acquire_owned()).await;
+        let Ok(Ok(permit)) = permit else {
+            return error_response(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "other answers are still being sent; try again",
+            );
+        };
+        match tokio::time::timeout(self.timeout, request).await.unwrap_or(Err(Failure::Timeout(self.timeout)))
+        {
+            Ok(remote::Response { status, content_type, body }) => uncached_response(
+                status,
+                content_type,
+                Bytes::from_owner(BodyWithPermit { body, _permit: permit }),
+            ),
+            Err(failure) => failure_response(name, &failure),
+        }
+    }
+}
+
+/// The request headers that are forwarded to Loki: format, tenant and credentials.
+fn forwarded_headers(headers: &HeaderMap) -> HeaderMap {
+    let names = [header::ACCEPT, HeaderName::from_static("x-scope-orgid"), header::AUTHORIZATION];
+    names.into_iter().filter_map(|name| headers.get(&name).cloned().map(|value| (name, value))).collect()
 }
 
 /// Answers a CORS preflight request. Browsers send one before a request with credentials or a tenant header,
 /// and before any request to the local network.
 fn preflight_response(request: &RequestHead<'_>) -> Response {
-    let mut response = Response::new(Body::empty());
-    *response.status_mut() = StatusCode::NO_CONTENT;
+    let mut response = uncached_response(StatusCode::NO_CONTENT, None, Bytes::new());
     let headers = response.headers_mut();
     headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET"));
     headers.insert(header::ACCESS_CONTROL_ALLOW_HEADERS, HeaderValue::from_static(ALLOWED_HEADERS));
@@ -90,36 +144,43 @@ fn preflight_response(request: &RequestHead<'_>) -> Response {
     response
 }
 
-async fn proxy(state: &RelayState, request: &RequestHead<'_>) -> Response {
-    let permit = tokio::time::timeout(state.queue_timeout, Arc::clone(&state.permits).acquire_owned()).await;
-    let Ok(Ok(permit)) = permit else {
-        let reason = format!("{MAX_CONCURRENT} other answers are still being sent; try again");
-        return error_response(StatusCode::SERVICE_UNAVAILABLE, reason);
-    };
-    let target = request.uri.path_and_query().map_or("/", |target| target.as_str()).to_owned();
-    let (upstream, headers) = (state.upstream.clone(), upstream::forwarded_headers(request.headers));
-    // The task keeps the permit even if the client disconnects, because the request to Loki continues.
-    let result = tokio::task::spawn_blocking(move || (upstream.get(&target, &headers), permit)).await;
-    match result {
-        Ok((Ok(upstream_response), permit)) => {
-            let body = Bytes::from_owner(BodyWithPermit { body: upstream_response.body, _permit: permit });
-            let mut response = Response::new(Body::from(body));
-            *response.status_mut() = upstream_response.status;
-            if let Some(content_type) = upstream_response.content_type {
-                response.headers_mut().insert(header::CONTENT_TYPE, content_type);
-            }
-            response
+/// The web UI takes 5xx for a process that may be down, so a failure that says nothing about it gets 4xx.
+fn failure_response(name: &str, failure: &Failure) -> Response {
+    let status = match failure {
+        Failure::Timeout(timeout) => {
+            let reason =
+                format!("{name} did not respond within {timeout:?}: is it hung, and is the tunnel still up?");
+            return error_response(StatusCode::GATEWAY_TIMEOUT, &reason);
         }
-        Ok((Err(failure), _)) => error_response(failure.status(), failure.to_string()),
-        Err(error) => error_response(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()),
-    }
+        Failure::Unreachable(_) | Failure::UnknownHost => {
+            let reason =
+                format!("cannot reach {name}: {failure}; is it running, and is the tunnel still up?");
+            return error_response(StatusCode::BAD_GATEWAY, &reason);
+        }
+        Failure::TooLarge | Failure::Redirect { .. } => StatusCode::BAD_GATEWAY,
+        Failure::Forbidden { .. } => StatusCode::FORBIDDEN,
+        Failure::Api { status: StatusCode::NOT_FOUND, .. } => StatusCode::NOT_FOUND,
+        _ => StatusCode::FAILED_DEPENDENCY,
+    };
+    error_response(status, &format!("{name}: {failure}"))
 }
 
 /// Builds a plain-text error response, with a prefix that distinguishes the relay's errors from Loki's.
-fn error_response(status: StatusCode, reason: String) -> Response {
-    let mut response = Response::new(Body::from(format!("ringside relay: {reason}\n")));
-    *response.status_mut() = status;
+pub(crate) fn error_response(status: StatusCode, reason: &str) -> Response {
     let content_type = HeaderValue::from_static("text/plain; charset=utf-8");
-    response.headers_mut().insert(header::CONTENT_TYPE, content_type);
+    uncached_response(status, Some(content_type), format!("ringside relay: {reason}\n").into())
+}
+
+pub(crate) fn uncached_response(
+    status: StatusCode,
+    content_type: Option<HeaderValue>,
+    body: Bytes,
+) -> Response {
+    let mut response = Response::new(Body::from(body));
+    *response.status_mut() = status;
+    let headers = response.headers_mut();
+    headers.extend(content_type.map(|content_type| (header::CONTENT_TYPE, content_type)));
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
     response
 }

@@ -1,13 +1,12 @@
 //! The `relay` command: a proxy that adds the CORS headers that a browser needs and Loki doesn't send.
 //!
-//! `rules` decides which requests are allowed, `upstream` sends them to Loki, `forward` is the HTTP handler,
+//! `rules` decides which requests are allowed, `forward` is the HTTP handler that sends them to Loki,
 //! and `deadline` closes connections whose client stops reading. The relay stores nothing, and only forwards
 //! GET requests for the endpoints in `cluster::endpoints::paths`.
 
 mod deadline;
 mod forward;
 mod rules;
-mod upstream;
 
 use std::io;
 use std::net::SocketAddr;
@@ -16,13 +15,13 @@ use std::time::Duration;
 
 use clap::Args;
 pub(crate) use deadline::DeadlineListener;
-pub(crate) use forward::router;
+pub(crate) use forward::{Forwarded, Relay, error_response, router, uncached_response};
 use ringside::base::go::duration;
 use ringside::cluster::access::origin::OriginError;
-pub(crate) use rules::RelayRules;
-pub(crate) use upstream::{BaseUrl, BaseUrlError};
+pub(crate) use rules::{RelayRules, RequestHead};
 
 use crate::listen::{self, ListenError};
+use crate::remote::{self, Address, AddressError, HttpArgs, HttpError};
 use crate::{CommandOutcome, terminal};
 
 /// How long a client may take to read a response.
@@ -31,7 +30,7 @@ const CLIENT_READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// Forward GET requests for ring pages, for web pages from the origins you allow.
 #[derive(Args)]
 pub(crate) struct RelayCommand {
-    /// The Loki process, such as http://127.0.0.1:3100, with a path prefix if it has one; plain http only
+    /// The Loki process, such as 127.0.0.1:3100 or https://loki.example, with a path prefix if it has one
     #[arg(long, value_name = "URL")]
     to: String,
     /// Origin of a page that may read, such as https://docs.example; repeatable; * allows all
@@ -46,13 +45,17 @@ pub(crate) struct RelayCommand {
     /// How long Loki may take to respond, and how long a request may queue
     #[arg(long, value_name = "DURATION", default_value = "10s", value_parser = duration::parse)]
     timeout: Duration,
+    #[command(flatten)]
+    http: HttpArgs,
 }
 
 /// Why the relay could not start, or stopped.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RelayError {
     #[error("--to: {0}")]
-    UpstreamUrl(#[from] BaseUrlError),
+    Address(#[from] AddressError),
+    #[error(transparent)]
+    Http(#[from] HttpError),
     #[error("--allow-origin: {0}")]
     AllowOrigin(OriginError),
     #[error(transparent)]
@@ -64,13 +67,12 @@ pub(crate) enum RelayError {
 impl RelayCommand {
     /// Serves until the process ends, or returns an error.
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), RelayError> {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        runtime.block_on(self.serve())?;
+        remote::runtime()?.block_on(self.serve())?;
         Ok((String::new(), CommandOutcome::Healthy))
     }
 
     async fn serve(self) -> Result<(), RelayError> {
-        let upstream_url = BaseUrl::parse(&self.to)?;
+        let (upstream, client) = (Address::parse(&self.to)?, Arc::new(self.http.client()?));
         listen::check_exposure(self.listen, self.expose)?;
         let rules = RelayRules::new(self.listen.ip(), &self.allow_origin).map_err(RelayError::AllowOrigin)?;
         let listener = listen::bind(self.listen).await?;
@@ -78,11 +80,12 @@ impl RelayCommand {
         let origins = self.allow_origin.join(" and ");
         let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
         terminal::print_stdout(&format!(
-            "Relaying http://{address} to {upstream_url} for {origins}. Enter http://{}/ring in the page (Ctrl-C stops \
+            "Relaying http://{address} to {upstream} for {origins}. Enter http://{}{} in the page (Ctrl-C stops \
              it).{warning}\n",
-            listen::local_client_address(address)
+            listen::local_client_address(address),
+            upstream.ring(),
         ))?;
         let listener = DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT };
-        Ok(axum::serve(listener, router(&upstream_url, Arc::new(rules), self.timeout)).await?)
+        Ok(axum::serve(listener, router(upstream, client, Arc::new(rules), self.timeout)).await?)
     }
 }

@@ -6,10 +6,12 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, he
 use ringside::cluster::access::origin::{Origin, OriginError};
 use ringside::cluster::endpoints::paths;
 
-pub(super) struct RequestHead<'a> {
-    pub(super) method: &'a Method,
-    pub(super) uri: &'a Uri,
-    pub(super) headers: &'a HeaderMap,
+use crate::remote::Endpoint;
+
+pub(crate) struct RequestHead<'a> {
+    pub(crate) method: &'a Method,
+    pub(crate) uri: &'a Uri,
+    pub(crate) headers: &'a HeaderMap,
 }
 
 /// The relay's access rules: which `Host` headers it accepts, and which origins may read its responses.
@@ -33,7 +35,7 @@ pub(super) struct RelayDecision {
 pub(super) enum RelayAction {
     Reject(StatusCode, String),
     Preflight,
-    Forward,
+    Forward(Endpoint),
 }
 
 impl RelayRules {
@@ -59,13 +61,7 @@ impl RelayRules {
     }
 
     pub(super) fn decide(&self, request: &RequestHead<'_>) -> RelayDecision {
-        if let Err(reason) = self.check_host(request) {
-            return RelayDecision {
-                action: RelayAction::Reject(StatusCode::FORBIDDEN, reason),
-                allow_origin: None,
-            };
-        }
-        match self.allowed_origin(request.headers) {
+        match self.check_client(request) {
             Err(reason) => RelayDecision {
                 action: RelayAction::Reject(StatusCode::FORBIDDEN, reason),
                 allow_origin: None,
@@ -78,6 +74,12 @@ impl RelayRules {
                 }
             }
         }
+    }
+
+    /// Whether the client may read anything here. Returns the value for `Access-Control-Allow-Origin`.
+    pub(crate) fn check_client(&self, request: &RequestHead<'_>) -> Result<Option<HeaderValue>, String> {
+        self.check_host(request)?;
+        self.allowed_origin(request.headers)
     }
 
     /// Rejects requests with an unknown `Host` header, to prevent DNS rebinding: a hostile site can point its
@@ -165,7 +167,9 @@ fn choose_action(
         _ => return Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
     }
     let query_check = endpoint.check_query(request.uri.query().unwrap_or_default());
-    query_check.map(|()| RelayAction::Forward).map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
+    query_check
+        .map(|()| RelayAction::Forward(endpoint.into()))
+        .map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
 }
 
 /// The value of a header, if it occurs exactly once.
@@ -202,7 +206,7 @@ mod tests {
         match &decision.action {
             RelayAction::Reject(status, _) => status.as_u16(),
             RelayAction::Preflight => 204,
-            RelayAction::Forward => 200,
+            RelayAction::Forward(_) => 200,
         }
     }
 
@@ -216,7 +220,7 @@ mod tests {
                 endpoint.path,
                 &[("host", "127.0.0.1:3101"), ("origin", ALLOWED_ORIGIN)],
             );
-            assert_eq!(decision.action, RelayAction::Forward, "{}", endpoint.path);
+            assert_eq!(decision.action, RelayAction::Forward(endpoint.into()), "{}", endpoint.path);
             assert_eq!(decision.allow_origin.unwrap(), ALLOWED_ORIGIN);
         }
     }

@@ -2,6 +2,7 @@
 //! the web UI can read them without CORS.
 
 mod archive;
+mod cluster;
 mod policy;
 mod site;
 
@@ -14,14 +15,17 @@ use std::time::Duration;
 use axum::response::Redirect;
 use axum::{Router, routing};
 use clap::Args;
+use cluster::Cluster;
 use ringside::base::go::duration;
 use ringside::base::query;
 use ringside::cluster::access::address::{MAX_ADDRESSES_IN_LINK, RELAY_PREFIX, without_scheme};
 use ringside::cluster::access::origin::OriginError;
 use site::SiteError;
 
+use crate::kubernetes::{KubernetesArgs, KubernetesError};
 use crate::listen::{self, ListenError};
-use crate::relay::{self, BaseUrl, BaseUrlError, DeadlineListener, RelayRules};
+use crate::relay::{self, DeadlineListener, RelayRules};
+use crate::remote::{self, Address, AddressError, HttpArgs, HttpError};
 use crate::{CommandOutcome, terminal};
 
 /// How long a client may take to read a response. It is long enough for a phone on a bad connection to
@@ -31,8 +35,8 @@ const CLIENT_READ_TIMEOUT: Duration = Duration::from_secs(120);
 /// Serve the site, and show your Loki in it. It works offline.
 #[derive(Args)]
 pub(crate) struct ServeCommand {
-    /// Loki processes to show, such as http://127.0.0.1:3100, with a path prefix if they have one; plain http only
-    #[arg(value_name = "ADDRESS")]
+    /// Loki processes to show, such as 127.0.0.1:3100 or https://loki.example, with a path prefix if they have one
+    #[arg(value_name = "ADDRESS", conflicts_with = "kubernetes")]
     loki: Vec<String>,
     /// The built site: a folder, or ringside-site.tar.gz [default: the site inside this program]
     #[arg(long, value_name = "DIR")]
@@ -49,13 +53,21 @@ pub(crate) struct ServeCommand {
     /// How long Loki may take to respond, and how long a request may queue
     #[arg(long, value_name = "DURATION", default_value = "3s", value_parser = duration::parse)]
     timeout: Duration,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+    #[command(flatten)]
+    http: HttpArgs,
 }
 
 /// Why the site could not be served.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ServeError {
     #[error("ADDRESS: {0}")]
-    LokiUrl(#[from] BaseUrlError),
+    Address(#[from] AddressError),
+    #[error(transparent)]
+    Http(#[from] HttpError),
+    #[error(transparent)]
+    Kubernetes(#[from] KubernetesError),
     #[error(
         "ADDRESS: {0} are too many: the page shows {MAX_ADDRESSES_IN_LINK} at most, and each knows the whole ring"
     )]
@@ -73,14 +85,19 @@ pub(crate) enum ServeError {
 impl ServeCommand {
     /// Serves until the process ends, or returns an error.
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), ServeError> {
-        let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-        runtime.block_on(self.serve())?;
+        remote::runtime()?.block_on(self.serve())?;
         Ok((String::new(), CommandOutcome::Healthy))
     }
 
     async fn serve(self) -> Result<(), ServeError> {
-        let proxy = self.proxy_router()?;
-        let has_loki = !self.loki.is_empty();
+        let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
+        let has_loki = !self.loki.is_empty() || self.kubernetes.is_given();
+        let (proxy, description) = if self.kubernetes.is_given() {
+            let (cluster, description) = Cluster::find(&self.kubernetes, rules, self.timeout).await?;
+            (cluster.into_router(), format!("It follows the pods of {description}.\n"))
+        } else {
+            (self.proxy_router(&rules)?, String::new())
+        };
         listen::check_exposure(self.listen, self.expose || !has_loki)?;
         let router = proxy.fallback_service(site::router(self.site.as_deref())?);
         let listener = listen::bind(self.listen).await?;
@@ -89,7 +106,7 @@ impl ServeCommand {
         let mut text = format!("Ringside is at http://{url}/ (Ctrl-C stops it)\n");
         if has_loki {
             let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
-            text.push_str(&format!("Your cluster is at http://{url}/cluster{warning}\n"));
+            text.push_str(&format!("Your cluster is at http://{url}/cluster{warning}\n{description}"));
         }
         terminal::print_stdout(&text)?;
         Ok(axum::serve(DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT }, router).await?)
@@ -97,27 +114,30 @@ impl ServeCommand {
 
     /// Builds the routes that proxy each process's endpoints under a separate path prefix, and `/cluster`,
     /// which redirects to the cluster view of all those processes.
-    fn proxy_router(&self) -> Result<Router, ServeError> {
-        let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
+    fn proxy_router(&self, rules: &Arc<RelayRules>) -> Result<Router, ServeError> {
+        if self.loki.is_empty() {
+            return Ok(Router::new());
+        }
+        let client = Arc::new(self.http.client()?);
         // axum would otherwise reject a path prefix with a segment that begins with a colon (its old syntax
         // for captures).
         let mut router = Router::new().without_v07_checks();
-        let mut ring_paths = Vec::new();
+        let (mut paths, mut ring_paths) = (Vec::new(), Vec::new());
         for address in &self.loki {
-            let base_url = BaseUrl::parse(address)?;
-            let path = format!("{RELAY_PREFIX}{}", without_scheme(&base_url.to_string()));
-            let ring_path = format!("{path}/ring");
+            let address = Address::parse(address)?;
+            let path = format!("{RELAY_PREFIX}{}", without_scheme(&address.to_string()));
+            let ring_path = format!("{path}{}", address.ring());
             if !ring_paths.contains(&ring_path) {
-                router =
-                    router.nest_service(&path, relay::router(&base_url, Arc::clone(&rules), self.timeout));
                 ring_paths.push(ring_path);
+            }
+            if !paths.contains(&path) {
+                let relay = relay::router(address, Arc::clone(&client), Arc::clone(rules), self.timeout);
+                router = router.nest_service(&path, relay);
+                paths.push(path);
             }
         }
         if ring_paths.len() > MAX_ADDRESSES_IN_LINK {
             return Err(ServeError::TooManyAddresses(ring_paths.len()));
-        }
-        if ring_paths.is_empty() {
-            return Ok(router);
         }
         let link = format!(
             "./#/cluster?{}",

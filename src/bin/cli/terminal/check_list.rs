@@ -1,10 +1,10 @@
 //! A list of what was checked, one line each.
 
-#![cfg_attr(not(test), expect(dead_code, reason = "no command prints a check list"))]
-
 use ringside::base::document::{Document, Span, Style};
+use serde::Serialize;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum CheckStatus {
     Passed,
     Warning,
@@ -24,13 +24,19 @@ impl CheckStatus {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct CheckLine {
     pub(crate) status: CheckStatus,
     /// What was checked, in a word or two.
     pub(crate) label: &'static str,
     /// What was found.
     pub(crate) text: String,
+}
+
+impl CheckLine {
+    pub(crate) fn new(status: CheckStatus, label: &'static str, text: impl Into<String>) -> Self {
+        Self { status, label, text: text.into() }
+    }
 }
 
 /// Formats the lines so that their texts form a column.

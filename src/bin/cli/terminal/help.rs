@@ -20,8 +20,8 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     (
         "ringside",
         &[
-            ("Is this cluster healthy?", "ringside check http://loki-0:3100 http://loki-1:3100"),
-            ("Watch its ring in the browser", "ringside serve http://loki-0:3100"),
+            ("Is this cluster healthy?", "ringside check -n loki"),
+            ("Watch its ring in the browser", "ringside serve -n loki"),
             ("Is this change of Helm values safe to merge?", "ringside plan values.yaml new-values.yaml"),
             ("Simulate the loss of a zone", "ringside run zone-outage"),
             ("What fails if 2 of 10 ingesters are lost?", "ringside whatif lose-ingesters"),
@@ -30,11 +30,20 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     (
         "check",
         &[
-            ("Ask running processes", "ringside check http://loki-0:3100 http://loki-1:3100"),
+            ("Check Loki in Kubernetes", "ringside check -n loki"),
+            ("Wait for the end of a rollout", "ringside check -n loki --context prod --wait 15m"),
+            ("Save the evidence for a ticket", "ringside check -n loki --save loki.tar.gz"),
+            ("Ask running processes", "ringside check loki-0:3100 loki-1:3100 loki-2:3100"),
             ("Diagnose saved files", "ringside check saved-pages/ loki.yaml loki-1.log"),
         ],
     ),
-    ("serve", &[("Watch a ring in the browser", "ringside serve http://127.0.0.1:3100")]),
+    (
+        "serve",
+        &[
+            ("Watch Loki in Kubernetes", "ringside serve -n loki"),
+            ("Watch a process", "ringside serve 127.0.0.1:3100"),
+        ],
+    ),
     (
         "plan",
         &[
@@ -74,7 +83,13 @@ const EXAMPLES: &[(&str, &[Example])] = &[
             ("Write a report for a ticket", "ringside decode --markdown loki-0.log.gz > ticket.md"),
         ],
     ),
-    ("ring", &[("Compare what two processes see", "ringside ring loki-0.json loki-1.json")]),
+    (
+        "ring",
+        &[
+            ("Compare what two processes see", "ringside ring loki-0:3100 loki-1:3100"),
+            ("Show a saved ring", "ringside ring ring.json"),
+        ],
+    ),
     (
         "owner",
         &[("Find a stream’s replicas", "ringside owner ring.json --tenant fake --labels '{app=\"api\"}'")],

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 use partitions::PartitionsCopy;
@@ -25,9 +26,11 @@ use ringside::dskit::ring::Ring;
 use ringside::loki::tally::{InstanceStats, RingStats};
 use serde_json::{Value, json};
 
+use super::live::{LiveCluster, parse_timeout};
 use super::report;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingSettingsArgs};
+use crate::remote::{HttpArgs, Snapshot, is_address};
 use crate::terminal::format_table;
 
 mod members;
@@ -37,8 +40,9 @@ pub(crate) mod partitions;
 /// show its partitions.
 #[derive(Args)]
 pub(crate) struct RingCommand {
-    /// Ring pages, ideally from every process, folders with them, or `-` for standard input
-    #[arg(value_name = "FILE|DIR|-", required = true)]
+    /// Ring pages, ideally from every process, folders with them, addresses such as loki-0:3100, or `-` for standard
+    /// input
+    #[arg(value_name = "FILE|DIR|URL", required = true)]
     inputs: Vec<PathBuf>,
     #[command(flatten)]
     settings: RingSettingsArgs,
@@ -48,6 +52,11 @@ pub(crate) struct RingCommand {
     /// Print a picture as SVG: of the partitions if a page shows them, else of the first ring
     #[arg(long, conflicts_with = "json")]
     svg: bool,
+    /// The time limit of each request
+    #[arg(long, value_name = "DURATION", default_value = "5s", value_parser = parse_timeout)]
+    timeout: Duration,
+    #[command(flatten)]
+    http: HttpArgs,
 }
 
 /// One process's copy of a ring.
@@ -66,7 +75,11 @@ struct RingCopy<'w> {
 impl RingCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut inputs = ClusterInputs::default();
-        for path in &self.inputs {
+        let snapshot = self.read_addresses()?;
+        for (name, text) in &snapshot.files {
+            inputs.add_page(name, text).map_err(|error| InputError::unusable(name, error))?;
+        }
+        for path in self.inputs.iter().filter(|path| !path.to_str().is_some_and(is_address)) {
             if path.is_dir() {
                 for file in input::list_files(path)? {
                     // A folder may contain unrelated files, so errors are ignored.
@@ -106,7 +119,10 @@ impl RingCommand {
         let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
         let (partitions, memberlists) =
             (PartitionsCopy::from_sources(&sources, &copies), members::memberlist_pages(&sources));
-        let diagnosis = inputs.diagnose_with(&assumptions, input::system_now()).situation;
+        let mut diagnosis = inputs.diagnose_with(&assumptions, input::system_now()).situation;
+        if let Some(obstacle) = &snapshot.obstacle {
+            diagnosis.add_obstacle(&obstacle.headline, &obstacle.step);
+        }
         let text = if self.json {
             let mut output = report::diagnosis_json(&diagnosis);
             output["pages"] = copies.iter().map(RingCopy::to_json).collect();
@@ -122,9 +138,19 @@ impl RingCommand {
                 partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
             let mut document = report::format_diagnosis(&diagnosis);
             document.verbatim(format_tables(&copies) + &extra_tables);
+            report::add_failed_checks(&mut document, &snapshot.checks);
             document
         };
         Ok((text, report::to_outcome(&diagnosis)))
+    }
+
+    fn read_addresses(&self) -> Result<Snapshot, InputError> {
+        let addresses: Vec<_> =
+            self.inputs.iter().filter_map(|path| path.to_str()).filter(|it| is_address(it)).collect();
+        if addresses.is_empty() {
+            return Ok(Snapshot::default());
+        }
+        Ok(LiveCluster::at_addresses(&addresses, &self.http)?.read(self.timeout)?.pop().unwrap_or_default())
     }
 }
 

@@ -1,0 +1,104 @@
+//! Finds Loki through a kubeconfig, and reads it through the API server.
+//!
+//! `client` sends the few requests that exist, `installation` finds Loki's pods, `server` works out how each
+//! is reached, `survey` reads them all, and `summary` words the result.
+
+mod client;
+mod installation;
+mod objects;
+mod role;
+mod server;
+mod summary;
+mod survey;
+
+use std::path::PathBuf;
+
+use clap::Args;
+pub(crate) use client::{Client, ConnectError};
+use futures_util::future::join_all;
+pub(crate) use installation::Installation;
+use ringside::base::text::format_short_list;
+use ringside::cluster::platform::is_valid_namespace;
+pub(crate) use server::LokiPod;
+pub(crate) use survey::{locate_pods, read_config};
+
+use crate::remote::{Budget, Failure, Snapshot};
+
+#[derive(Args, Clone)]
+#[command(next_help_heading = "Kubernetes")]
+#[group(id = "kubernetes", multiple = true)]
+pub(crate) struct KubernetesArgs {
+    /// The namespace that Loki runs in [default: that of the context]
+    #[arg(short, long, value_name = "NAME", value_parser = parse_namespace)]
+    namespace: Option<String>,
+    /// Look for Loki in all namespaces
+    #[arg(short = 'A', long, conflicts_with = "namespace")]
+    all_namespaces: bool,
+    /// Only the pods with these labels, such as app.kubernetes.io/instance=loki
+    #[arg(short = 'l', long, value_name = "LABELS")]
+    selector: Option<String>,
+    /// The context of the kubeconfig [default: the current one]
+    #[arg(long, value_name = "NAME")]
+    context: Option<String>,
+    /// The kubeconfig [default: $KUBECONFIG, ~/.kube/config, or the pod's service account]
+    #[arg(long, value_name = "FILE")]
+    kubeconfig: Option<PathBuf>,
+}
+
+fn parse_namespace(text: &str) -> Result<String, &'static str> {
+    if is_valid_namespace(text) {
+        Ok(text.to_owned())
+    } else {
+        Err("a namespace has only lower-case letters, digits and hyphens")
+    }
+}
+
+impl KubernetesArgs {
+    pub(crate) const fn is_given(&self) -> bool {
+        self.namespace.is_some()
+            || self.all_namespaces
+            || self.selector.is_some()
+            || self.context.is_some()
+            || self.kubeconfig.is_some()
+    }
+}
+
+/// Why there is nothing to check.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum KubernetesError {
+    #[error(transparent)]
+    Connect(#[from] ConnectError),
+    #[error("no pods can be listed in {cluster}: {failure}. {}", list_advice(.failure))]
+    List { cluster: String, failure: Failure },
+    #[error("no pod {scope} runs Loki ({cluster}). {advice}")]
+    NoLoki { cluster: String, scope: String, advice: &'static str },
+    #[error("there are several Lokis: {}. Choose one with -n or -l", format_short_list(.0, 5))]
+    Several(Vec<String>),
+}
+
+const fn list_advice(failure: &Failure) -> &'static str {
+    match failure {
+        Failure::Unauthorized | Failure::Login(_) => {
+            "Log in again, and try whether `kubectl get pods` works. Loki itself wasn’t checked"
+        }
+        Failure::Forbidden { .. } => "`ringside check` with the same flags prints the Role that you need",
+        Failure::Api { .. } => "Try whether `kubectl get pods` works with the same flags",
+        _ => {
+            "Check the context, your VPN or tunnel, and whether `kubectl get pods` works. Loki itself wasn’t checked"
+        }
+    }
+}
+
+/// Reads each Loki that the flags select.
+pub(crate) async fn read_all(client: &Client, budget: &Budget) -> Result<Vec<Snapshot>, KubernetesError> {
+    match Installation::find_all(client, budget).await {
+        Ok(installations) => {
+            let surveys = installations.into_iter().map(|loki| survey::Survey::take(client, budget, loki));
+            Ok(join_all(surveys).await.into_iter().map(|survey| summary::snapshot(client, survey)).collect())
+        }
+        Err(KubernetesError::List { failure: Failure::Forbidden { user }, .. }) => {
+            Ok(vec![summary::snapshot_without_rights(client, user.as_deref())])
+        }
+        Err(error) => Err(error),
+    }
+}

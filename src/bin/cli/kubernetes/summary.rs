@@ -1,0 +1,321 @@
+//! Turns a survey into files for the diagnosis, and into one line for each thing that was checked.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ringside::base::text::{format_short_list, plural};
+use ringside::doctor::case::LiveAccess;
+
+use super::client::{Client, LogRange, RECENT_SECS};
+use super::objects::{Event, Pod, StatefulSet};
+use super::role::{self, Right};
+use super::server::{Product, find_container};
+use super::survey::{ConfigSource, Survey};
+use crate::remote::{
+    Endpoint, Failure, Obstacle, ProcessResponses, Snapshot, check_endpoint, check_readiness, group_by_reason,
+};
+use crate::terminal::check_list::{CheckLine, CheckStatus};
+
+const GRANT_STEP: &str = "Ask an administrator to apply the Role below, and check again";
+
+pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
+    let obstacle = survey.find_obstacle();
+    let (rights, user) = survey.missing_rights();
+    let namespace = &survey.installation.id.namespace;
+    let missing_role = (!rights.is_empty()).then(|| role::manifest(&rights, namespace, user));
+    let server = survey.located.pods.first().map(|pod| &pod.server);
+    let access = LiveAccess {
+        context: client.flags.context.clone(),
+        kubeconfig: client.flags.kubeconfig.as_ref().map(|path| path.display().to_string()),
+        namespace: namespace.clone(),
+        port: server.map(|server| server.port),
+        path_prefix: server.map(|server| server.prefix.clone()).unwrap_or_default(),
+    };
+    let checks = [
+        Some(CheckLine::new(CheckStatus::Passed, "Cluster", &client.description)),
+        Some(survey.check_pods()),
+        survey.check_stateful_sets(),
+        Some(survey.check_events()),
+        check_endpoint("Ring", Endpoint::RING, &survey.processes),
+        survey.check_other_rings(),
+        check_endpoint("Memberlist", Endpoint::MEMBERLIST, &survey.processes),
+        check_readiness(&survey.processes),
+        survey.check_unasked(),
+        survey.check_config(),
+        survey.check_logs(),
+    ];
+    let is_rolling_out = survey.stateful_sets.iter().flatten().any(|set| !set.is_settled())
+        || survey.located.pods.iter().any(|pod| pod.is_running && !pod.is_ready);
+    Snapshot {
+        name: survey.installation.name(),
+        files: survey.take_files(),
+        checks: checks.into_iter().flatten().collect(),
+        is_from_kubernetes: true,
+        access: Some(access),
+        obstacle,
+        missing_role,
+        is_rolling_out,
+    }
+}
+
+/// What can be said if the pods may not even be listed.
+pub(super) fn snapshot_without_rights(client: &Client, user: Option<&str>) -> Snapshot {
+    let who = user.unwrap_or("your user");
+    let place =
+        client.namespace.as_ref().map_or("all namespaces".to_owned(), |name| format!("namespace {name}"));
+    let role_namespace = client.namespace.as_deref().filter(|_| user != Some(role::ANONYMOUS));
+    let step = match role_namespace {
+        Some(_) => GRANT_STEP,
+        None if user == Some(role::ANONYMOUS) => "Log in: this context sends no credentials",
+        None => "Name Loki’s namespace with -n",
+    };
+    Snapshot {
+        checks: vec![
+            CheckLine::new(CheckStatus::Passed, "Cluster", &client.description),
+            CheckLine::new(
+                CheckStatus::Failed,
+                "Pods",
+                format!("{who} may not list pods in {place} (403 Forbidden)"),
+            ),
+        ],
+        obstacle: Some(Obstacle {
+            headline: "Loki wasn’t checked, because you may not list its pods.".to_owned(),
+            step: step.to_owned(),
+        }),
+        missing_role: role_namespace.map(|namespace| role::manifest(&Right::ALL.into(), namespace, user)),
+        is_from_kubernetes: true,
+        ..Snapshot::default()
+    }
+}
+
+fn not_read(label: &'static str, failure: &Failure) -> CheckLine {
+    CheckLine::new(CheckStatus::Skipped, label, format!("not read: {failure}"))
+}
+
+const fn passed_if(is_fine: bool) -> CheckStatus {
+    if is_fine { CheckStatus::Passed } else { CheckStatus::Warning }
+}
+
+impl Survey {
+    fn has_response(&self) -> bool {
+        self.processes.iter().any(ProcessResponses::has_usable_response)
+    }
+
+    /// Takes the responses, so that large rings aren't in memory twice.
+    fn take_files(&mut self) -> Vec<(String, String)> {
+        let has_response = self.has_response();
+        let secrets = &self.located.secrets;
+        let sets = self.stateful_sets.iter().flatten().map(StatefulSet::to_json);
+        let others = sets.chain(self.events.iter().flatten().map(Event::to_json)).collect();
+        let pods = format!("{:#}\n", self.installation.to_json(others, self.now));
+        let mut files = vec![("pods.json".to_owned(), secrets.mask(&pods))];
+        // If no pod can be reached, the way from the API server is more likely closed than all of them hung.
+        let is_evidence = |process: &ProcessResponses| {
+            process.has_usable_response() || has_response && process.seems_down()
+        };
+        for process in self.processes.drain(..).filter(is_evidence) {
+            files.push((format!("endpoints/{}.http", process.name), secrets.mask(&process.transcript())));
+        }
+        files.extend(self.config.take().map(|config| ("config.yaml".to_owned(), config.text)));
+        for log in self.logs.drain(..) {
+            let folder = if log.range == LogRange::Previous { "logs-before-restart" } else { "logs" };
+            // As `kubectl logs --prefix` writes it, so that each line is known to be of that pod.
+            let prefix = format!("[pod/{}/loki] ", log.pod);
+            let text =
+                log.result.map(|response| secrets.mask_log(&prefix, &response.text())).unwrap_or_default();
+            if !text.trim().is_empty() {
+                files.push((format!("{folder}/{}.log", log.pod), text));
+            }
+        }
+        files
+    }
+
+    fn find_obstacle(&self) -> Option<Obstacle> {
+        let (_, result) = self.processes.first().filter(|_| !self.has_response())?.results.first()?;
+        let server = &self.located.pods.first()?.server;
+        let forward = format!(
+            "Forward port {} of a pod with `kubectl port-forward`, and check that address",
+            server.port
+        );
+        let (reason, step) = match result {
+            Err(Failure::Forbidden { .. }) => ("you may not ask the pods".to_owned(), GRANT_STEP.to_owned()),
+            Err(Failure::NeedsClientCertificate) => (
+                "the pods require a client certificate, as those of a LokiStack do, and Kubernetes can’t send one"
+                    .to_owned(),
+                "Forward a pod’s port, fetch /ring with `curl --cert FILE --key FILE`, and pipe it into \
+                 `ringside check -`"
+                    .to_owned(),
+            ),
+            // Pods that aren't ready may well be down, and the diagnosis says what to do about those.
+            Err(failure) if failure.suggests_down() && !self.located.pods.iter().any(|pod| pod.is_ready) => {
+                return None;
+            }
+            Err(failure) if failure.suggests_down() => (
+                "no pod responds to the API server. Either all are down or hung, or a firewall, a NetworkPolicy or \
+                 a service mesh keeps it from them"
+                    .to_owned(),
+                forward,
+            ),
+            Err(failure) => (failure.to_string(), forward),
+            Ok(response) => (
+                format!("port {} answered {} for {}/ring", server.port, response.status, server.prefix),
+                "Check `server.http_listen_port`, `server.http_path_prefix` and TLS in the configuration. Then \
+                 forward that port, and check its address"
+                    .to_owned(),
+            ),
+        };
+        Some(Obstacle { headline: format!("The ring wasn’t read: {reason}."), step })
+    }
+
+    /// The rights whose lack kept something from being read, and the user who lacks them.
+    fn missing_rights(&self) -> (BTreeSet<Right>, Option<&str>) {
+        let proxy_failures = self.processes.iter().filter_map(ProcessResponses::failure);
+        let log_failures = self.logs.iter().filter_map(|log| log.result.as_ref().err());
+        let config_file = self.located.config_file.as_ref().filter(|_| self.config.is_none());
+        let failures = proxy_failures
+            .map(|failure| (Right::AskPods, failure))
+            .chain(log_failures.map(|failure| (Right::ReadLogs, failure)))
+            .chain(self.events.as_ref().err().map(|failure| (Right::ListEvents, failure)))
+            .chain(self.stateful_sets.as_ref().err().map(|failure| (Right::ListStatefulSets, failure)))
+            .chain(config_file.and_then(|(_, file)| Some((Right::ReadConfigMaps, file.as_ref().err()?))));
+        let (mut rights, mut name) = (BTreeSet::new(), None);
+        for (right, failure) in failures {
+            if let Failure::Forbidden { user } = failure {
+                rights.insert(right);
+                name = name.or(user.as_deref());
+            }
+        }
+        (rights, name)
+    }
+
+    fn check_pods(&self) -> CheckLine {
+        let pods = &self.installation.pods;
+        let loki_pods = || pods.iter().filter(|pod| find_container(pod).is_some());
+        let is_fine = |pod: &&Pod| pod.is_ready() && pod.metadata.deletion_timestamp.is_none();
+        let problems: Vec<_> = pods
+            .iter()
+            .filter(|pod| !is_fine(pod))
+            .map(|pod| (&*pod.metadata.name, pod.status_word().into()))
+            .collect();
+        let status = passed_if(problems.is_empty());
+        let text = format!(
+            "{} of {} {} pods ready, {}{}",
+            loki_pods().filter(is_fine).count(),
+            loki_pods().count(),
+            self.installation.id.product.name(),
+            self.installation.name(),
+            group_by_reason(problems),
+        );
+        CheckLine::new(status, "Pods", text)
+    }
+
+    fn check_stateful_sets(&self) -> Option<CheckLine> {
+        let sets = match &self.stateful_sets {
+            Ok(sets) if sets.is_empty() => return None,
+            Ok(sets) => sets,
+            Err(failure) => return Some(not_read("StatefulSets", failure)),
+        };
+        let describe = |set: &StatefulSet| {
+            let updated = if set.is_updating() {
+                format!(" ({} updated)", set.status.updated_replicas)
+            } else {
+                String::new()
+            };
+            format!(
+                "{} has {} of {} ready{updated}",
+                set.metadata.name, set.status.ready_replicas, set.spec.replicas
+            )
+        };
+        let mut sets: Vec<_> = sets.iter().collect();
+        sets.sort_by_key(|set| set.is_settled());
+        let descriptions: Vec<_> = sets.iter().map(|set| describe(set)).collect();
+        Some(CheckLine::new(
+            passed_if(sets[0].is_settled()),
+            "StatefulSets",
+            format_short_list(&descriptions, 4),
+        ))
+    }
+
+    fn check_events(&self) -> CheckLine {
+        let events = match &self.events {
+            Ok(events) => events,
+            Err(failure) => return not_read("Events", failure),
+        };
+        let warnings = events.iter().filter(|event| event.r#type == "Warning");
+        let warnings: BTreeSet<_> =
+            warnings.map(|it| (&*it.involved_object.name, it.reason.clone())).collect();
+        let (status, lead) = match warnings.len() {
+            0 => (CheckStatus::Passed, "no warnings"),
+            _ => (CheckStatus::Warning, "warnings"),
+        };
+        let text = format!("{lead} in the last {} minutes{}", RECENT_SECS / 60, group_by_reason(warnings));
+        CheckLine::new(status, "Events", text)
+    }
+
+    /// A ring that isn't in use has no page, so only those that were read are named.
+    fn check_other_rings(&self) -> Option<CheckLine> {
+        let rings = [
+            (Endpoint::PARTITION_RING, "partitions"),
+            (Endpoint::COMPACTOR_RING, "compactors"),
+            (Endpoint::SCHEDULER_RING, "query schedulers"),
+            (Endpoint::INDEX_GATEWAY_RING, "index gateways"),
+        ];
+        let was_read = |ring: Endpoint| self.processes.iter().any(|process| process.has_read(ring));
+        let names: Vec<_> =
+            rings.into_iter().filter(|(ring, _)| was_read(*ring)).map(|(_, name)| name).collect();
+        let text = || format!("read those of the {}", format_short_list(&names, rings.len()));
+        (!names.is_empty()).then(|| CheckLine::new(CheckStatus::Passed, "Other rings", text()))
+    }
+
+    fn check_unasked(&self) -> Option<CheckLine> {
+        let running = self.located.pods.iter().filter(|pod| pod.is_running).count();
+        let text = match running - self.processes.len() {
+            _ if running == 0 => "no pod is running, so no ring was read".to_owned(),
+            0 => return None,
+            omitted => format!("{omitted} pods weren’t asked; the limit is {}", self.processes.len()),
+        };
+        Some(CheckLine::new(CheckStatus::Skipped, "Endpoints", text))
+    }
+
+    fn check_config(&self) -> Option<CheckLine> {
+        const LABEL: &str = "Configuration";
+
+        Some(match (self.config.as_ref().map(|config| &config.source), &self.located.config_file) {
+            _ if self.installation.id.product != Product::Loki => return None,
+            (Some(ConfigSource::Pod(pod)), _) => {
+                CheckLine::new(CheckStatus::Passed, LABEL, format!("read from {pod}"))
+            }
+            (Some(ConfigSource::ConfigMap(name)), _) => {
+                let text =
+                    format!("read from ConfigMap {name}, without flags; the pods may run an earlier one");
+                CheckLine::new(CheckStatus::Passed, LABEL, text)
+            }
+            (None, Some((_, Err(failure)))) => not_read(LABEL, failure),
+            (None, _) => {
+                CheckLine::new(CheckStatus::Skipped, LABEL, "not read: no pod or ConfigMap gave valid YAML")
+            }
+        })
+    }
+
+    fn check_logs(&self) -> Option<CheckLine> {
+        let mut failures_by_pod = BTreeMap::new();
+        for log in self.logs.iter().filter(|log| log.range != LogRange::Previous) {
+            failures_by_pod.insert(&*log.pod, log.result.as_ref().err());
+        }
+        let problems: Vec<_> = failures_by_pod
+            .iter()
+            .filter_map(|(pod, failure)| Some((*pod, (*failure)?.to_string())))
+            .collect();
+        let (read, total) = (failures_by_pod.len() - problems.len(), self.located.pods.len());
+        if read == 0 {
+            return failures_by_pod.into_values().flatten().next().map(|failure| not_read("Logs", failure));
+        }
+        let status = passed_if(problems.is_empty());
+        let pods = plural(total as u64, "pod");
+        let text = format!(
+            "read the last {} minutes of {read} of {pods}{}",
+            RECENT_SECS / 60,
+            group_by_reason(problems)
+        );
+        Some(CheckLine::new(status, "Logs", text))
+    }
+}

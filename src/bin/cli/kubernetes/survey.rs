@@ -1,0 +1,221 @@
+//! Reads everything about one installation: its objects, its pods' endpoints, its configuration and its logs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures_util::future::join_all;
+use ringside::base::time::WallTime;
+use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
+use ringside::doctor::config::mask_config;
+
+use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
+use super::installation::Installation;
+use super::objects::{ConfigMap, Event, Pod, StatefulSet};
+use super::server::{self, LokiPod, Product, ServerSettings};
+use crate::input;
+use crate::remote::{Budget, Endpoint, Failure, ProcessResponses, Response, Secrets};
+
+/// The most pods whose logs are read. Pods with the same trouble write the same lines.
+const MAX_LOGS: usize = 24;
+
+/// The most pods that are asked for a ring other than the ingesters'. That is enough to see them disagree.
+const MAX_OTHER_RING_COPIES: usize = 3;
+
+pub(super) struct Survey {
+    pub(super) now: WallTime,
+    pub(super) installation: Installation,
+    pub(super) located: LocatedPods,
+    pub(super) stateful_sets: Result<Vec<StatefulSet>, Failure>,
+    pub(super) events: Result<Vec<Event>, Failure>,
+    /// One for each running pod, in the order of `located.pods`, up to `MAX_DISCOVERED_PODS`.
+    pub(super) processes: Vec<ProcessResponses>,
+    pub(super) config: Option<Config>,
+    pub(super) logs: Vec<Log>,
+}
+
+pub(crate) struct LocatedPods {
+    /// Ingesters first.
+    pub(crate) pods: Vec<LokiPod>,
+    /// The name of an ingester's ConfigMap, and the configuration in it.
+    pub(super) config_file: Option<(String, Result<String, Failure>)>,
+    pub(super) secrets: Secrets,
+}
+
+/// A configuration with its secrets masked.
+pub(crate) struct Config {
+    pub(super) source: ConfigSource,
+    pub(crate) text: String,
+}
+
+pub(super) enum ConfigSource {
+    /// The `/config` of a pod, which has the values of its flags and variables too.
+    Pod(String),
+    ConfigMap(String),
+}
+
+pub(super) struct Log {
+    pub(super) pod: String,
+    pub(super) range: LogRange,
+    pub(super) result: Result<Response, Failure>,
+}
+
+impl Survey {
+    pub(super) async fn take(client: &Client, budget: &Budget, installation: Installation) -> Self {
+        let (now, id) = (input::system_now(), &installation.id);
+        let namespace = Some(&*id.namespace);
+        let is_own_set = |set: &StatefulSet| id.is_run_by(&set.spec.template);
+        let is_recent =
+            |event: &Event| event.age_secs(now) <= RECENT_SECS && concerns(event, &installation.pods);
+        let read_pods = async {
+            let mut located = locate_pods(client, budget, &installation).await;
+            let processes = read_processes(client, budget, &located.pods).await;
+            let responding: BTreeSet<_> = processes
+                .iter()
+                .filter(|process| process.has_usable_response())
+                .map(|it| &*it.name)
+                .collect();
+            let wanted_logs = choose_logs(&installation.pods, &located.pods, &responding, now);
+            let logs = join_all(wanted_logs.into_iter().map(|(pod, range)| async move {
+                let result = budget.run(client.get(Request::Log { pod: &pod, range })).await;
+                Log { pod: pod.name, range, result }
+            }));
+            let config = read_config(client, budget, &mut located, |pod| responding.contains(&*pod.name));
+            let (logs, config) = tokio::join!(logs, config);
+            (located, processes, logs, config)
+        };
+        let (stateful_sets, events, (located, processes, logs, config)) = tokio::join!(
+            client.list(budget, Listing::StatefulSets, namespace, is_own_set),
+            client.list(budget, Listing::Events, namespace, is_recent),
+            read_pods,
+        );
+        Self { now, installation, located, stateful_sets, events, processes, config, logs }
+    }
+}
+
+/// Whether an event is about one of the pods or their owners, and not about an earlier pod of the same name.
+fn concerns(event: &Event, pods: &[Pod]) -> bool {
+    let object = &event.involved_object;
+    let is_object =
+        |name: &str, uid: &str| name == object.name && (object.uid.is_empty() || uid == object.uid);
+    (event.r#type == "Warning" || event.reason == "Killing")
+        && pods.iter().map(|pod| &pod.metadata).any(|pod| {
+            is_object(&pod.name, &pod.uid)
+                || pod.owner_references.iter().any(|it| is_object(&it.name, &it.uid))
+        })
+}
+
+/// Reads the pods' ConfigMaps, to learn where each pod listens.
+pub(crate) async fn locate_pods(
+    client: &Client,
+    budget: &Budget,
+    installation: &Installation,
+) -> LocatedPods {
+    let namespace = &*installation.id.namespace;
+    let sources: BTreeSet<_> = installation.pods.iter().filter_map(server::config_source).collect();
+    let mut reads = Vec::new();
+    for (name, key) in sources {
+        reads.push(async move {
+            let result =
+                budget.run(client.get_object::<ConfigMap>(Request::ConfigMap { namespace, name })).await;
+            ((name, key), result.map(|mut config_map| config_map.data.remove(key).unwrap_or_default()))
+        });
+    }
+    let mut files: BTreeMap<_, _> = join_all(reads).await.into_iter().collect();
+    let (mut secrets, mut settings) = (Secrets::default(), BTreeMap::new());
+    for (source, text) in files.iter().filter_map(|(source, file)| Some((*source, file.as_ref().ok()?))) {
+        mask_config(text, "", &mut |key, value| secrets.add(key, value));
+        settings.insert(source, ServerSettings::from_config(text));
+    }
+    let (mut pods, no_settings) = (Vec::new(), ServerSettings::default());
+    for pod in &installation.pods {
+        for container in &pod.spec.containers {
+            container.env.iter().for_each(|variable| secrets.add(&variable.name, &variable.value));
+            server::flags(container).into_iter().for_each(|(name, value)| secrets.add(name, value));
+        }
+        let source = server::config_source(pod);
+        let settings = source.and_then(|source| settings.get(&source)).unwrap_or(&no_settings);
+        pods.extend(LokiPod::new(pod, settings).map(|pod| (pod, source)));
+    }
+    pods.sort_by_key(|(pod, _)| !pod.is_ingester());
+    let config_file = pods.first().and_then(|(_, source)| files.remove_entry(source.as_ref()?));
+    LocatedPods {
+        pods: pods.into_iter().map(|(pod, _)| pod).collect(),
+        config_file: config_file.map(|((name, _), file)| (name.to_owned(), file)),
+        secrets,
+    }
+}
+
+async fn read_processes(client: &Client, budget: &Budget, pods: &[LokiPod]) -> Vec<ProcessResponses> {
+    use Endpoint as E;
+
+    let running: Vec<_> = pods.iter().filter(|pod| pod.is_running).take(MAX_DISCOVERED_PODS).collect();
+    let mut plans: Vec<Vec<_>> = running
+        .iter()
+        .map(|pod| [E::RING, E::READY, E::MEMBERLIST].into_iter().filter(|it| pod.serves(*it)).collect())
+        .collect();
+    for ring in [E::PARTITION_RING, E::COMPACTOR_RING, E::SCHEDULER_RING, E::INDEX_GATEWAY_RING] {
+        let mut serving: Vec<_> =
+            running.iter().zip(&mut plans).filter(|(pod, _)| pod.serves(ring)).collect();
+        serving.sort_by_key(|(pod, _)| !pod.is_ready);
+        serving.into_iter().take(MAX_OTHER_RING_COPIES).for_each(|(_, plan)| plan.push(ring));
+    }
+    join_all(running.into_iter().zip(&plans).map(|(pod, plan)| {
+        let get = async move |endpoint| budget.run(client.proxy(pod, endpoint, "")).await;
+        ProcessResponses::read(pod.name.clone(), None, plan, get)
+    }))
+    .await
+}
+
+/// Reads the running configuration of the first pod that `may_ask` allows, or else takes the file.
+pub(crate) async fn read_config(
+    client: &Client,
+    budget: &Budget,
+    located: &mut LocatedPods,
+    may_ask: impl Fn(&LokiPod) -> bool,
+) -> Option<Config> {
+    let LocatedPods { pods, config_file, secrets } = located;
+    pods.first().filter(|pod| pod.product == Product::Loki)?;
+    let pod = pods.iter().find(|pod| pod.is_running && may_ask(pod));
+    if let Some(pod) = pod
+        && let Ok(response) = budget.run(client.proxy(pod, Endpoint::CONFIG, "")).await
+        && response.status.is_success()
+        && let Some(text) = mask_config(&response.text(), &pod.ip, &mut |key, value| secrets.add(key, value))
+    {
+        return Some(Config { source: ConfigSource::Pod(pod.name.clone()), text: secrets.mask(&text) });
+    }
+    let (name, file) = config_file.as_ref()?;
+    let text = secrets.mask(&mask_config(file.as_ref().ok()?, "", &mut |_, _| ())?);
+    Some(Config { source: ConfigSource::ConfigMap(name.clone()), text })
+}
+
+/// The logs to read: first those of pods in trouble, then some of each kind.
+fn choose_logs(
+    objects: &[Pod],
+    pods: &[LokiPod],
+    responding: &BTreeSet<&str>,
+    now: WallTime,
+) -> Vec<(LokiPod, LogRange)> {
+    let objects: BTreeMap<_, _> = objects.iter().map(|pod| (&*pod.metadata.name, pod)).collect();
+    let (mut candidates, mut counts) = (Vec::new(), BTreeMap::new());
+    for pod in pods.iter().filter(|pod| pod.product == Product::Loki) {
+        let Some(object) = objects.get(&*pod.name) else { continue };
+        let status = object.status.container_statuses.iter().find(|status| status.name == pod.container);
+        let last_exit =
+            status.and_then(|it| it.state.terminated.as_ref().or(it.last_state.terminated.as_ref()));
+        let ranges: &[_] = match last_exit {
+            Some(exit) if pod.is_running && exit.age_secs(now) <= RECENT_SECS => {
+                &[LogRange::Previous, LogRange::Recent]
+            }
+            _ if pod.is_running => &[LogRange::Recent],
+            Some(_) => &[LogRange::End],
+            None => continue,
+        };
+        let is_fine = pod.is_ready && responding.contains(&*pod.name) && ranges == [LogRange::Recent];
+        let owner = object.metadata.owner_references.first().map(|owner| &owner.name);
+        let turn = counts.entry((is_fine, owner)).and_modify(|turn| *turn += 1).or_insert(0);
+        // Pods in trouble leave some places to the others, which log what clients meet.
+        candidates.push(((*turn / if is_fine { 1 } else { 3 }, is_fine), pod, ranges));
+    }
+    candidates.sort_by_key(|(rank, ..)| *rank);
+    let chosen = candidates.into_iter().take(MAX_LOGS);
+    chosen.flat_map(|(_, pod, ranges)| ranges.iter().map(|range| (pod.clone(), *range))).collect()
+}

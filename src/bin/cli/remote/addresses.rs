@@ -1,0 +1,139 @@
+//! Reads the processes at the addresses that the user gave.
+
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use futures_util::future::join_all;
+use ringside::base::text::format_short_list;
+
+use super::{
+    Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, Response, Snapshot,
+    check_endpoint, check_readiness,
+};
+use crate::input::{self, InputError};
+
+pub(crate) struct Addresses {
+    addresses: Vec<Address>,
+    client: HttpClient,
+}
+
+impl Addresses {
+    pub(crate) fn new(arguments: &[&str], options: &HttpArgs) -> Result<Self, InputError> {
+        let mut addresses = Vec::new();
+        for argument in arguments {
+            let address = Address::parse(argument).map_err(|error| {
+                // The query may be a token.
+                let name = input::display_name(argument.as_ref());
+                InputError::Address { name: name.split('?').next().unwrap_or_default().to_owned(), error }
+            })?;
+            if !addresses.contains(&address) {
+                addresses.push(address);
+            }
+        }
+        Ok(Self { addresses, client: options.client()? })
+    }
+
+    /// Asks all processes at once, so that the times in their responses can be compared.
+    pub(crate) async fn read(&self, budget: &Budget) -> Snapshot {
+        let processes =
+            join_all(self.addresses.iter().map(|address| self.read_process(address, budget))).await;
+        let has_response = processes.iter().any(ProcessResponses::has_usable_response);
+        // The name of a pod that is gone doesn't resolve. If none resolves, the fault is on this side.
+        let is_evidence = |process: &&ProcessResponses| {
+            process.has_usable_response()
+                || process.seems_down()
+                || has_response && process.failure() == Some(&Failure::UnknownHost)
+        };
+        let secrets = self.client.secrets();
+        let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
+            // The folder keeps apart processes with the same name.
+            (format!("{}/{}.http", index + 1, process.name), secrets.mask(&process.transcript()))
+        });
+        let checks = [
+            check_endpoint("Ring", Endpoint::RING, &processes),
+            check_endpoint("Memberlist", Endpoint::MEMBERLIST, &processes),
+            check_readiness(&processes),
+            check_endpoint("Metrics", Endpoint::METRICS, &processes),
+        ];
+        Snapshot {
+            files: files.collect(),
+            // Without any response, the other lines would only repeat the first.
+            checks: checks.into_iter().flatten().take(if has_response { usize::MAX } else { 1 }).collect(),
+            obstacle: find_obstacle(&processes),
+            ..Snapshot::default()
+        }
+    }
+
+    async fn read_process(&self, address: &Address, budget: &Budget) -> ProcessResponses {
+        let mut endpoints = vec![
+            Endpoint::RING,
+            Endpoint::READY,
+            Endpoint::MEMBERLIST,
+            Endpoint::METRICS,
+            Endpoint::PARTITION_RING,
+        ];
+        if !endpoints.contains(&address.ring()) {
+            endpoints.push(address.ring());
+        }
+        let shares_origin = |other: &Address| {
+            other.origin == address.origin && other.last_segment() != address.last_segment()
+        };
+        let segment = address.last_segment().filter(|_| self.addresses.iter().any(shares_origin));
+        let (name, host) = match address.pod().or(segment) {
+            Some(pod) => (pod.to_owned(), None),
+            None => (address.host_and_port(), Some(address.host_and_port())),
+        };
+        let headers: HeaderMap =
+            [(header::ACCEPT, HeaderValue::from_static("application/json"))].into_iter().collect();
+        let get = async |endpoint| budget.run(self.client.get(address, endpoint, "", headers.clone())).await;
+        ProcessResponses::read(name, host, &endpoints, get).await
+    }
+}
+
+/// What kept the ring from being read, unless a process sent one or seems to be down.
+fn find_obstacle(processes: &[ProcessResponses]) -> Option<Obstacle> {
+    if processes.iter().any(|process| process.has_usable_response() || process.seems_down()) {
+        return None;
+    }
+    let result = processes.first()?.result(Endpoint::RING)?;
+    let reason = |result: &Result<Response, Failure>| match result {
+        Ok(response) if response.status.is_success() => "the response isn’t a ring".to_owned(),
+        Ok(response) => format!("it answered {}", response.status),
+        Err(failure) => failure.to_string(),
+    };
+    let alike =
+        processes.iter().filter(|process| process.result(Endpoint::RING).map(reason) == Some(reason(result)));
+    let names = format_short_list(&alike.map(|process| &process.name).collect::<Vec<_>>(), 3);
+    let step = match result.as_ref().map(|response| response.status) {
+        Ok(StatusCode::UNAUTHORIZED) => {
+            "Log in: set RINGSIDE_USERNAME and RINGSIDE_PASSWORD, or RINGSIDE_BEARER_TOKEN. If you did, they were \
+             refused. A gateway may also want -H 'X-Scope-OrgID: TENANT'"
+        }
+        Ok(StatusCode::FORBIDDEN) => {
+            "Use a login that may read /ring, or the address of a Loki process itself"
+        }
+        Ok(StatusCode::PROXY_AUTHENTICATION_REQUIRED) | Err(Failure::Proxy(_)) => {
+            "Check http_proxy and https_proxy, or add the host to NO_PROXY"
+        }
+        Ok(StatusCode::BAD_REQUEST) => "Check whether this port expects https://",
+        Ok(_) => {
+            "Check that this is Loki’s HTTP port (3100; Mimir has 8080, Tempo 3200), and add its http_path_prefix to \
+             the address if it has one"
+        }
+        Err(Failure::Untrusted(_)) => {
+            "Use the name in the certificate, and give its authority with --cacert FILE"
+        }
+        Err(Failure::Redirect { .. }) => {
+            "If that is a login page, send a token or a cookie with -H, or use the address of a Loki process itself"
+        }
+        Err(Failure::UnknownHost) => {
+            "Check the name. From outside Kubernetes, use `ringside check -n NAMESPACE`"
+        }
+        Err(Failure::NeedsClientCertificate) => {
+            "Fetch /ring with `curl --cert FILE --key FILE`, and pipe it into `ringside check -`"
+        }
+        Err(_) => "Check the scheme, the host and the port of the address",
+    };
+    Some(Obstacle {
+        headline: format!("The ring of {names} wasn’t read: {}.", reason(result)),
+        step: step.to_owned(),
+    })
+}

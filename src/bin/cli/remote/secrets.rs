@@ -1,0 +1,79 @@
+//! Masks secrets in logs and responses, before they are diagnosed or saved.
+
+use std::collections::BTreeSet;
+
+use ringside::base::redact::redact;
+use ringside::doctor::logs::{is_secret_name, mask_line};
+
+const MASK: &str = "REDACTED";
+
+/// A shorter value is likely to occur by chance, as in `password: loki`.
+const MIN_SECRET_BYTES: usize = 6;
+
+/// The values that are known to be secret, from configurations, environments and flags.
+#[derive(Default)]
+pub(crate) struct Secrets(BTreeSet<String>);
+
+impl Secrets {
+    /// Remembers `value` if `name` is that of a secret.
+    pub(crate) fn add(&mut self, name: &str, value: &str) {
+        let is_authorization = name.to_lowercase().ends_with("authorization");
+        let value = if is_authorization { value.rsplit(' ').next().unwrap_or(value) } else { value };
+        if (is_authorization || is_secret_name(name)) && value.len() >= MIN_SECRET_BYTES {
+            self.0.insert(value.to_owned());
+        }
+    }
+
+    /// Masks the known secrets, and the credentials in URLs.
+    pub(crate) fn mask(&self, text: &str) -> String {
+        // In reverse, so that a secret comes before any other that it begins with.
+        let present = self.0.iter().rev().filter(|secret| text.contains(*secret));
+        present.fold(redact(text).into_owned(), |text, secret| text.replace(secret, MASK))
+    }
+
+    /// Also masks the fields that are named like a secret, and the queries of Loki's users. Each line gets
+    /// `prefix`.
+    pub(crate) fn mask_log(&self, prefix: &str, log: &str) -> String {
+        let mut masked = String::new();
+        for line in self.mask(log).lines() {
+            masked.extend([prefix, &mask_line(&without_query(line)), "\n"]);
+        }
+        masked
+    }
+}
+
+/// People search their logs for names, addresses and tokens.
+fn without_query(line: &str) -> String {
+    let Some(start) = [" query=\"", "\"query\":\""].iter().find_map(|key| Some(line.find(key)? + key.len()))
+    else {
+        return line.to_owned();
+    };
+    let mut is_escaped = false;
+    let length = line[start..].find(|c| {
+        let is_end = c == '"' && !is_escaped;
+        is_escaped = c == '\\' && !is_escaped;
+        is_end
+    });
+    [&line[..start], MASK, length.map_or("", |length| &line[start + length..])].concat()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn secrets_are_masked_by_their_name_or_because_they_are_known() {
+        let mut secrets = Secrets::default();
+        secrets.add("AWS_SECRET_ACCESS_KEY", "hunter-known");
+        secrets.add("AWS_REGION", "eu-west-1");
+        for (line, expected) in [
+            ("msg=\"denied for hunter-known in eu-west-1\"", "msg=\"denied for REDACTED in eu-west-1\""),
+            ("key=collectors/ring password=hunter b=2", "key=collectors/ring password=REDACTED b=2"),
+            ("to s3://a:hunter@b", "to s3://b"),
+            (r#"a=1 query="{a=\"b\"} |= \"hunter\"" status=200"#, "a=1 query=\"REDACTED\" status=200"),
+            (r#"{"query":"hunter\\","a":1}"#, r#"{"query":"REDACTED","a":1}"#),
+        ] {
+            assert_eq!(secrets.mask_log("> ", line), format!("> {expected}\n"));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! What was read from a running cluster, as files. The diagnosis reads the same files that `--save` writes, so
+//! an archive holds all that a verdict rests on.
+
+use std::fs::File;
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use ringside::doctor::case::LiveAccess;
+
+use crate::input;
+use crate::terminal::check_list::CheckLine;
+
+#[derive(Default)]
+pub(crate) struct Snapshot {
+    /// Which Loki this is, if there may be several.
+    pub(crate) name: String,
+    /// The name and the text of each file, with secrets masked.
+    pub(crate) files: Vec<(String, String)>,
+    pub(crate) checks: Vec<CheckLine>,
+    pub(crate) is_from_kubernetes: bool,
+    /// `None` unless pods were found.
+    pub(crate) access: Option<LiveAccess>,
+    pub(crate) obstacle: Option<Obstacle>,
+    /// A manifest with the rights that were missing.
+    pub(crate) missing_role: Option<String>,
+    /// Whether Kubernetes has yet to start or replace some pods.
+    pub(crate) is_rolling_out: bool,
+}
+
+/// Why no ring could be read, if the cause is on the way to Loki.
+pub(crate) struct Obstacle {
+    pub(crate) headline: String,
+    pub(crate) step: String,
+}
+
+impl Snapshot {
+    /// Writes the files as a .tar.gz.
+    pub(crate) fn save(&self, path: &Path) -> io::Result<()> {
+        let mut archive = tar::Builder::new(GzEncoder::new(File::create(path)?, Compression::fast()));
+        let now = u64::try_from(input::system_now().unix_secs()).unwrap_or_default();
+        for (name, text) in &self.files {
+            let mut header = tar::Header::new_gnu();
+            header.set_size(text.len() as u64);
+            header.set_mode(0o644);
+            header.set_mtime(now);
+            archive.append_data(&mut header, format!("ringside/{name}"), text.as_bytes())?;
+        }
+        archive.into_inner()?.finish()?.flush()
+    }
+}

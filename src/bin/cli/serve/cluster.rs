@@ -1,0 +1,159 @@
+//! Follows the pods of a Loki in Kubernetes, and proxies their endpoints.
+
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+
+use axum::extract::{Request, State};
+use axum::http::{HeaderValue, Method, StatusCode, Uri};
+use axum::response::{Redirect, Response};
+use axum::{Router, routing};
+use ringside::cluster::access::address::RELAY_PREFIX;
+use ringside::cluster::access::discovery::{DISCOVERY_PATH, Discovery, MAX_DISCOVERED_PODS};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use crate::input;
+use crate::kubernetes::{self, Client, Installation, KubernetesArgs, KubernetesError, LokiPod};
+use crate::relay::{Forwarded, Relay, RelayRules, RequestHead, error_response, uncached_response};
+use crate::remote::{Budget, Endpoint, Failure};
+
+/// The most requests to pods at once. A browser sends 6.
+const MAX_CONCURRENT: usize = 16;
+
+/// The pods are listed when the web UI asks, but no more often than this.
+const PODS_MAX_AGE: Duration = Duration::from_secs(2);
+
+const CONFIG_MAX_AGE: Duration = Duration::from_secs(60);
+
+/// Listing hundreds of pods takes longer than a pod may.
+const MIN_LIST_TIMEOUT: Duration = Duration::from_secs(10);
+
+pub(super) struct Cluster {
+    client: Client,
+    relay: Relay,
+    /// The only pods that requests are forwarded to.
+    pods: RwLock<Vec<LokiPod>>,
+    listing: Mutex<Listing>,
+}
+
+struct Listing {
+    installation: Installation,
+    latest: Option<(Instant, Result<Discovery, Failure>)>,
+    config: Option<(Instant, String)>,
+}
+
+impl Cluster {
+    /// Finds the cluster's one Loki, and returns it with a description.
+    pub(super) async fn find(
+        flags: &KubernetesArgs,
+        rules: Arc<RelayRules>,
+        timeout: Duration,
+    ) -> Result<(Self, String), KubernetesError> {
+        let client = Client::connect(flags).await?;
+        let budget = Budget::new(timeout.max(MIN_LIST_TIMEOUT));
+        let installation = Installation::find_one(&client, &budget).await?;
+        let description = format!("{}, {}", installation.name(), client.description);
+        let pods = RwLock::new(kubernetes::locate_pods(&client, &budget, &installation).await.pods);
+        let listing = Mutex::new(Listing { installation, latest: None, config: None });
+        Ok((Self { client, relay: Relay::new(rules, MAX_CONCURRENT, timeout), pods, listing }, description))
+    }
+
+    pub(super) fn into_router(self) -> Router {
+        Router::new()
+            .route("/cluster", routing::get(Redirect::temporary("./#/cluster?discover=1")))
+            .route(DISCOVERY_PATH, routing::any(discover))
+            .route(&format!("{RELAY_PREFIX}namespaces/{{*path}}"), routing::any(forward))
+            .with_state(Arc::new(self))
+    }
+
+    async fn discovery(&self) -> Result<Discovery, Failure> {
+        let mut listing = self.listing.lock().await;
+        if let Some((_, result)) = listing.latest.as_ref().filter(|(at, _)| at.elapsed() < PODS_MAX_AGE) {
+            return result.clone();
+        }
+        let result = self.list_again(&mut listing).await;
+        listing.latest = Some((Instant::now(), result.clone()));
+        result
+    }
+
+    async fn list_again(&self, listing: &mut Listing) -> Result<Discovery, Failure> {
+        let budget = Budget::new(self.relay.timeout.max(MIN_LIST_TIMEOUT));
+        listing.installation.refresh(&self.client, &budget).await?;
+        let mut located = kubernetes::locate_pods(&self.client, &budget, &listing.installation).await;
+        if listing.config.as_ref().is_none_or(|(at, _)| at.elapsed() > CONFIG_MAX_AGE) {
+            let budget = Budget::new(self.relay.timeout);
+            let config = kubernetes::read_config(&self.client, &budget, &mut located, is_ready).await;
+            listing.config = config.map(|config| (Instant::now(), config.text));
+        }
+        let with_ring = located.pods.iter().filter(|pod| pod.is_running && pod.serves(Endpoint::RING));
+        let mut rings: Vec<_> =
+            with_ring.map(|pod| format!("{}{}", relay_path(pod), Endpoint::RING)).collect();
+        let omitted = rings.len().saturating_sub(MAX_DISCOVERED_PODS);
+        rings.truncate(MAX_DISCOVERED_PODS);
+        *self.pods.write().unwrap_or_else(PoisonError::into_inner) = located.pods;
+        Ok(Discovery {
+            rings,
+            omitted,
+            pods: listing.installation.to_json(Vec::new(), input::system_now()),
+            config: listing.config.as_ref().map(|(_, text)| text.clone()),
+        })
+    }
+
+    /// The pod that a path leads to, and the rest of the URI.
+    fn resolve(&self, uri: &Uri) -> Option<(LokiPod, Uri)> {
+        let target = uri.path_and_query()?.as_str();
+        let pods = self.pods.read().unwrap_or_else(PoisonError::into_inner);
+        pods.iter().find_map(|pod| {
+            let rest = target.strip_prefix(&relay_path(pod)).filter(|rest| rest.starts_with('/'))?;
+            Some((pod.clone(), rest.parse().ok()?))
+        })
+    }
+}
+
+const fn is_ready(pod: &LokiPod) -> bool {
+    pod.is_ready
+}
+
+fn relay_path(pod: &LokiPod) -> String {
+    format!("{RELAY_PREFIX}namespaces/{}/pods/{}/proxy", pod.namespace, pod.name)
+}
+
+async fn discover(State(cluster): State<Arc<Cluster>>, request: Request) -> Response {
+    let (head, _) = request.into_parts();
+    let request = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
+    if let Err(reason) = cluster.relay.rules.check_client(&request) {
+        return error_response(StatusCode::FORBIDDEN, &reason);
+    }
+    if head.method != Method::GET {
+        return error_response(StatusCode::METHOD_NOT_ALLOWED, "only GET is answered");
+    }
+    match cluster.discovery().await {
+        Ok(discovery) => {
+            let body = serde_json::to_vec(&discovery).unwrap_or_default();
+            uncached_response(StatusCode::OK, Some(HeaderValue::from_static("application/json")), body.into())
+        }
+        Err(failure @ (Failure::Unauthorized | Failure::Login(_))) => error_response(
+            StatusCode::BAD_GATEWAY,
+            &format!("{failure}. Log in, and start `ringside serve` again"),
+        ),
+        Err(failure) => {
+            error_response(StatusCode::BAD_GATEWAY, &format!("the pods can’t be listed: {failure}"))
+        }
+    }
+}
+
+async fn forward(State(cluster): State<Arc<Cluster>>, request: Request) -> Response {
+    let (head, _) = request.into_parts();
+    let request = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
+    // First, so that other sites can't find out which pods exist.
+    if let Err(reason) = cluster.relay.rules.check_client(&request) {
+        return error_response(StatusCode::FORBIDDEN, &reason);
+    }
+    let Some((pod, uri)) = cluster.resolve(&head.uri) else {
+        return error_response(StatusCode::NOT_FOUND, "Loki has no such pod");
+    };
+    // None of the browser's headers is passed on.
+    let (client, pod) = (&cluster.client, &pod);
+    let get = |Forwarded { endpoint, query, .. }| async move { client.proxy(pod, endpoint, &query).await };
+    cluster.relay.handle(&RequestHead { uri: &uri, ..request }, &pod.name, get).await
+}
