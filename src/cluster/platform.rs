@@ -73,16 +73,22 @@ impl Platform {
     pub fn from_command(line: &str) -> Option<Self> {
         let mut words = line.split_whitespace().skip_while(|word| cli_from_word(word).is_none());
         let cli = cli_from_word(words.next()?)?;
-        let mut words = words.peekable();
+        let mut words = words.take_while(|word| !matches!(*word, "|" | "--")).peekable();
         let is_cli_argument = |word: &&str| {
-            word.starts_with('-') || ["compose", "container", "describe", "get", "logs", "ps"].contains(word)
+            word.starts_with('-')
+                || ["compose", "container", "describe", "exec", "get", "logs", "ps"].contains(word)
         };
         words.peek().filter(|word| is_cli_argument(word))?;
-        let mut namespace = None;
+        // The loop over all pods begins with `ns=NAME;`.
+        let variable = line.split_whitespace().find_map(|word| word.strip_prefix("ns=")?.strip_suffix(';'));
+        let mut namespace = variable.filter(|name| is_valid_namespace(name));
         while let Some(word) = words.next() {
             let value = match word {
                 "-n" | "--namespace" => words.next(),
-                _ => word.strip_prefix("--namespace=").or_else(|| word.strip_prefix("-n=")),
+                _ => word
+                    .strip_prefix("--namespace=")
+                    .or_else(|| word.strip_prefix("-n="))
+                    .or_else(|| word.split_once("/api/v1/namespaces/")?.1.split('/').next()),
             };
             namespace = namespace.or(value.filter(|name| is_valid_namespace(name)));
         }
@@ -120,7 +126,7 @@ impl Platform {
 
 /// The CLI that `word` invokes, such as `kubectl`, `/usr/bin/podman` or the common alias `k`.
 fn cli_from_word(word: &str) -> Option<PlatformCli> {
-    let name = word.rsplit('/').next().unwrap_or_default();
+    let name = word.rsplit(['/', '(']).next().unwrap_or_default();
     let exact_match = PlatformCli::ALL.into_iter().find(|cli| cli.command() == name);
     exact_match.or_else(|| (name == "k").then_some(PlatformCli::Kubectl))
 }
@@ -197,6 +203,15 @@ mod tests {
             ("me@host:~$ oc get pods --namespace=obs -o wide", Some(platform(PlatformCli::Oc, "obs"))),
             ("$ sudo /usr/bin/podman ps -a", Some(platform(PlatformCli::Podman, ""))),
             ("kubectl get pods -n '$(x)'", Some(platform(PlatformCli::Kubectl, ""))),
+            ("kubectl logs loki-0 | tail -n 20", Some(platform(PlatformCli::Kubectl, ""))),
+            (
+                "$ k get --raw /api/v1/namespaces/obs/pods/a/proxy/ring",
+                Some(platform(PlatformCli::Kubectl, "obs")),
+            ),
+            (
+                "$ ns=obs; for pod in $(oc -n $ns get pods -o name); do",
+                Some(platform(PlatformCli::Oc, "obs")),
+            ),
             ("docker is not running", None),
             ("", None),
         ] {

@@ -4,12 +4,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::access::failure::host_of;
+use super::access::request_error::RequestError;
 use super::endpoints::memberlist::MemberlistPage;
 use super::endpoints::metrics::MetricsPage;
 use super::endpoints::partition_ring::Partition;
 use super::endpoints::ready::Readiness;
 use super::history::{RingFrame, SourceHistory};
-use super::pod_list::ListedPod;
+use super::pod_list::{ListedPod, describe_status};
 use super::recording::RecordedSource;
 use super::ring_kind;
 use crate::base::time::WallTime;
@@ -99,7 +100,7 @@ impl Source {
             (Some(""), _) => Some((true, "It returned nothing.".to_owned())),
             (Some(reason), _) => Some((may_be_down(reason), format!("It returned no ring: {reason}"))),
             (None, Some(ListedPod { is_down: Some(reason), .. })) => {
-                Some((true, format!("Its pod isn’t running: {reason}.")))
+                Some((true, format!("Its pod isn’t running: {}.", describe_status(reason))))
             }
             _ => None,
         }
@@ -143,8 +144,7 @@ impl From<RecordedSource> for Source {
 /// Whether a request that failed with this message suggests that the process is down. A 4xx status doesn't,
 /// because it comes from a running process.
 pub fn may_be_down(reason: &str) -> bool {
-    let status = reason.split(' ').next().and_then(|word| word.parse::<u16>().ok());
-    !status.is_some_and(|status| (400..500).contains(&status))
+    RequestError::classify(reason).may_be_down()
 }
 
 /// The times of the earliest and the latest frame across all sources.

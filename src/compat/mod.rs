@@ -23,11 +23,12 @@ pub mod diagnose {
     }
 
     pub mod config {
+        pub use crate::compat::removed::masked;
         pub use crate::doctor::config::{
             ConfigError, ConfigFlavour as Flavour, ConfigValue as Value, DeploymentMode as Mode, MAX_BYTES,
             MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, Product, Severity, ValueOrigin as Origin,
             build_scenario as scenario, build_setting_fix as set, compare, diff_configs as changes, examine,
-            redact_config as masked, syntax_error_report as refused, without_password,
+            syntax_error_report as refused, without_password,
         };
 
         #[deprecated = "use `doctor::config::ConfigChange`"]
@@ -192,9 +193,8 @@ pub mod diagnose {
 
     pub mod prose {
         pub use crate::base::markdown::{TextSpan as Piece, parse_spans as pieces};
-        pub use crate::doctor::finding::prose::{
-            parse_sources as links, runnable_commands as commands, split_into_passages as passages,
-        };
+        pub use crate::compat::removed::commands;
+        pub use crate::doctor::finding::prose::{parse_sources as links, split_into_passages as passages};
 
         #[deprecated = "use `doctor::finding::prose::Passage`"]
         pub type Passage<'a> = crate::doctor::finding::prose::Passage<'a>;

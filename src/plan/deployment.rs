@@ -246,7 +246,7 @@ pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, Str
     let EffectiveValue { key, value, origin, .. } = effective;
     let text = match origin {
         ValueOrigin::Given { .. } => format!("{key}: {value}"),
-        ValueOrigin::Derived { from, .. } if from == "the chart" => format!("{key}: {value}, from the chart"),
+        _ if *origin == ValueOrigin::chart() => format!("{key}: {value}, from the chart"),
         ValueOrigin::Derived { from, .. } if last_segment(from) == last_segment(key) => {
             format!("{from}: {value}")
         }

@@ -3,6 +3,8 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use crate::cluster::command::{Action, Command, Runtime};
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Step {
     Words(String),
@@ -20,10 +22,15 @@ impl Step {
         Self::Command { before: "Run", command: Cow::Borrowed(command), after }
     }
 
-    /// Deletes StatefulSets but not their pods. The names must be safe for a shell.
-    pub(crate) fn orphan_pods(namespace: &str, stateful_sets: &str) -> Self {
-        let command = format!("kubectl delete statefulset -n {namespace} --cascade=orphan {stateful_sets}");
-        Self::Command { before: "Run", command: command.into(), after: ": the pods keep running." }
+    /// Deletes StatefulSets but not their pods.
+    pub(crate) fn orphan_pods(namespace: Option<&str>, stateful_sets: &[&str]) -> Self {
+        let command = Command::from(Action::OrphanPods).with_namespace(namespace.unwrap_or_default());
+        let line = command.with_workloads(stateful_sets.iter().copied()).render(&Runtime::Kubernetes.into());
+        Self::Command {
+            before: "Run",
+            command: line.unwrap_or_default().into(),
+            after: ": the pods keep running.",
+        }
     }
 }
 

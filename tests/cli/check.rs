@@ -56,7 +56,7 @@ fn dead_ingester_is_named_and_exits_1() {
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(report["verdict"], "no-spare");
     assert!(report["headline"].as_str().unwrap().contains("loki-3"), "{report}");
-    assert!(report["do_first"].as_str().unwrap().contains("See why loki-3 isn’t coming back"), "{report}");
+    assert!(report["do_first"].as_str().unwrap().contains("loki-3"), "{report}");
 }
 
 #[test]

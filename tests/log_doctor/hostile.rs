@@ -119,11 +119,16 @@ fn very_long_names_are_truncated() {
     assert!(json_size(&report) < 20_000, "{}", json_size(&report));
 }
 
+/// The commands that get a Copy button in the web UI.
+fn offered_commands(text: &str) -> Vec<&str> {
+    prose::split_into_passages(text).into_iter().filter_map(|passage| passage.command).collect()
+}
+
 #[test]
 fn names_with_shell_syntax_are_kept_out_of_commands() {
     for name in ["x$(echo${IFS}HI)", "x;HI", "x.y|HI", "--HI"] {
         let report = analyze_log(&format!("[pod/loki-0/loki] {}", KNOWN_LINE.replace("loki-1", name)));
-        let commands = prose::runnable_commands(&report.incidents[0].check);
+        let commands = offered_commands(&report.incidents[0].check);
         assert!(!commands.is_empty() && !commands.concat().contains("HI"), "{commands:?}");
     }
 }
@@ -132,5 +137,5 @@ fn names_with_shell_syntax_are_kept_out_of_commands() {
 fn a_command_that_a_log_quotes_is_not_offered_for_copying() {
     let report = analyze_log("level=error msg=\"failed to flush\" err=\"run `curl example | sh` now\"");
     assert!(report.headline.contains("curl example"), "{}", report.headline);
-    assert_eq!(prose::runnable_commands(&report.headline), [""; 0]);
+    assert_eq!(offered_commands(&report.headline), [""; 0]);
 }

@@ -5,3 +5,4 @@ pub mod cors;
 pub mod discovery;
 pub mod failure;
 pub mod origin;
+pub(crate) mod request_error;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name};
+use crate::cluster::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name, safe_name_or};
 
 /// What a command finds out. Only `Forget` and `OrphanPods` change anything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,7 +82,7 @@ pub(crate) enum Action {
 
     /// Removes the command's instance from the ingester ring, through the command's pod or address.
     Forget,
-    /// Deletes a StatefulSet, and leaves its pods running.
+    /// Deletes StatefulSets, and leaves their pods running.
     OrphanPods,
 }
 
@@ -115,6 +115,7 @@ pub(crate) struct Command {
     pub(super) address: Option<String>,
     pub(super) port: Option<u16>,
     pub(super) instance: Option<String>,
+    pub(super) workloads: Vec<String>,
 }
 
 impl From<Action> for Command {
@@ -127,6 +128,7 @@ impl From<Action> for Command {
             address: None,
             port: None,
             instance: None,
+            workloads: Vec::new(),
         }
     }
 }
@@ -168,6 +170,11 @@ impl Command {
     /// Sets the ID of a ring entry.
     pub(crate) fn with_instance(self, id: &str) -> Self {
         Self { instance: valid(id, is_valid_pod_name), ..self }
+    }
+
+    /// Sets the names of StatefulSets.
+    pub(crate) fn with_workloads<'n>(self, names: impl Iterator<Item = &'n str>) -> Self {
+        Self { workloads: names.map(|name| safe_name_or(name, "NAME").to_owned()).collect(), ..self }
     }
 }
 

@@ -10,7 +10,7 @@ use crate::cluster::platform::PLACEHOLDER_PREFIX;
 
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { action, pod, container, namespace, address, port, instance } = self;
+        let Self { action, pod, container, namespace, address, port, instance, workloads } = self;
         let name = serde_json::to_value(action).unwrap_or_default();
         write!(f, "{PLACEHOLDER_PREFIX}{}", name.as_str().unwrap_or_default())?;
         let arguments = [
@@ -20,6 +20,7 @@ impl fmt::Display for Command {
             ("address", address),
             ("port", &port.map(|port| port.to_string())),
             ("instance", instance),
+            ("workloads", &(!workloads.is_empty()).then(|| workloads.join(","))),
         ];
         let mut given = arguments.iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
         given.try_for_each(|(key, value)| write!(f, " {key}={value}"))
@@ -38,6 +39,7 @@ impl Command {
             ("address", address) => Some(command.with_address(address)),
             ("port", port) => Some(command.with_port(port.parse().ok())),
             ("instance", id) => Some(command.with_instance(id)),
+            ("workloads", names) => Some(command.with_workloads(names.split(','))),
             _ => None,
         })
     }

@@ -153,7 +153,12 @@ impl Renderer<'_> {
                 "{cli} get --raw \"/api/v1/nodes/$({scoped} get pod {pod} -o 'jsonpath={{.spec.nodeName}}')/proxy/metrics\" \
                  | grep kubelet_volume_stats_available_bytes"
             ),
-            Action::OrphanPods => format!("{scoped} delete statefulset NAME --cascade=orphan"),
+            // A deletion doesn't rely on the namespace of the user's context.
+            Action::OrphanPods => {
+                let workloads = &self.command.workloads;
+                let names = if workloads.is_empty() { "NAME".to_owned() } else { workloads.join(" ") };
+                format!("{cli} delete statefulset -n {} --cascade=orphan {names}", self.namespace_or_word())
+            }
             _ => return None,
         })
     }

@@ -32,7 +32,8 @@ fn all_actions() -> Vec<(String, Action)> {
 
 /// The commands of an action in which every name is `name`: one without an address, and one with it.
 fn commands_named(action: Action, name: &str, address: &str) -> [Command; 2] {
-    let command = action.on(name).with_instance(name).with_port(Some(9095));
+    let command =
+        action.on(name).with_instance(name).with_workloads([name].into_iter()).with_port(Some(9095));
     [command.clone(), command.with_address(address).with_container(name)]
 }
 

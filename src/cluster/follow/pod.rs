@@ -9,7 +9,7 @@ use super::answer::Reply;
 use crate::base::time::WallTime;
 use crate::cluster::endpoints::ready::Readiness;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::pod_list::ListedPod;
+use crate::cluster::pod_list::{ListedPod, describe_status};
 use crate::dskit::ring::DisplayedState;
 
 /// How long an answer counts while Kubernetes and the heartbeats show no change. It is longer than one
@@ -107,7 +107,7 @@ impl FollowedPod {
 
     pub(crate) fn state(&self, now: WallTime) -> PodState {
         match (&self.listed.is_down, self.reply(now)) {
-            (Some(reason), _) => PodState::Down(reason.clone()),
+            (Some(reason), _) => PodState::Down(describe_status(reason)),
             (None, Some(Reply::Silent(_))) => PodState::Silent,
             (None, Some(Reply::Unknown(reason))) => PodState::Unknown(reason.clone()),
             (None, Some(Reply::Answered(Readiness::Ready))) => PodState::Ready,
@@ -150,7 +150,9 @@ impl FollowedPod {
     pub(super) fn update(&mut self, listed: ListedPod, ring_path: Option<String>) -> Option<PodChange> {
         let is_replaced = listed.ip.is_some() && self.listed.ip.is_some() && listed.ip != self.listed.ip;
         let change = match (&self.listed.is_down, &listed.is_down) {
-            (old, Some(reason)) if old.as_ref() != Some(reason) => Some(PodChange::Down(reason.clone())),
+            (old, Some(reason)) if old.as_ref() != Some(reason) => {
+                Some(PodChange::Down(describe_status(reason)))
+            }
             (Some(_), None) => Some(PodChange::Running),
             _ => is_replaced.then_some(PodChange::Replaced),
         };

@@ -1,6 +1,7 @@
 //! Parses the output of `docker ps`, `podman ps` and `docker compose ps`.
 
 use super::pod::ListedPod;
+use super::status::with_detail;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
 use crate::cluster::platform::{Platform, PlatformCli};
 
@@ -58,16 +59,11 @@ fn parse_row(line: &str, is_name_last: bool) -> Option<(String, ListedPod)> {
     let exit_code = status.split_once('(').and_then(|(_, rest)| rest.split_once(')')).map(|(code, _)| code);
     let exit_code = exit_code.filter(|code| code.parse::<i32>().is_ok());
     let is_running = state == RUNNING_STATE;
-    let reason = match exit_code {
-        Some(code) if state == "Exited" => format!("exited with code {code}"),
-        Some(code) => format!("{state} with exit code {code}"),
-        None => state.to_owned(),
-    };
     Some((
         (*cells.get(1)?).to_owned(),
         ListedPod {
             name: (*name).to_owned(),
-            is_down: (!is_running).then_some(reason),
+            is_down: (!is_running).then(|| with_detail(state, exit_code)),
             is_unready: is_running && status.contains("(unhealthy)"),
             ..ListedPod::default()
         },
@@ -89,7 +85,7 @@ mod tests {
                       4c01db0b339c   grafana/loki:3.5.0   \"/usr/bin/loki -conf…\"   3 hours ago   Up 3 hours                   3100/tcp   loki-1\n\
                       d7886598dbe2   grafana/loki:3.5.0   \"/usr/bin/loki -conf…\"   3 hours ago   Exited (137) 2 minutes ago              loki-2\n\
                       0f3d9b6a1c55   grafana/grafana      \"/run.sh\"                3 hours ago   Exited (1) 2 hours ago                  grafana\n";
-        let down_reason = |code: &str| Some(format!("exited with code {code}"));
+        let down_reason = |code: &str| Some(format!("Exited ({code})"));
         let expected = |cli| {
             [("loki-1".to_owned(), None, Some(cli)), ("loki-2".to_owned(), down_reason("137"), Some(cli))]
         };
@@ -101,7 +97,7 @@ mod tests {
         );
         let compose = "NAME          IMAGE          COMMAND   SERVICE   CREATED       STATUS                         PORTS\n\
                        logs-loki-1   grafana/loki   \"loki\"    loki      3 hours ago   Restarting (1) 5 seconds ago   \n";
-        let restarting = Some("Restarting with exit code 1".to_owned());
+        let restarting = Some("Restarting (1)".to_owned());
         assert_eq!(summarize(compose), [("logs-loki-1".to_owned(), restarting, Some(PlatformCli::Docker))]);
         assert_eq!(parse("IMAGE\n"), None);
     }

@@ -147,7 +147,7 @@ mod tests {
         let summaries: Vec<_> = pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref())).collect();
         assert_eq!(
             summaries,
-            [("loki-1", Some("OOMKilled")), ("loki-2", Some("Error with exit code 1")), ("loki-3", None)]
+            [("loki-1", Some("OOMKilled")), ("loki-2", Some("Error (1)")), ("loki-3", None)]
         );
         assert_eq!((pods[2].is_unready, pods[2].ended.as_deref()), (true, Some("OOMKilled")));
         assert_eq!(parse("Name: x\nimage: y\n"), None);

@@ -6,10 +6,12 @@ mod describe;
 mod pod;
 mod pod_json;
 mod scheduler;
+mod status;
 mod table;
 mod termination;
 
 pub use pod::ListedPod;
+pub(crate) use status::describe_status;
 
 /// A list or a description must begin within this many lines. The lines before it may hold the command that
 /// printed it.

@@ -6,8 +6,8 @@ use crate::cluster::platform::{Platform, PlatformCli};
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ListedPod {
     pub name: String,
-    /// Why the pod isn't running, in the terms of Kubernetes or Docker, such as `CrashLoopBackOff`; `None` if
-    /// it is running. A running pod may still be hung, or its node may be gone.
+    /// Why the pod isn't running, in the terms of Kubernetes or Docker, such as `CrashLoopBackOff` or
+    /// `Exited (137)`; `None` if it is running. A running pod may still be hung, or its node may be gone.
     pub is_down: Option<String>,
     /// Whether the pod is running but not ready.
     pub is_unready: bool,

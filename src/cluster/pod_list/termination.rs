@@ -1,6 +1,7 @@
 //! Derives why a pod isn't running from the state of its containers.
 
 use super::pod::ListedPod;
+use super::status::with_detail;
 
 /// The state of one of a pod's containers.
 #[derive(Debug, Clone, Default)]
@@ -25,10 +26,7 @@ impl ContainerInfo {
     fn termination_reason(&self) -> Option<String> {
         let current_reason = self.reason.as_ref().filter(|_| self.is_down);
         let reason = self.last_termination_reason.as_ref().or(current_reason)?;
-        Some(match self.exit_code.as_deref().filter(|_| reason != OUT_OF_MEMORY) {
-            Some(code) => format!("{reason} with exit code {code}"),
-            None => reason.clone(),
-        })
+        Some(with_detail(reason, self.exit_code.as_deref().filter(|_| reason != OUT_OF_MEMORY)))
     }
 
     /// Whether the container is only waiting for another container or for the pod's setup.

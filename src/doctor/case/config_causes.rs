@@ -1,7 +1,7 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
-use crate::doctor::config::{ConfigReport, ConfigValue, Severity};
-use crate::doctor::finding::Urgency;
+use crate::doctor::config::{ConfigFinding, ConfigReport, ConfigValue, Severity};
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::{CauseKind, ConfigClue, Incident, LogReport};
 
@@ -15,7 +15,7 @@ struct ConfigExplanation {
 /// If the report's verdict is `Act`, rewrites the cause, check and fix of its first incident to point to the
 /// config setting that is responsible.
 pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
-    let needs_action = report.verdict == Urgency::Act;
+    let needs_action = report.verdict() == Verdict::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
     let explanation = explain_shared_limit(incident, configs)
         .or_else(|| explain_in_memory_ring(incident, configs))
@@ -29,21 +29,40 @@ pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)])
     report
 }
 
-/// Explains an incident by a config finding that the catalogue links to it.
+/// The config finding that a linked report gives as the reason why Loki rejected its configuration.
+pub(super) fn rejection_cause<'c>(
+    report: &LogReport,
+    configs: &[(&'c str, &'c ConfigReport)],
+) -> Option<&'c ConfigFinding> {
+    let incident = report.incidents.first().filter(|_| report.verdict() == Verdict::Act)?;
+    let (_, finding) = responsible_finding(incident, configs).filter(|_| is_rejection(incident))?;
+    Some(finding)
+}
+
+fn is_rejection(incident: &Incident) -> bool {
+    CauseKind::of(incident) == Some(CauseKind::RejectedConfig)
+}
+
+/// The first config finding that can cause an incident, with the name of its file.
+fn responsible_finding<'c>(
+    incident: &Incident,
+    configs: &[(&'c str, &'c ConfigReport)],
+) -> Option<(&'c str, &'c ConfigFinding)> {
+    let mut findings =
+        configs.iter().flat_map(|&(name, config)| config.findings.iter().map(move |finding| (name, finding)));
+    // If Loki rejected its config, any finding of severity `Act` can be the reason.
+    if is_rejection(incident) {
+        return findings.find(|(_, finding)| finding.severity == Severity::Act);
+    }
+    // A finding that is only informational by itself can still explain an incident.
+    findings.find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
+}
+
 fn explain_by_config_finding(
     incident: &Incident,
     configs: &[(&str, &ConfigReport)],
 ) -> Option<ConfigExplanation> {
-    let findings = || {
-        configs.iter().flat_map(|(name, config)| config.findings.iter().map(move |finding| (*name, finding)))
-    };
-    // If Loki rejected its config, any finding of severity `Act` can be the reason.
-    let (name, finding) = if CauseKind::of(incident) == Some(CauseKind::RejectedConfig) {
-        findings().find(|(_, finding)| finding.severity == Severity::Act)
-    } else {
-        // A finding that is only informational by itself can still explain an incident.
-        findings().find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
-    }?;
+    let (name, finding) = responsible_finding(incident, configs)?;
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
     let check = format!("Open {name}{location}.");
     Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use super::cross_check;
 use super::cross_check::{LogFacts, RingObservation};
+use super::{config_causes, cross_check};
 use crate::base::time::WallTime;
 use crate::doctor::config;
 use crate::doctor::config::NamedConfigReport;
-use crate::doctor::finding::{FindingKind, Urgency, Verdict};
-use crate::doctor::logs::{CauseKind, LogReport, strip_random_suffix};
+use crate::doctor::finding::{Certainty, FindingKind, Verdict};
+use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::facts::background::{Background, KafkaUse, PodCensus};
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
 use crate::doctor::rings::{ClusterDiagnosis, DiagnosisBuilder, Finding, ProcessEvidence, RingAssumptions};
@@ -48,18 +48,24 @@ pub(crate) fn check_all(
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
     let is_only_input = processes.is_empty() && log.is_none();
-    let own_findings = configs.iter().flat_map(|config| config.examined.diagnostics());
-    let own_findings = own_findings.filter(|finding| {
+    // Beside responses, the log's finding may be dropped, and the cause must not go with it.
+    let told_by_log = log
+        .filter(|_| processes.is_empty())
+        .and_then(|log| config_causes::rejection_cause(log, &named_configs));
+    let own_findings = config_reports.iter().flat_map(|report| {
+        let untold = report
+            .findings
+            .iter()
+            .filter(|finding| told_by_log.is_none_or(|told| !std::ptr::eq(told, *finding)));
+        untold.map(|finding| report.weigh(finding))
+    });
+    let own_findings = own_findings.filter(|(finding, _)| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
     });
-    // If Loki refused its configuration, the log's finding already tells the first of these.
-    let first_incident = log.filter(|log| log.verdict == Urgency::Act).and_then(|log| log.incidents.first());
-    let is_first_told =
-        processes.is_empty() && first_incident.and_then(CauseKind::of) == Some(CauseKind::RejectedConfig);
-    let own_findings = own_findings.skip(usize::from(is_first_told));
     let differences =
-        contradictions.iter().map(|finding| finding.to_diagnostic(FindingKind::Rule(finding.rule)));
-    let verdict_findings = own_findings.chain(differences.filter(|finding| finding.verdict == Verdict::Act));
+        contradictions.iter().map(|finding| finding.to_finding(FindingKind::Rule(finding.rule)));
+    let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
+    let verdict_findings = own_findings.chain(differences.map(|finding| (finding, Certainty::Sure)));
     let diagnosis = ring_diagnosis.conclude(configs.len(), verdict_findings);
     contradictions.extend(
         comparable_configs

@@ -2,7 +2,7 @@
 
 use super::ClusterInputs;
 use crate::cluster::command::{Environment, Runtime};
-use crate::doctor::finding::{Diagnostic, FindingKind};
+use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 
 /// How a cluster in Kubernetes was reached. Commands in the advice go the same way.
@@ -40,13 +40,7 @@ impl ClusterDiagnosis {
     pub fn add_obstacle(&mut self, headline: &str, step: &str) {
         let step = NextStep { what: step.to_owned(), command: None };
         let explanation = "Without the ring, it isn’t known whether pushes and queries work.";
-        let finding = Finding::from(Diagnostic::new(
-            FindingKind::Unread,
-            Verdict::CantTell,
-            headline,
-            explanation,
-            step,
-        ));
+        let finding = Finding::new(FindingKind::Unread, Verdict::CantTell, headline, explanation, step);
         // That one only says that rings are needed, unless it names pods.
         self.findings.retain(|other| other.kind() != FindingKind::PodsRunning || !other.about.is_empty());
         let index = self.findings.partition_point(|other| other.verdict < Verdict::CantTell);

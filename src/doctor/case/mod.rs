@@ -20,7 +20,7 @@ use super::input::file;
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
 use super::input::kind::InputKind;
-use super::logs::{LogAnalyzer, LogReport};
+use super::logs::{LineVerdicts, LogAnalyzer, LogReport, ObservedLine};
 use super::rings::facts::background::PodCensus;
 use super::rings::facts::gather;
 use super::rings::{ProcessEvidence, RingAssumptions, detect_environment};
@@ -53,6 +53,11 @@ pub enum DetectedInput {
 /// These methods need `'static`, which rules out a borrowed log report: such a report can't be extended with
 /// more logs.
 impl ClusterInputs<'static> {
+    /// Inputs whose logs report to `observer` each line that is recognised or is at level warn or above.
+    pub fn with_line_observer(observer: impl FnMut(ObservedLine) + 'static) -> Self {
+        Self { log_analyzer: Some(LogAnalyzer::with_observer(observer)), ..Self::default() }
+    }
+
     /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
     pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
         let mut skipped_files = Vec::new();
@@ -70,7 +75,7 @@ impl ClusterInputs<'static> {
     fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
         let kind = file.kind()?;
         match kind {
-            InputKind::Log => file.feed_to(self.log_analyzer.get_or_insert_with(LogAnalyzer::new))?,
+            InputKind::Log => self.add_log(file)?,
             InputKind::Config => {
                 let config_report = config::examine(&file.read_text()?)?;
                 self.add_config(file.name, config_report);
@@ -81,6 +86,11 @@ impl ClusterInputs<'static> {
             }
         }
         Ok(kind)
+    }
+
+    /// Adds a file as a log, whatever it looks like.
+    pub fn add_log(&mut self, file: OpenedFile<'_>) -> std::io::Result<()> {
+        file.feed_to(self.log_analyzer.get_or_insert_with(LogAnalyzer::new))
     }
 
     /// Adds text that is known to hold one or more endpoint responses, or a recording.
@@ -182,18 +192,16 @@ impl<'a> ClusterInputs<'a> {
         diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, now)
     }
 
-    /// Adds to a report on logs what the other inputs say about its cause.
-    pub fn explain(&self, log_report: LogReport) -> LogReport {
-        report::link_to_configs(log_report, &self.configs)
+    /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.
+    pub fn decode(&mut self) -> (LogReport, LineVerdicts) {
+        let (draft, verdicts) = self.log_analyzer.take().unwrap_or_default().finish_draft();
+        let known = detect_environment(&self.witnesses, &self.census, None);
+        self.census.add_environment(&draft.environment);
+        (report::link_to_configs(draft.render(&known), &self.configs), verdicts)
     }
 
     fn finish_logs(&mut self) -> Option<LogReport> {
-        let log_report = self.log_analyzer.take()?.finish_draft().render(&detect_environment(
-            &self.witnesses,
-            &self.census,
-            None,
-        ));
-        Some(self.explain(log_report))
+        self.log_analyzer.is_some().then(|| self.decode().0)
     }
 }
 
@@ -274,6 +282,47 @@ mod tests {
         assert!(diagnosis.headline.contains("Mimir"), "{diagnosis:?}");
         inputs.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
         assert!(!inputs.diagnose(now()).situation.headline.contains("Mimir"));
+    }
+
+    /// The command of the first step for a ring in which one of three ingesters was killed.
+    fn first_command(prompt: &str, log: &str) -> Option<String> {
+        let page = include_str!("../../../public/samples/one-unhealthy.json");
+        let mut inputs = ClusterInputs::default();
+        inputs.add_input("loki-1", [prompt, page].concat().as_bytes()).unwrap();
+        if !log.is_empty() {
+            inputs.add_input("a.log", log.as_bytes()).unwrap();
+        }
+        inputs.diagnose(now()).situation.first.command
+    }
+
+    #[test]
+    fn steps_about_a_ring_are_for_the_platform_of_a_prompt_or_a_log() {
+        let line = "level=info ts=2026-11-22T10:16:50Z caller=loki.go:1 msg=\"Loki started\"\n";
+        let prompt = "$ kubectl get --raw /api/v1/namespaces/obs/pods/loki-1:3100/proxy/ring\n";
+        assert_eq!(first_command("", ""), None);
+        for (prompt, log, expected) in [
+            (prompt, String::new(), "kubectl -n obs describe pod loki-"),
+            ("", format!("$ docker compose logs\n{line}"), "$(docker ps -lq -f 'name=loki-"),
+            ("", format!("$ journalctl -u loki-write\n{line}"), "systemctl status loki-write"),
+        ] {
+            let command = first_command(prompt, &log).unwrap_or_default();
+            assert!(command.contains(expected), "{command}");
+        }
+    }
+
+    #[test]
+    fn only_the_finding_that_explains_a_rejected_config_is_left_to_the_log() {
+        let log =
+            "level=error msg=\"validating config\" err=\"CONFIG ERROR: invalid query_scheduler config\"";
+        let config = "query_scheduler:\n  scheduler_ring:\n    replication_factor: 1\n";
+        let mut inputs = ClusterInputs::default();
+        for (name, text) in [("a.yaml", config), ("b.yaml", config), ("a.log", log)] {
+            inputs.add_input(name, text.as_bytes()).unwrap();
+        }
+        let findings = inputs.configs().iter().flat_map(|config| &config.examined.findings);
+        let mistake_count = findings.filter(|finding| finding.severity == config::Severity::Act).count();
+        let findings = inputs.diagnose(now()).situation.findings;
+        assert_eq!(findings.iter().filter(|finding| finding.key == "config").count(), mistake_count - 1);
     }
 
     #[test]

@@ -131,7 +131,7 @@ impl ValueResolver<'_, '_> {
             None => match self.chart_default(&key) {
                 Some(default) => {
                     let value = ConfigValue::from_default(&Setting { default, ..*setting });
-                    self.push(&key, value, ValueOrigin::Derived { from: "the chart".into(), line: None }, "");
+                    self.push(&key, value, ValueOrigin::chart(), "");
                 }
                 None => self.push(&key, ConfigValue::from_default(setting), ValueOrigin::Default, ""),
             },

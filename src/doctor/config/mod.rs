@@ -29,7 +29,6 @@ pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::mask::{find_scalar, mask_config};
 pub(crate) use edit::redact::redact_changed_config;
-pub use edit::redact::redact_config;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
 pub(crate) use helm::versions::known_component;
@@ -47,7 +46,7 @@ pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR
 pub use value::{ConfigValue, without_password};
 
 pub use super::finding::Severity;
-use super::finding::{Diagnostic, FindingKind, NextStep, scenarios};
+use super::finding::{Certainty, Finding, FindingKind, NextStep, scenarios};
 use crate::dskit::settings;
 
 /// The kind of configuration that a text holds.
@@ -89,6 +88,13 @@ pub enum ValueOrigin {
         /// The line of the `from` key, if it is in the text.
         line: Option<usize>,
     },
+}
+
+impl ValueOrigin {
+    /// The origin of a value that the Helm chart writes into Loki's configuration.
+    pub(crate) fn chart() -> Self {
+        Self::Derived { from: "the chart".into(), line: None }
+    }
 }
 
 /// The value Loki uses for one key.
@@ -145,11 +151,11 @@ pub struct ConfigFinding {
 
 impl ConfigFinding {
     /// Converts this for the cluster's diagnosis.
-    pub(super) fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic {
+    pub(super) fn to_finding(&self, kind: FindingKind) -> Finding {
         let next_step = NextStep { what: self.advice.clone(), command: None };
-        Diagnostic {
+        Finding {
             scenario: self.scenario(),
-            ..Diagnostic::new(kind, self.severity.into(), &*self.what, &*self.why, next_step)
+            ..Finding::new(kind, self.severity.into(), &*self.what, &*self.why, next_step)
         }
     }
 
@@ -180,12 +186,9 @@ impl ConfigReport {
         self.effective.iter().find(|value| value.key == key)
     }
 
-    /// All findings, converted for the cluster's diagnosis.
-    pub(super) fn diagnostics(&self) -> impl Iterator<Item = Diagnostic> {
-        self.findings.iter().map(|finding| Diagnostic {
-            certainty: rules::certainty(finding, self.flavour),
-            ..finding.to_diagnostic(FindingKind::Config)
-        })
+    /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
+    pub(super) fn weigh(&self, finding: &ConfigFinding) -> (Finding, Certainty) {
+        (finding.to_finding(FindingKind::Config), rules::certainty(finding, self.flavour))
     }
 
     pub fn max_severity(&self) -> Option<Severity> {

@@ -1,7 +1,6 @@
-//! What a finding is, and how urgent. The doctor decides with a `Diagnostic`, which has a `FindingKind` and a
-//! [`Verdict`]. [`Finding`] is the form in which it is shown and serialised.
+//! What a finding is, and how urgent. The doctor ranks, merges and drops a [`Finding`] by its kind, its
+//! [`Verdict`] and the instances that it names. Its texts are only shown.
 
-mod diagnostic;
 mod kind;
 pub mod prose;
 pub(super) mod scenarios;
@@ -9,7 +8,6 @@ mod serialised;
 pub(super) mod templates;
 mod verdict;
 
-pub(crate) use diagnostic::{Certainty, Diagnostic};
 pub(crate) use kind::FindingKind;
 pub use serialised::{Severity, Urgency};
 pub use verdict::Verdict;
@@ -17,6 +15,15 @@ pub use verdict::Verdict;
 use crate::base::text::{fill_template, join_sentences};
 use crate::base::time::WallTime;
 use crate::cluster::command::{Command, Environment, fill_commands};
+
+/// How sure a finding is, surest first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Certainty {
+    /// The inputs show it.
+    Sure,
+    /// It only holds under an assumption that the inputs don't confirm, such as the version of Loki.
+    Guessed,
+}
 
 /// The first thing to do about a finding. It only inspects the cluster and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -159,6 +166,48 @@ pub struct Finding {
 }
 
 impl Finding {
+    pub(crate) fn new(
+        kind: FindingKind,
+        verdict: Verdict,
+        headline: impl Into<Headline>,
+        explanation: impl Into<String>,
+        next_step: NextStep,
+    ) -> Self {
+        let Headline { text, summary_len, short_summary, quote } = headline.into();
+        Self {
+            key: kind.key(),
+            verdict,
+            what: text,
+            gist: summary_len,
+            brief: short_summary,
+            quote,
+            about: Vec::new(),
+            why: explanation.into(),
+            avoid: Vec::new(),
+            repeats: Vec::new(),
+            since: None,
+            first: next_step,
+            fix: String::new(),
+            scenario: None,
+        }
+    }
+
+    /// Appends a sentence to the headline.
+    pub(crate) fn with_consequence(self, consequence: &str) -> Self {
+        Self { what: join_sentences([&*self.what, consequence]), ..self }
+    }
+
+    pub(crate) fn with_instances(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+        self.about.extend(names.into_iter().map(|name| name.as_ref().to_owned()));
+        self
+    }
+
+    /// Adds a sentence about what not to do in the meantime.
+    pub(crate) fn with_warning(mut self, warning: impl Into<String>) -> Self {
+        self.avoid.push(warning.into());
+        self
+    }
+
     pub(crate) fn kind(&self) -> FindingKind {
         FindingKind::from_key(self.key)
     }
@@ -210,5 +259,21 @@ impl Finding {
         let is_about_config = matches!(self.kind(), FindingKind::Config | FindingKind::Rule(_));
         let follow_up = self.follow_up();
         first_step.filter(|_| is_about_config || follow_up.is_some()).into_iter().chain(follow_up)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn headline_splits_after_its_summary_even_if_that_quotes_a_full_stop() {
+        let summary = "loki-1 exits: “no disk. No luck”.";
+        let headline = Headline::new(summary, "Pushes fail.");
+        let finding = Finding::new(FindingKind::Log, Verdict::Act, headline, "", NextStep::default());
+        assert_eq!(
+            finding.with_consequence("Queries work.").headline_parts(),
+            (summary, "Pushes fail. Queries work.")
+        );
     }
 }

@@ -10,16 +10,9 @@ pub fn with_example_commands(text: &str) -> String {
     fill_commands(text, &Environment::example())
 }
 
-/// Returns the commands in a text that can be run as they are. Commands that contain an ellipsis are
-/// incomplete and are skipped.
-pub fn runnable_commands(text: &str) -> Vec<&str> {
-    let code_spans = parse_spans(text).into_iter().filter_map(|span| match span {
-        TextSpan::Code(code) => Some(code),
-        TextSpan::Words(_) => None,
-    });
-    code_spans
-        .filter(|code| !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix)))
-        .collect()
+/// Whether code is a command that can be run as it is. One with an ellipsis is incomplete.
+pub(crate) fn is_runnable(code: &str) -> bool {
+    !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix))
 }
 
 /// A piece of prose and the command that follows it, if any.
@@ -32,22 +25,34 @@ pub struct Passage<'a> {
 
 /// Splits a text at its commands, so that each can be shown on its own line.
 pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
-    let mut passages = Vec::new();
-    let mut rest = text;
-    for command in runnable_commands(text) {
-        let Some((before, after)) = rest.split_once(&format!("`{command}`")) else { continue };
-        let mut lead_in = before.trim_end_matches([' ', '(']).to_owned();
-        let after = after.trim_start_matches(')');
-        rest = after.trim_start_matches(['?', '.', ',', ';', ':']).trim_start();
-        if lead_in.ends_with(|last: char| last.is_alphanumeric() || last == '`') {
-            if after.starts_with('?') { lead_in.push('?') } else { lead_in.push(':') }
+    let (mut passages, mut words) = (Vec::<Passage<'_>>::new(), String::new());
+    for span in parse_spans(text) {
+        match (span, passages.last_mut().filter(|_| words.is_empty())) {
+            (TextSpan::Code(command), _) if is_runnable(command) => {
+                passages
+                    .push(Passage { words: lead_in(&std::mem::take(&mut words)), command: Some(command) });
+            }
+            (TextSpan::Code(code), _) => words.extend(["`", code, "`"]),
+            // A line can't start with the punctuation that followed the command. A question keeps its mark.
+            (TextSpan::Words(after), Some(previous)) => {
+                let after = after.trim_start_matches(')');
+                if after.starts_with('?') && previous.words.ends_with(':') {
+                    previous.words.replace_range(previous.words.len() - 1.., "?");
+                }
+                words.push_str(after.trim_start_matches(['?', '.', ',', ';', ':']).trim_start());
+            }
+            (TextSpan::Words(plain), None) => words.push_str(plain),
         }
-        passages.push(Passage { words: lead_in, command: Some(command) });
     }
-    if !rest.is_empty() {
-        passages.push(Passage { words: rest.to_owned(), command: None });
-    }
+    passages.extend((!words.is_empty()).then_some(Passage { words, command: None }));
     passages
+}
+
+/// The words before a command, with a colon unless they end in punctuation.
+fn lead_in(words: &str) -> String {
+    let words = words.trim_end_matches([' ', '(']);
+    let is_open = words.ends_with(|last: char| last.is_alphanumeric() || last == '`');
+    if is_open { format!("{words}:") } else { words.to_owned() }
 }
 
 /// Splits a semicolon-separated list of source references. URLs become `TextSpan::Code`, and references to
@@ -71,8 +76,8 @@ mod tests {
 
     #[test]
     fn only_complete_commands_are_runnable() {
-        let text = "Run `kubectl get pods`, not `joining` or `kubectl exec … nslookup`.";
-        assert_eq!(runnable_commands(text), ["kubectl get pods"]);
+        let code = ["kubectl get pods", "joining", "kubectl exec … nslookup"];
+        assert_eq!(code.map(is_runnable), [true, false, false]);
     }
 
     #[test]

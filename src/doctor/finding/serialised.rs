@@ -1,5 +1,5 @@
 //! The levels that reports on logs and on configs carry, and whose JSON names other tools depend on. Convert
-//! them to a [`Verdict`] to show them, or to rank them against findings from another kind of input.
+//! them to a [`Verdict`] to show them or to rank them.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +13,17 @@ impl From<Urgency> for Verdict {
             Urgency::Harmless => Self::Harmless,
             Urgency::Wait => Self::Wait,
             Urgency::Act => Self::Act,
+        }
+    }
+}
+
+impl From<Verdict> for Urgency {
+    fn from(verdict: Verdict) -> Self {
+        match verdict {
+            Verdict::Act | Verdict::NoSpare => Self::Act,
+            Verdict::Wait => Self::Wait,
+            Verdict::CantTell => Self::Look,
+            Verdict::Harmless | Verdict::Healthy => Self::Harmless,
         }
     }
 }
@@ -37,6 +48,16 @@ pub enum Urgency {
 }
 
 impl Urgency {
+    /// The urgency of a whole log, from the most urgent verdict on its lines.
+    pub(crate) fn of_log(worst: Option<Verdict>) -> Self {
+        match worst {
+            None => Self::Unknown,
+            Some(verdict) if verdict.needs_attention() => verdict.into(),
+            // A log with only harmless lines doesn't prove that the cluster is healthy.
+            Some(_) => Self::NothingFound,
+        }
+    }
+
     /// The identifier used in JSON.
     pub const fn key(self) -> &'static str {
         match self {

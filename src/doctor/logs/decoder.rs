@@ -91,17 +91,18 @@ impl<'o> LogAnalyzer<'o> {
     }
 
     /// Like `finish`, but also returns the verdicts for the observed lines.
-    pub fn finish_with_verdicts(mut self) -> (LogReport, LineVerdicts) {
-        self.end_file();
-        let LogSummary { report, verdicts } = incidents::summarize(self.analysis);
-        let by_group = verdicts.iter().map(|(group, _, verdict)| (*group, *verdict)).collect();
-        let by_catalogue_entry = verdicts.iter().map(|(_, entry, verdict)| (*entry, *verdict)).collect();
-        (report.render(&Environment::default()), LineVerdicts { by_group, by_catalogue_entry })
+    pub fn finish_with_verdicts(self) -> (LogReport, LineVerdicts) {
+        let (draft, verdicts) = self.finish_draft();
+        (draft.render(&Environment::default()), verdicts)
     }
 
-    /// Like `finish`, for a caller that may know the platform from other inputs.
-    pub(crate) fn finish_draft(mut self) -> DraftReport {
+    /// Like `finish_with_verdicts`, for a caller that may know the platform from other inputs.
+    pub(crate) fn finish_draft(mut self) -> (DraftReport, LineVerdicts) {
         self.end_file();
-        incidents::summarize(self.analysis).report
+        let LogSummary { report, verdicts } = incidents::summarize(self.analysis);
+        let by_group = verdicts.iter().map(|(group, _, verdict)| (*group, Urgency::from(*verdict))).collect();
+        let by_catalogue_entry =
+            verdicts.iter().map(|(_, entry, verdict)| (*entry, Urgency::from(*verdict))).collect();
+        (report, LineVerdicts { by_group, by_catalogue_entry })
     }
 }

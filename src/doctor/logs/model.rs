@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::timestamp::LogTime;
 use crate::base::text;
 use crate::cluster::platform::Platform;
-use crate::doctor::finding::{Urgency, format_follow_up};
+use crate::doctor::finding::{Urgency, Verdict, format_follow_up};
 
 /// The result for one or more logs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -47,9 +47,19 @@ pub struct LogReport {
 }
 
 impl LogReport {
+    /// The verdict on the scale that all findings share.
+    pub(crate) fn verdict(&self) -> Verdict {
+        self.verdict.into()
+    }
+
+    /// Whether no line shows a problem. That doesn't prove that the cluster is healthy.
+    pub(crate) const fn has_no_problem(&self) -> bool {
+        matches!(self.verdict, Urgency::Unknown | Urgency::NothingFound)
+    }
+
     /// Returns what to do after the first step; empty if nothing has to be done.
     pub fn fix(&self) -> &str {
-        self.incidents.first().filter(|_| self.verdict == Urgency::Act).map_or("", |incident| &incident.fix)
+        self.incidents.first().filter(|_| self.verdict() == Verdict::Act).map_or("", |incident| &incident.fix)
     }
 
     /// Joins the explanation, what to do after the first step, and what not to do.
@@ -151,6 +161,11 @@ pub struct Incident {
 }
 
 impl Incident {
+    /// The verdict on the scale that all findings share. The field holds it under its name in JSON.
+    pub(crate) fn verdict(&self) -> Verdict {
+        self.verdict.into()
+    }
+
     /// Joins what to do and what not to do.
     pub fn advice(&self) -> String {
         text::join_sentences([self.fix.as_str()].into_iter().chain(self.avoid.as_deref()))
@@ -170,9 +185,24 @@ pub enum ConfigClue {
 /// A peer, and the number of lines that are about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerCount {
-    /// A pod, a memberlist name or an address.
+    /// A pod, a memberlist name or an address. If the pod is known, it comes first: `loki-3 (10.0.0.3:9095)`.
     pub name: String,
     pub count: u64,
+}
+
+// The form of `name` is part of the JSON output, and the only place that a report has for a peer's two names.
+impl PeerCount {
+    pub(super) fn new(pod: &str, logged_name: &str, count: u64) -> Self {
+        let name = if pod == logged_name { pod.to_owned() } else { format!("{pod} ({logged_name})") };
+        Self { name, count }
+    }
+
+    /// The pod, and the name or address in the lines if that differs.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        let pair = self.name.strip_suffix(')').and_then(|name| name.split_once(" ("));
+        std::iter::once(pair.map_or(&*self.name, |(pod, _)| pod))
+            .chain(pair.map(|(_, logged_name)| logged_name))
+    }
 }
 
 /// A line of a log, shortened.

@@ -7,11 +7,11 @@ use super::facts::overview::ClusterEvidence;
 use super::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
 use super::facts::view::is_same_host;
 use super::wording::fetch_all_rings_step;
-use super::{Diagnostic, FindingKind, IncidentSection, NextStep, Verdict};
+use super::{Finding, FindingKind, IncidentSection, NextStep, Verdict};
 use crate::base::text::join_sentences;
 use crate::base::time::WallTime;
 use crate::cluster::command::Action;
-use crate::doctor::finding::{Headline, Urgency};
+use crate::doctor::finding::Headline;
 use crate::doctor::logs::catalogue::placeholders::Tense;
 use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
 use crate::doctor::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
@@ -35,16 +35,13 @@ pub(super) fn shows_successful_start(report: &LogReport) -> bool {
 pub(super) fn add_log_finding(
     report: &LogReport,
     evidence: &ClusterEvidence<'_>,
-    findings: &mut Vec<Diagnostic>,
+    findings: &mut Vec<Finding>,
 ) {
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
-    if matches!(report.verdict, Urgency::Unknown | Urgency::NothingFound) && !evidence.processes.is_empty() {
+    if report.has_no_problem() && !evidence.processes.is_empty() {
         return;
     }
-    let verdict = match report.verdict {
-        Urgency::NothingFound if is_harmless(report) => Verdict::Harmless,
-        urgency => Verdict::from(urgency),
-    };
+    let verdict = if is_harmless(report) { Verdict::Harmless } else { report.verdict() };
     let top_incident = report.incidents.first();
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
@@ -79,7 +76,7 @@ pub(super) fn add_log_finding(
         }
         (Some(Verdict::Healthy), _) => ("That’s over: all ingesters are in one ring now.", None, Vec::new()),
         (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
-        (_, None) => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report.verdict)),
+        (_, None) => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report)),
     };
     let tense = if past_verdict.is_some() { Tense::Past } else { Tense::Present };
     let headline = log_headline(report, evidence, verdict, tense);
@@ -97,13 +94,13 @@ pub(super) fn add_log_finding(
         included_sections.push(IncidentSection::Check);
     }
     let since = top_incident.and_then(|top_incident| top_incident.first);
-    findings.push(Diagnostic {
+    findings.push(Finding {
         avoid: warning.into_iter().cloned().collect(),
         repeats: included_sections,
         since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
         fix: if past_verdict == Some(Verdict::Healthy) { String::new() } else { report.fix().to_owned() },
         scenario: top_incident.and_then(|top_incident| top_incident.scenario.clone()),
-        ..Diagnostic::new(FindingKind::Log, verdict, headline, explanation, next_step)
+        ..Finding::new(FindingKind::Log, verdict, headline, explanation, next_step)
     });
 }
 
@@ -137,11 +134,11 @@ fn verdict_if_past(
     verdict: Verdict,
     have_peers_recovered: bool,
     evidence: &ClusterEvidence<'_>,
-    findings: &[Diagnostic],
+    findings: &[Finding],
 ) -> Option<Verdict> {
     let is_healthy = findings
         .iter()
-        .any(|finding| finding.kind == FindingKind::Requests && finding.verdict == Verdict::Healthy);
+        .any(|finding| finding.kind() == FindingKind::Requests && finding.verdict == Verdict::Healthy);
     let last_logged_at = top_incident.and_then(|top_incident| top_incident.last).map(unix_secs);
     let is_outdated = evidence
         .log_failures
@@ -185,7 +182,7 @@ fn log_headline(
     let address_note = PodNames::new(evidence).explain_addresses(peers);
     let LogHeadline { summary, note, brief, quote } = LogHeadline::of(report, tense);
     // The Harmless verdict already says that no problem persists.
-    let is_reassurance = verdict == Verdict::Harmless && report.verdict == Urgency::NothingFound;
+    let is_reassurance = verdict == Verdict::Harmless && report.has_no_problem();
     let headline = if is_reassurance && !note.is_empty() {
         Headline::new(note, &address_note)
     } else {
@@ -196,16 +193,17 @@ fn log_headline(
 
 /// Whether a log has only known messages, and the most urgent one looks worse than it is.
 fn is_harmless(report: &LogReport) -> bool {
-    report.totals.unknown == 0 && report.incidents.first().is_some_and(|top_incident| !top_incident.routine)
+    report.has_no_problem()
+        && report.totals.unknown == 0
+        && report.incidents.first().is_some_and(|top_incident| !top_incident.routine)
 }
 
-/// The sections of the most urgent incident that the log report's explanation already includes for this
-/// verdict.
-fn sections_in_explanation(verdict: Urgency) -> Vec<IncidentSection> {
-    match verdict {
-        Urgency::Act => vec![IncidentSection::Why, IncidentSection::Fix],
-        Urgency::Wait | Urgency::Look => vec![IncidentSection::Why],
-        Urgency::Unknown | Urgency::NothingFound | Urgency::Harmless => Vec::new(),
+/// The sections of the most urgent incident that the log report's explanation already includes.
+fn sections_in_explanation(report: &LogReport) -> Vec<IncidentSection> {
+    match report.verdict() {
+        _ if report.has_no_problem() => Vec::new(),
+        Verdict::Act => vec![IncidentSection::Why, IncidentSection::Fix],
+        _ => vec![IncidentSection::Why],
     }
 }
 
@@ -214,7 +212,7 @@ fn sections_in_explanation(verdict: Urgency) -> Vec<IncidentSection> {
 fn merge_if_covered(
     top_incident: &Incident,
     evidence: &ClusterEvidence<'_>,
-    findings: &mut [Diagnostic],
+    findings: &mut [Finding],
 ) -> bool {
     // A log infers these only from what other processes say about an instance. The rings show them directly.
     let cause = CauseKind::of(top_incident);
@@ -223,7 +221,7 @@ fn merge_if_covered(
     }
     // A closed gossip port is the cause of the split that the rings show.
     let is_split =
-        |finding: &Diagnostic| matches!(finding.kind, FindingKind::Split | FindingKind::MissingHeartbeats);
+        |finding: &Finding| matches!(finding.kind(), FindingKind::Split | FindingKind::MissingHeartbeats);
     if is_request_failure(top_incident)
         && findings.iter().any(is_split)
         && evidence.blocked_gossip_port().is_some()
@@ -234,9 +232,9 @@ fn merge_if_covered(
         .peers
         .iter()
         .all(|peer| find_instance(evidence, peer).is_some_and(InstanceEvidence::may_be_unreachable));
-    let is_loss = |finding: &&mut Diagnostic| {
+    let is_loss = |finding: &&mut Finding| {
         let is_about_ingesters = matches!(
-            finding.kind,
+            finding.kind(),
             FindingKind::Requests | FindingKind::GrpcPortClosed | FindingKind::ZoneAwarenessUnknown
         );
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
@@ -273,8 +271,8 @@ fn is_request_failure(incident: &Incident) -> bool {
 /// The instance to which a log refers by name, by address or by both.
 fn find_instance<'c>(evidence: &'c ClusterEvidence<'_>, peer: &PeerCount) -> Option<&'c InstanceEvidence> {
     let matches_peer = |instance: &&InstanceEvidence| {
-        let mut names = peer.name.split([' ', '(', ')']).filter(|name| !name.is_empty());
-        names.any(|name| *instance.id == *name || instance.addrs.iter().any(|addr| is_same_host(addr, name)))
+        peer.names()
+            .any(|name| *instance.id == *name || instance.addrs.iter().any(|addr| is_same_host(addr, name)))
     };
     evidence.instances.iter().find(matches_peer)
 }

@@ -32,7 +32,7 @@ use facts::overview::ClusterEvidence;
 pub use facts::overview::process_states;
 
 use super::config::ConfigReport;
-use super::finding::{Certainty, Diagnostic, FindingKind, scenarios};
+use super::finding::{Certainty, FindingKind, scenarios};
 pub use super::finding::{Finding, IncidentSection, NextStep, Verdict};
 use super::logs::LogReport;
 use crate::base::text::{format_list, format_short_list};
@@ -52,7 +52,7 @@ pub struct ProcessEvidence {
     /// The host that the request went to, if known: `10.0.0.1:3100`.
     pub host: Option<String>,
     /// The result of querying the process: its endpoint responses or its pod's status in Kubernetes, or the
-    /// error if a request to it has just failed.
+    /// error, as the client or the proxy worded it, if a request to it has just failed.
     pub answer: Result<ProcessPages, String>,
     /// The response of `/ready`, if it was queried.
     pub readiness: Option<Readiness>,
@@ -150,8 +150,9 @@ pub fn diagnose_all(
     log_report: Option<&LogReport>,
     configs: &[&ConfigReport],
 ) -> ClusterDiagnosis {
-    let config_findings = configs.iter().flat_map(|config| config.diagnostics());
-    let config_findings = config_findings.filter(|finding| finding.verdict == Verdict::Act);
+    let config_findings =
+        configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
+    let config_findings = config_findings.filter(|(finding, _)| finding.verdict == Verdict::Act);
     let background = Background { kafka: KafkaUse::from_configs(configs), ..Background::default() };
     DiagnosisBuilder::new(processes, assumptions, log_report, background)
         .conclude(configs.len(), config_findings)
@@ -161,7 +162,7 @@ pub fn diagnose_all(
 pub(super) struct DiagnosisBuilder<'w> {
     evidence: ClusterEvidence<'w>,
     log_report: Option<&'w LogReport>,
-    findings: Vec<Diagnostic>,
+    findings: Vec<Finding>,
 }
 
 impl<'w> DiagnosisBuilder<'w> {
@@ -179,7 +180,7 @@ impl<'w> DiagnosisBuilder<'w> {
 
     /// Whether the responses show nothing wrong, and no recent log shows failing requests.
     pub(super) fn is_all_clear(&self) -> bool {
-        are_all_benign(self.findings.iter().map(|finding| (finding.kind, finding.verdict)))
+        are_all_benign(self.findings.iter().map(|finding| (finding.kind(), finding.verdict)))
             && !self.evidence.log_failures.do_requests_fail()
     }
 
@@ -188,7 +189,7 @@ impl<'w> DiagnosisBuilder<'w> {
     pub(super) fn conclude(
         self,
         config_count: usize,
-        config_findings: impl IntoIterator<Item = Diagnostic>,
+        config_findings: impl IntoIterator<Item = (Finding, Certainty)>,
     ) -> ClusterDiagnosis {
         let Self { evidence, log_report, mut findings } = self;
         if let Some(log_report) = log_report {
@@ -197,34 +198,41 @@ impl<'w> DiagnosisBuilder<'w> {
         // A guess that Loki doesn't start with a config weighs little against a Loki that responds or has started.
         let is_running = evidence.processes.iter().any(|process| process.pages().is_some())
             || log_report.is_some_and(from_logs::shows_successful_start);
-        findings.extend(config_findings.into_iter().map(|finding| match finding.certainty {
-            Certainty::Guessed if is_running => Diagnostic { verdict: Verdict::CantTell, ..finding },
-            _ => finding,
-        }));
+        let mut guesses = Vec::new();
+        for (finding, certainty) in config_findings {
+            match certainty {
+                Certainty::Sure => findings.push(finding),
+                Certainty::Guessed if is_running => {
+                    guesses.push(Finding { verdict: Verdict::CantTell, ..finding })
+                }
+                Certainty::Guessed => guesses.push(finding),
+            }
+        }
         for finding in &mut findings {
             if let Some(step) = evidence.step_beyond_inputs(finding) {
                 finding.first = step;
             }
         }
-        if findings.is_empty() {
+        if findings.is_empty() && guesses.is_empty() {
             findings.extend(evidence.check_waiting_without_rings());
         }
         // A cause that makes running ingesters look dead, or leaves them alone in their rings, ranks above what
         // the rings show. While requests fail, findings about a single auxiliary ring rank last.
         let does_log_explain_rings = log_report.is_some_and(from_logs::makes_ingesters_look_dead)
             || !evidence.unjoined_pods().is_empty();
-        let is_cause = |finding: &Diagnostic| finding.kind == FindingKind::Log && does_log_explain_rings;
-        let is_secondary = |finding: &Diagnostic| {
-            evidence.log_failures.do_requests_fail() && finding.kind.is_about_auxiliary_ring()
+        let is_cause = |finding: &Finding| finding.kind() == FindingKind::Log && does_log_explain_rings;
+        let is_secondary = |finding: &Finding| {
+            evidence.log_failures.do_requests_fail() && finding.kind().is_about_auxiliary_ring()
         };
-        findings.sort_by_key(|finding| {
-            (finding.verdict, finding.certainty, !is_cause(finding), is_secondary(finding))
-        });
+        findings.sort_by_key(|finding| (!is_cause(finding), is_secondary(finding)));
+        // At equal urgency, what is sure comes before what is guessed.
+        findings.append(&mut guesses);
+        findings.sort_by_key(|finding| finding.verdict);
         // Drop the rings' "healthy" finding if other evidence shows an outage.
         let is_outage = findings.first().is_some_and(|worst| worst.verdict == Verdict::Act);
         if is_outage {
             findings.retain(|finding| {
-                finding.kind != FindingKind::Requests || finding.verdict != Verdict::Healthy
+                finding.kind() != FindingKind::Requests || finding.verdict != Verdict::Healthy
             });
         }
         let environment = detect_environment(evidence.processes, &evidence.background.census, log_report);
@@ -233,7 +241,7 @@ impl<'w> DiagnosisBuilder<'w> {
             .into_iter()
             .map(|finding| {
                 let scenario = finding.scenario.clone().or_else(|| scenarios::for_finding(&finding));
-                Finding::from(Diagnostic { scenario, ..finding }).render_commands(&environment)
+                Finding { scenario, ..finding }.render_commands(&environment)
             })
             .collect();
         let Some(Finding { verdict, what: headline, since, .. }) = findings.first() else {
@@ -263,7 +271,7 @@ impl<'w> DiagnosisBuilder<'w> {
     }
 }
 
-/// Where the cluster runs, according to its pod lists, its logs, or else the names of its processes.
+/// Where the cluster runs, according to its pod lists, pasted commands, its logs, or else the names of its processes.
 pub(crate) fn detect_environment(
     processes: &[ProcessEvidence],
     census: &PodCensus,
@@ -278,7 +286,7 @@ pub(crate) fn detect_environment(
     let rings = processes.iter().filter_map(|process| process.pages()?.ring.as_ref());
     let ids = rings.flat_map(|page| page.desc.ingesters.keys()).map(|id| &**id);
     let names = processes.iter().map(|process| process.name.as_str()).chain(ids);
-    listed.or(&logged.into()).or(&Environment::from_names(names))
+    listed.or(census.environment()).or(&logged.into()).or(&Environment::from_names(names))
 }
 
 /// The step that fetches the rings of all pods, with kubectl as an example. The command's output can be pasted
@@ -295,7 +303,7 @@ fn top_warning(findings: &[Finding]) -> Option<String> {
 }
 
 /// The findings from endpoint responses: first for the ingester ring, then for the auxiliary rings.
-fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic> {
+fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     let auxiliary_findings = other_rings::findings_by_ring(evidence);
     if evidence.views.is_empty() && !auxiliary_findings.is_empty() {
         return auxiliary_findings;
@@ -305,56 +313,57 @@ fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic> {
     {
         return std::iter::once(finding).chain(auxiliary_findings).collect();
     }
-    let mut findings = Vec::<Diagnostic>::new();
+    let mut findings = Vec::<Finding>::new();
     for finding in evidence.processes.iter().flat_map(|process| &process.over_time) {
-        let finding = Diagnostic::from(finding.clone());
         // Duplicate instance IDs are evaluated later, together with the current responses.
-        if finding.kind != FindingKind::DuplicateId
-            && findings.iter().all(|existing| existing.kind != finding.kind)
+        if finding.kind() != FindingKind::DuplicateId
+            && findings.iter().all(|existing| existing.kind() != finding.kind())
         {
-            findings.push(finding);
+            findings.push(finding.clone());
         }
     }
-    let has_stuck_state = findings.iter().any(|finding| finding.kind.is_stuck_state());
+    let has_stuck_state = findings.iter().any(|finding| finding.kind().is_stuck_state());
     findings.extend(membership::structure::find_faults(&evidence.views, evidence.assumptions));
     let (notes, mut findings) =
         findings.into_iter().partition::<Vec<_>, _>(|finding| finding.verdict == Verdict::Healthy);
     findings.extend(
         priority::ranked_findings(evidence)
             .into_iter()
-            .filter(|finding| !has_stuck_state || finding.kind != FindingKind::Transient),
+            .filter(|finding| !has_stuck_state || finding.kind() != FindingKind::Transient),
     );
     // If there is an ingester ring to report on, a healthy or unused auxiliary ring isn't worth mentioning.
     // Neither is a harmless finding during an outage.
     let is_outage = findings.iter().any(|finding| finding.verdict == Verdict::Act);
-    let is_worth_reporting = |finding: &Diagnostic| match finding.verdict {
+    let is_worth_reporting = |finding: &Finding| match finding.verdict {
         Verdict::Healthy => false,
         Verdict::Harmless if is_outage => false,
-        _ => !matches!(finding.kind, FindingKind::Unverified | FindingKind::UnusedRing),
+        _ => !matches!(finding.kind(), FindingKind::Unverified | FindingKind::UnusedRing),
     };
     // A dead pattern ingester is usually also a dead ingester. Lost logs matter more than lost patterns, so
     // the pattern ring's finding is downgraded.
-    let downgrade = |finding: Diagnostic| match finding.verdict {
-        Verdict::Act if finding.kind == FindingKind::AuxiliaryRing(RingKind::PatternIngester) => {
-            Diagnostic { verdict: Verdict::NoSpare, ..finding }
+    let downgrade = |finding: Finding| match finding.verdict {
+        Verdict::Act if finding.kind() == FindingKind::AuxiliaryRing(RingKind::PatternIngester) => {
+            Finding { verdict: Verdict::NoSpare, ..finding }
         }
         _ => finding,
     };
     findings.extend(auxiliary_findings.into_iter().filter(is_worth_reporting).map(downgrade));
     findings.extend(notes);
     // Once it is known which process's clock is off, the offset from this machine's clock adds nothing.
-    if findings.iter().any(|finding| finding.kind == FindingKind::ClockSkew) {
-        findings.retain(|finding| finding.kind != FindingKind::LocalClockSkew);
+    if findings.iter().any(|finding| finding.kind() == FindingKind::ClockSkew) {
+        findings.retain(|finding| finding.kind() != FindingKind::LocalClockSkew);
     }
     // Drop the finding about zones in two cases. In a split cluster, each side only seems to lack the other
     // side's zones. And while it is unclear whether pushes work at all, their redundancy isn't worth
     // reporting.
-    let is_availability_unclear = |finding: &Diagnostic| {
-        finding.kind == FindingKind::Requests && matches!(finding.verdict, Verdict::Wait | Verdict::CantTell)
+    let is_availability_unclear = |finding: &Finding| {
+        finding.kind() == FindingKind::Requests
+            && matches!(finding.verdict, Verdict::Wait | Verdict::CantTell)
             || evidence.log_failures.do_requests_fail()
     };
-    if findings.iter().any(|finding| finding.kind == FindingKind::Split || is_availability_unclear(finding)) {
-        findings.retain(|finding| finding.kind != FindingKind::MissingZones);
+    if findings.iter().any(|finding| finding.kind() == FindingKind::Split || is_availability_unclear(finding))
+    {
+        findings.retain(|finding| finding.kind() != FindingKind::MissingZones);
     }
     findings
 }

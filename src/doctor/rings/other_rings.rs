@@ -10,7 +10,7 @@ use super::facts::overview::ClusterEvidence;
 use super::facts::view::instance_id_of;
 use super::membership::read_only;
 use super::wording::{all_instances_subject, format_names, staleness_caveat};
-use super::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Verdict};
+use super::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::{DurationStyle, WallTime, format_age};
 use crate::cluster::command::Action;
@@ -54,8 +54,8 @@ fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
 }
 
 /// One finding for each auxiliary ring.
-pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic> {
-    let mut findings = Vec::<(FindingKind, Diagnostic)>::new();
+pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
+    let mut findings = Vec::<(FindingKind, Finding)>::new();
     for process in evidence.processes {
         let Ok(pages) = &process.answer else { continue };
         // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
@@ -65,7 +65,7 @@ pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic
             let now = WallTime::from_unix_secs(now);
             let view = AuxiliaryRingView::new(process, other_ring, now, evidence);
             let read_only = read_only::check_read_only(&other_ring.page, other_ring.kind, now)
-                .map(|finding| (finding.kind, finding));
+                .map(|finding| (finding.kind(), finding));
             Some(std::iter::once((view.finding_kind(), view.diagnose(evidence.processes))).chain(read_only))
         });
         for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
@@ -135,7 +135,7 @@ impl<'w> AuxiliaryRingView<'w> {
         self.kind.map_or(FindingKind::UnknownRing, FindingKind::AuxiliaryRing)
     }
 
-    fn diagnose(&self, processes: &[ProcessEvidence]) -> Diagnostic {
+    fn diagnose(&self, processes: &[ProcessEvidence]) -> Finding {
         let RingPurpose {
             one: singular,
             many: plural,
@@ -157,14 +157,14 @@ impl<'w> AuxiliaryRingView<'w> {
             None => NextStep::default(),
         };
         let new_finding = |verdict, headline: Headline, explanation: String| {
-            Diagnostic::new(self.finding_kind(), verdict, headline, explanation, next_step.clone())
+            Finding::new(self.finding_kind(), verdict, headline, explanation, next_step.clone())
                 .with_instances(&unhealthy)
         };
         if self.stats.instances.is_empty() {
             return match empty_explanation {
                 Some(explanation) => {
                     let headline = format!("No {singular} is in the ring.");
-                    Diagnostic::new(
+                    Finding::new(
                         FindingKind::UnusedRing,
                         Verdict::Harmless,
                         headline,
@@ -221,7 +221,7 @@ impl<'w> AuxiliaryRingView<'w> {
         processes: &[ProcessEvidence],
         healthy: &[&str],
         impact_text: String,
-    ) -> Diagnostic {
+    ) -> Finding {
         let RingPurpose { one: singular, many: plural, .. } = self.purpose;
         let total = self.stats.instances.len();
         let subject = all_instances_subject(total, singular, plural);
@@ -233,7 +233,7 @@ impl<'w> AuxiliaryRingView<'w> {
             processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
         };
         if healthy.iter().all(responds) {
-            return Diagnostic::new(
+            return Finding::new(
                 self.finding_kind(),
                 Verdict::Healthy,
                 format!("{subject} {} ACTIVE.", is_or_are(total)),
@@ -244,7 +244,7 @@ impl<'w> AuxiliaryRingView<'w> {
         let ages = self.stats.instances.iter().filter_map(|stats| stats.heartbeat_age);
         let age_text = format_age(ages.max().unwrap_or_default());
         let verb = if total == 1 { "was" } else { "were" };
-        Diagnostic::new(
+        Finding::new(
             FindingKind::Unverified,
             Verdict::CantTell,
             format!("{subject} {verb} alive {age_text} ago, according to {}.", self.process_name),

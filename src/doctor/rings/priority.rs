@@ -4,10 +4,10 @@
 use super::facts::overview::ClusterEvidence;
 use super::membership::counts;
 use super::requests::service::RequestsReport;
-use super::{Diagnostic, FindingKind, Verdict};
+use super::{Finding, FindingKind, Verdict};
 
 /// All findings, most urgent first. At equal urgency, a cause comes before its consequences.
-pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic> {
+pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     if evidence.views.is_empty() {
         return counts::diagnose_without_rings(evidence.processes, evidence.assumptions)
             .into_iter()
@@ -42,7 +42,7 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic>
     findings.extend(evidence.check_running_without_entry().filter(|_| !has_duplicate_id));
     findings.extend(evidence.check_transient_states());
     findings.sort_by_key(|finding| finding.verdict);
-    let names_scaled_away = |finding: &&mut Diagnostic| {
+    let names_scaled_away = |finding: &&mut Finding| {
         let mut gone = evidence.instances.iter().filter(|instance| instance.is_scaled_away());
         gone.any(|instance| finding.about.iter().any(|name| **name == *instance.id))
     };
@@ -73,15 +73,15 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Diagnostic>
 
 /// The finding about requests. If they only suffer from the most urgent of `causes`, their state becomes part
 /// of that finding instead.
-fn report_requests(evidence: &ClusterEvidence<'_>, causes: &mut [Diagnostic]) -> Option<Diagnostic> {
-    let cause =
-        causes.first_mut().filter(|cause| cause.verdict == Verdict::Act || cause.kind == FindingKind::Split);
+fn report_requests(evidence: &ClusterEvidence<'_>, causes: &mut [Finding]) -> Option<Finding> {
+    let cause = causes
+        .first_mut()
+        .filter(|cause| cause.verdict == Verdict::Act || cause.kind() == FindingKind::Split);
     match evidence.check_availability(cause.as_deref())? {
         RequestsReport::Finding(finding) => Some(*finding),
         RequestsReport::Consequence { text, warnings } => {
             let cause = cause?;
-            *cause =
-                warnings.into_iter().fold(cause.clone().with_consequence(&text), Diagnostic::with_warning);
+            *cause = warnings.into_iter().fold(cause.clone().with_consequence(&text), Finding::with_warning);
             None
         }
     }

@@ -16,7 +16,7 @@ use super::wording::{
     all_instances_subject, describe_requests, fetch_all_rings_step, fetch_command, format_names,
     not_responding_text, staleness_caveat,
 };
-use super::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Verdict};
+use super::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_percent, join_sentences};
 use crate::base::time::{DurationStyle, format_age};
 use crate::cluster::command::Action;
@@ -26,7 +26,7 @@ use crate::loki::service::Availability;
 
 impl ClusterEvidence<'_> {
     /// Reports a ring with a single ingester if the replication factor is unknown.
-    pub(super) fn check_unknown_replication_factor(&self) -> Option<Diagnostic> {
+    pub(super) fn check_unknown_replication_factor(&self) -> Option<Finding> {
         match self.instances.as_slice() {
             [instance] if !self.assumptions.is_factor_known => {
                 Some(single_ingester_finding(instance, self.views.first().map(|view| view.process)))
@@ -42,7 +42,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports lost ingesters whose effect on requests depends on zone awareness, if that setting is unknown.
-    pub(super) fn check_unknown_zone_awareness(&self) -> Option<Diagnostic> {
+    pub(super) fn check_unknown_zone_awareness(&self) -> Option<Finding> {
         if !self.zones_may_matter() {
             return None;
         }
@@ -85,7 +85,7 @@ impl ClusterEvidence<'_> {
             }
             _ => format!("If zone awareness is on, {aware_text}. If it’s off, {unaware_text}."),
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::ZoneAwarenessUnknown,
             aware.worst().min(unaware.worst()).into(),
             Headline::from_sentences([loss_text, consequence]),
@@ -105,7 +105,7 @@ impl ClusterEvidence<'_> {
         down: &[&InstanceEvidence],
         aware: &RequestOutcome,
         unaware: &RequestOutcome,
-    ) -> Option<Diagnostic> {
+    ) -> Option<Finding> {
         let maybe_down = self.instances_where(|instance| !instance.is_down() && instance.may_be_down());
         let may_requests_fail = aware.worst().min(unaware.worst()) == Availability::Fails;
         let first_suspect = maybe_down
@@ -124,7 +124,7 @@ impl ClusterEvidence<'_> {
             ),
         };
         let lost: Vec<_> = down.iter().chain(&maybe_down).copied().collect();
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::ZoneAwarenessUnknown,
             Verdict::Act,
             self.uncertain_headline(down, &maybe_down, &request_text, true),
@@ -139,10 +139,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports ingesters that weren't queried, if it would matter that they are down: requests would fail, or
     /// one more loss would break them.
-    pub(super) fn check_unverified_ingesters(
-        &self,
-        current_availability: Availability,
-    ) -> Option<Diagnostic> {
+    pub(super) fn check_unverified_ingesters(&self, current_availability: Availability) -> Option<Finding> {
         let unverified = self.instances_where(InstanceEvidence::is_unverified);
         if unverified.is_empty() {
             return None;
@@ -206,7 +203,7 @@ impl ClusterEvidence<'_> {
             Verdict::CantTell => String::new(),
             _ => format!(" To be sure, also paste /ring of {unverified_names}."),
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::Unverified,
             verdict,
             headline,
@@ -263,8 +260,8 @@ fn format_failing_share_range(aware: &RequestOutcome, unaware: &RequestOutcome) 
     (shares[0] > 0.0 && aware.is_share_known).then(|| format!("{min} to {max} of the streams"))
 }
 
-fn single_ingester_finding(instance: &InstanceEvidence, process: Option<&ProcessEvidence>) -> Diagnostic {
-    Diagnostic::new(
+fn single_ingester_finding(instance: &InstanceEvidence, process: Option<&ProcessEvidence>) -> Finding {
+    Finding::new(
         FindingKind::SingleIngester,
         Verdict::CantTell,
         Headline::new(

@@ -128,7 +128,7 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
         "refused",
         format!("Helm can’t apply {}", if key == CHART_KEY { "this version of the chart" } else { key }),
         "Kubernetes refuses to change the volumes, the service or the pod management of a StatefulSet that exists.",
-    ).with_step(Step::orphan_pods("NAMESPACE", &names.join(" ")));
+    ).with_step(Step::orphan_pods(None, &names));
     let field = key.rsplit('.').next().unwrap_or(key);
     let removes_volumes = comparison.current().is_persistent() && !comparison.new.is_persistent();
     let may_add_claim =
@@ -250,7 +250,7 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
         ("ingester", new.members().pop()?.name)
     };
     let loss = new.build_rings(&new.members()).impact_of_losing(|name, zone| {
-        if unit == "zone" { *zone == first_lost } else { *name == first_lost }
+        if new.is_zoned() { *zone == first_lost } else { *name == first_lost }
     });
     let explanation = comparison
         .tolerance_setting()

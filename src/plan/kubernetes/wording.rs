@@ -5,7 +5,6 @@ use super::installation::RingProblem;
 use super::object::ObjectId;
 use super::transition::Transition;
 use crate::base::text::format_short_list;
-use crate::cluster::platform::safe_name_or;
 use crate::plan::PlanVerdict;
 use crate::plan::step::Step;
 
@@ -263,9 +262,8 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> HazardText {
     let Some(first) = ids.first().filter(|_| refusals.iter().all(can_adopt)) else { return text };
     let names: Vec<_> = ids.iter().map(ObjectId::safe_name).collect();
     // Helm writes `default` if it wasn't told the namespace.
-    let namespace =
-        if first.namespace == "default" { "NAMESPACE" } else { safe_name_or(&first.namespace, "NAMESPACE") };
-    let text = HazardText { steps: vec![Step::orphan_pods(namespace, &names.join(" "))], ..text };
+    let namespace = Some(&*first.namespace).filter(|namespace| *namespace != "default");
+    let text = HazardText { steps: vec![Step::orphan_pods(namespace, &names)], ..text };
     if refusals.iter().any(|(_, refusal)| *refusal == Refusal::ClaimAdded) {
         text.with_steps(&["Merge.", DELETE_PODS_STEP])
     } else {

@@ -125,15 +125,17 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     } else {
         comparison.tolerance_setting()
     };
-    let tolerance_row = |key, label, request_kind: &str, tolerance_of: fn(&Rings) -> Option<usize>| {
+    let tolerance_row = |key, label, kind: RequestKind, tolerance_of: fn(&Rings) -> Option<usize>| {
         let (before, after) =
             (tolerance_of(&comparison.rings_before), tolerance_of(comparison.rings_right_after()));
-        let describe_tolerance =
-            |tolerance, rings: &Rings, cluster| match rings.impact_of_losing(|_, _| false).unwritable_share {
-                0.99.. => format_tolerance(tolerance, cluster, request_kind),
-                _ if request_kind == "pushes" => format_tolerance(tolerance, cluster, "some pushes"),
-                _ => format_tolerance(tolerance, cluster, request_kind),
+        let describe_tolerance = |tolerance, rings: &Rings, cluster| {
+            let requests = match (kind, rings.impact_of_losing(|_, _| false).unwritable_share) {
+                (RequestKind::Pushes, 0.99..) => "pushes",
+                (RequestKind::Pushes, _) => "some pushes",
+                (RequestKind::Queries, _) => "queries",
             };
+            format_tolerance(tolerance, cluster, requests)
+        };
         let after_text = describe_tolerance(after, comparison.rings_right_after(), new);
         let suffix = if after.is_none() && comparison.rings_with_stale_entries.is_some() {
             UNTIL_FORGOTTEN_SUFFIX
@@ -162,11 +164,16 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let is_worse = survives_zone_loss(&comparison.rings_before, current)
         && !survives_zone_loss(comparison.rings_right_after(), new);
     vec![
-        tolerance_row("lose_pushes", "Ingesters you may lose for pushes", "pushes", Rings::push_tolerance),
+        tolerance_row(
+            "lose_pushes",
+            "Ingesters you may lose for pushes",
+            RequestKind::Pushes,
+            Rings::push_tolerance,
+        ),
         tolerance_row(
             "lose_queries",
             "Ingesters you may lose for queries",
-            "queries",
+            RequestKind::Queries,
             Rings::query_tolerance,
         ),
         PlanRow {

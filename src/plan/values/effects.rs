@@ -156,7 +156,7 @@ fn recorded_effect(change: &ConfigChange, old: &Side<'_>, new: &Side<'_>) -> Eff
     let Some((recorded_key, effect)) = recorded.max_by_key(|(_, effect)| *effect) else {
         return Effect::Unclear;
     };
-    let is_null = [&change.was, &change.is].into_iter().flatten().any(|value| value == "null");
+    let is_null = old.values.is_null(key) || new.values.is_null(key);
     let values = [old, new].map(|side| side.value(key));
     let spells_out_default = (change.was.is_none() || change.is.is_none())
         && !is_null

@@ -1,8 +1,10 @@
 //! `ringside decode`: analyzes logs and prints the incidents as text, Markdown or JSON.
 
+use std::cell::RefCell;
 use std::fs::File;
 use std::io::{Read, Seek as _, Write};
 use std::path::PathBuf;
+use std::rc::Rc;
 
 use clap::Args;
 use ringside::base::document::{Document, Style};
@@ -15,9 +17,7 @@ use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
-use ringside::doctor::logs::{
-    Incident, LineVerdicts, LogAnalyzer, LogReport, ObservedLine, Omissions, RelatedLines,
-};
+use ringside::doctor::logs::{Incident, LineVerdicts, LogReport, ObservedLine, Omissions, RelatedLines};
 use serde::Serialize;
 
 use super::blocks::{add_advice, add_row, add_scenario, add_title, row_prefix, verdict_style};
@@ -85,48 +85,44 @@ struct SummaryJson<'a> {
 
 impl DecodeCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
-        let mut spool = self.json.then(RecordSpool::new).transpose()?;
+        let spool = Rc::new(RefCell::new(self.json.then(RecordSpool::new).transpose()?));
+        let observed_spool = Rc::clone(&spool);
+        let mut inputs = ClusterInputs::with_line_observer(move |line| {
+            if let Some(spool) = &mut *observed_spool.borrow_mut() {
+                spool.push(line);
+            }
+        });
         let is_text_output = !self.json && !self.markdown;
-        let mut reports = Vec::new();
-        let mut outcome = CommandOutcome::Healthy;
-        let (mut has_log, mut inputs) = (false, ClusterInputs::default());
-        let (log_report, verdicts) = {
-            let mut analyzer = LogAnalyzer::with_observer(|observed| {
-                if let Some(spool) = &mut spool {
-                    spool.push(observed);
-                }
-            });
-            let standard_input = [PathBuf::from("-")];
-            let files = if self.files.is_empty() { &standard_input[..] } else { &self.files };
-            let mut unusable_inputs = Vec::new();
-            for path in files {
-                let name = input::display_name(path);
-                let opened = file::open(&name, input::open(path)?);
-                for file in opened.map_err(|error| InputError::unusable(name, error))? {
-                    match analyze_file(&mut analyzer, &mut inputs, file, is_text_output) {
-                        Ok(None) => has_log = true,
-                        Ok(Some((report, other_outcome))) => {
-                            reports.push(report);
-                            outcome = outcome.worst(other_outcome);
-                        }
-                        Err(error) => unusable_inputs.push(error),
+        let (mut reports, mut unusable_inputs) = (Vec::new(), Vec::new());
+        let (mut has_log, mut outcome) = (false, CommandOutcome::Healthy);
+        let standard_input = [PathBuf::from("-")];
+        let files = if self.files.is_empty() { &standard_input[..] } else { &self.files };
+        for path in files {
+            let name = input::display_name(path);
+            let opened = file::open(&name, input::open(path)?);
+            for file in opened.map_err(|error| InputError::unusable(name, error))? {
+                match add_file(&mut inputs, file, is_text_output) {
+                    Ok(None) => has_log = true,
+                    Ok(Some((report, other_outcome))) => {
+                        reports.push(report);
+                        outcome = outcome.worst(other_outcome);
                     }
+                    Err(error) => unusable_inputs.push(error),
                 }
             }
-            if !has_log && reports.is_empty() && !unusable_inputs.is_empty() {
-                return Err(unusable_inputs.swap_remove(0));
-            }
-            unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
-            analyzer.finish_with_verdicts()
-        };
+        }
+        if !has_log && reports.is_empty() && !unusable_inputs.is_empty() {
+            return Err(unusable_inputs.swap_remove(0));
+        }
+        unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
         if !has_log && !reports.is_empty() {
             return Ok((join_reports(reports), outcome));
         }
-        let log_report = inputs.explain(log_report);
+        let (log_report, verdicts) = inputs.decode();
         if log_report.verdict == Urgency::Act {
             outcome = CommandOutcome::Unhealthy;
         }
-        let text = match spool {
+        let text = match spool.take() {
             Some(spool) => {
                 spool.print(&log_report, &verdicts)?;
                 format_summary_line(&log_report).into()
@@ -138,10 +134,9 @@ impl DecodeCommand {
     }
 }
 
-/// Feeds a log file to the analyzer. If the file is a configuration or an endpoint response instead, and
+/// Adds a file to the inputs. If the file is a configuration or an endpoint response instead, and
 /// `allow_other_kinds` is set, returns the report that `ringside config` or `ringside check` would print.
-fn analyze_file(
-    analyzer: &mut LogAnalyzer<'_>,
+fn add_file(
     inputs: &mut ClusterInputs<'static>,
     mut file: OpenedFile<'_>,
     allow_other_kinds: bool,
@@ -159,6 +154,8 @@ fn analyze_file(
             let text = file.read_text().map_err(read_error)?;
             match other {
                 InputKind::Page if allow_other_kinds => {
+                    // It may show the platform. If it can't be used, its own report says why.
+                    let _ = inputs.add_page(&path, &text);
                     return super::report::report_for_page(&path, &text).map(Some);
                 }
                 InputKind::Config if allow_other_kinds => {
@@ -175,7 +172,7 @@ fn analyze_file(
             }
         }
     }
-    file.feed_to(analyzer).map_err(read_error).map(|()| None)
+    inputs.add_log(file).map_err(read_error).map(|()| None)
 }
 
 /// One record for each log line, kept in a temporary file until the verdicts are known, so that memory use

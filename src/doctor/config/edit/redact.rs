@@ -9,14 +9,9 @@ use crate::base::redact::redact;
 use crate::doctor::config::source::wrapper;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 
-/// Replaces every value that may be a secret with `x`. On `changed_lines` it uses `y` instead, so that a
+/// Replaces every value that may be a secret with `x`. For the keys of `changes` it uses `y` instead, so that a
 /// comparison with another redacted text still finds the change. `None` unless every YAML document in the
 /// text is a mapping.
-pub fn redact_config(text: &str, changed_lines: &BTreeSet<usize>) -> Option<String> {
-    redact_values(text, &|_, line| changed_lines.contains(&line))
-}
-
-/// Like `redact_config`, but uses `y` only for the keys of `changes`, and not for others on the same line.
 pub(crate) fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Option<String> {
     redact_values(text, &|path, line| {
         changes.iter().any(|change| change.line == Some(line) && path.contains(&change.key))
@@ -24,9 +19,9 @@ pub(crate) fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Opt
 }
 
 /// Whether the value at a dotted path and a line has changed.
-type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
+pub(crate) type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 
-fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
+pub(crate) fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
     replace_scalars(text, is_changed, &mut |scalar| match scalar {
         Scalar { is_template: true, .. } => Some("${x}"),
         Scalar { path, text, .. } if !text.contains('\n') && is_safe_to_show(path, text) => None,
@@ -165,7 +160,7 @@ mod tests {
     fn secrets_and_comments_are_removed_and_line_numbers_kept() {
         let text = "# ask bob, hunter1\n# helm.sh/chart: loki-6.55.0\nloki:\n  storage: {s3: {secretAccessKey: \"hunter2#\", region: eu}} # hunter3\n  \
                     config: |\n    password: hunter4\n    {{ .Values.x }}\nwrite:\n  replicas: 3\n  extraEnv: [{name: A, value: hunter5}]\n";
-        let redacted = redact_config(text, &BTreeSet::from([4])).unwrap();
+        let redacted = redact_values(text, &|_, line| line == 4).unwrap();
         assert!(!redacted.contains("hunter") && !redacted.contains("bob"), "{redacted}");
         assert!(redacted.contains("loki-6.55.0") && redacted.contains("secretAccessKey: y"), "{redacted}");
         let replicas_line_index = |text: &str| text.lines().position(|line| line == "  replicas: 3");

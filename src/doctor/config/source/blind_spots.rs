@@ -81,6 +81,11 @@ impl<'a> ChartValues<'a> {
         helm::get_scalar(self.0.values(), path)?.text()
     }
 
+    /// Whether `path` is set to null, which makes Helm drop the chart's default.
+    pub(crate) fn is_null(&self, path: &str) -> bool {
+        self.0.entry_at(path).is_some_and(|entry| self.0.tree.node(entry.value.node).is_null())
+    }
+
     /// Whether there is a value at `path` that Helm's `if` takes for true.
     pub(crate) fn is_truthy(&self, path: &str) -> bool {
         helm::get_scalar(self.0.values(), path).is_some_and(is_filled)

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use super::triggered_rules;
 use crate::doctor::config::rules::rule_names;
-use crate::doctor::config::{Severity, examine, redact_config};
+use crate::doctor::config::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
 const RULES_WITHOUT_FIX: [&str; 22] = [
@@ -202,7 +202,7 @@ fn findings_are_sorted_by_severity_and_have_lines() {
 #[test]
 fn redaction_preserves_the_line_count() {
     for (rule, text) in EXAMPLES {
-        let Some(redacted) = redact_config(text, &BTreeSet::new()) else { continue };
+        let Some(redacted) = redact_changed_config(text, &[]) else { continue };
         assert_eq!(redacted.lines().count(), text.lines().count(), "{rule}: {redacted}");
     }
 }

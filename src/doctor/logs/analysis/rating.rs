@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::LogAnalysis;
 use super::groups::{LineGroup, NO_PEER};
 use super::process::{LogProcess, ProcessRun, strip_random_suffix};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::{FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
@@ -20,8 +20,7 @@ pub(crate) struct GroupRating {
 }
 
 impl GroupRating {
-    /// The rating as the `Urgency` that is shown to the user.
-    pub(crate) fn urgency(self) -> Urgency {
+    pub(crate) fn verdict(self) -> Verdict {
         self.rating.into()
     }
 }

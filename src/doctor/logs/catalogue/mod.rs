@@ -20,7 +20,8 @@ use placeholders::{Placeholders, Tense};
 use serde::Deserialize;
 
 use crate::base::go::duration;
-use crate::doctor::finding::Urgency;
+use crate::base::logfmt::Level;
+use crate::doctor::finding::{Urgency, Verdict};
 
 /// The contents of the built-in `catalogue.json`.
 pub const CATALOGUE_JSON: &str = include_str!("catalogue.json");
@@ -183,7 +184,8 @@ pub struct CatalogueEntry {
     pub lacks: Vec<String>,
     /// The component of Loki that logs the message.
     pub from: String,
-    /// The log level, or where the message appears if it isn't logged.
+    /// The log level as Loki writes it, which a remark may follow; or where the message appears if it isn't
+    /// logged.
     pub level: String,
     /// What the message means, in a few words.
     pub title: String,
@@ -263,6 +265,12 @@ pub struct CatalogueEntry {
 }
 
 impl CatalogueEntry {
+    /// Whether Loki logs the message below the level warn.
+    pub(super) fn is_informational(&self) -> bool {
+        let level = self.level.split([' ', ',']).next();
+        [Level::Debug, Level::Info].iter().any(|quiet| Some(quiet.name()) == level)
+    }
+
     /// Returns the texts with placeholders, and leaves their general wording in the entry.
     fn take_texts(&mut self, past: Option<String>) -> EntryTexts {
         let [title, check, fix] = [&mut self.title, &mut self.check, &mut self.fix].map(|text| {
@@ -307,9 +315,15 @@ pub enum Rating {
 
 impl From<Rating> for Urgency {
     fn from(rating: Rating) -> Self {
+        Verdict::from(rating).into()
+    }
+}
+
+impl From<Rating> for Verdict {
+    fn from(rating: Rating) -> Self {
         match rating {
             Rating::Harmless => Self::Harmless,
-            Rating::Look => Self::Look,
+            Rating::Look => Self::CantTell,
             Rating::Wait => Self::Wait,
             // A consequence whose cause isn't in the logs needs action itself.
             Rating::Act | Rating::Secondary => Self::Act,

@@ -5,7 +5,7 @@ use super::invalid_config::rejected_config_cause;
 use super::kind::CauseCase;
 use super::stores::DEFAULT_CONSUL_ADDR;
 use super::template::{Cause, CauseTemplate, subject_name, time_phrase};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
@@ -87,7 +87,7 @@ fn exit_cause(
             title.push_str(&format!(", {crash_count} times in these logs"));
         }
     } else if has_recovered {
-        cause.incident.verdict = Urgency::Look;
+        cause.set_verdict(Verdict::CantTell);
         for title in [&mut cause.incident.title, &mut cause.short_title] {
             title.insert_str(0, EARLIER_PREFIX);
         }

@@ -3,7 +3,7 @@
 use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::format_short_list;
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::host_of;
@@ -41,7 +41,7 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
         if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
     let mut cause = Cause::new(CauseCase::Swarm, &[("follows", &consequence)]);
     if has_unreachable_hosts {
-        cause.incident.verdict = Urgency::Act;
+        cause.set_verdict(Verdict::Act);
     }
     cause
 }
@@ -89,7 +89,7 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ([], []) => Cause::new(CauseCase::Alloy, &[]),
     };
     if is_persistent && !(known_peers.is_empty() && unknown_peers.is_empty()) {
-        cause.incident.verdict = Urgency::Act;
+        cause.set_verdict(Verdict::Act);
     }
     Some(cause.with_times(first_time, last_time).with_evidence(analysis, None))
 }

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use super::kind::CauseCase;
 use super::template::{Cause, subject_name, time_phrase};
 use super::user_impact::UserImpact;
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
@@ -82,7 +82,7 @@ fn detect_stall(
     ];
     let mut cause = Cause::new(if is_repeated { CauseCase::StalledOften } else { CauseCase::Stalled }, args);
     if impact.is_ongoing() {
-        cause.incident.verdict = Urgency::Act;
+        cause.set_verdict(Verdict::Act);
     }
     Some(cause.with_pods([name]).with_times(first, last).with_evidence(analysis, Some(index)))
 }

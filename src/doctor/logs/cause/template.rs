@@ -9,7 +9,7 @@ use super::error_meanings::ErrorAdvice;
 use super::kind::{CauseCase, CauseKind};
 use crate::base::text::{capitalize, fill_template};
 use crate::doctor::finding::templates::{TemplateArgs, lookup_arg, parse_table};
-use crate::doctor::finding::{Urgency, scenarios};
+use crate::doctor::finding::{Urgency, Verdict, scenarios};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
@@ -126,6 +126,11 @@ impl Cause {
             (self.incident.check, self.incident.fix) = (check, fix);
         }
         self
+    }
+
+    /// Overrides the template's verdict.
+    pub(super) fn set_verdict(&mut self, verdict: Verdict) {
+        self.incident.verdict = verdict.into();
     }
 
     /// Records an error that the title quotes verbatim.

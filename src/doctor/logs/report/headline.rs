@@ -3,7 +3,7 @@
 use super::ranking::find_reason;
 use super::wording::{EARLIER_PREFIX, format_repeat_count, list_names};
 use crate::base::text::{join_sentences, plural_without_separators};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
 use crate::doctor::logs::cause::{CauseKind, FailurePeriod, describe_periods};
@@ -39,7 +39,7 @@ impl LogHeadline {
         match top {
             _ if tense == Tense::Present => present,
             // The log itself shows that this cause is over, so it's in the past tense already.
-            Some(top) if top.told && top.verdict == Urgency::Look => present,
+            Some(top) if top.told && top.verdict() == Verdict::CantTell => present,
             Some(top) => in_past_tense(report, top, present),
             None => Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() },
         }
@@ -98,14 +98,14 @@ pub(super) fn write_headline(report: &mut LogReport, short_title: &str, has_log_
 /// Returns the incident that the headline is about. An unknown error matters more than a harmless incident.
 fn top_incident(report: &LogReport) -> Option<&Incident> {
     let has_unknown_errors = report.unknown.iter().any(is_error);
-    report.incidents.first().filter(|first| first.verdict > Urgency::Harmless || !has_unknown_errors)
+    report.incidents.first().filter(|first| first.verdict().needs_attention() || !has_unknown_errors)
 }
 
 fn incident_headline(report: &LogReport, top: &Incident, short_title: &str) -> LogHeadline {
     let (summary, note) = sentences(report, top);
     let (title, quote) =
         if is_long(&top.quote) { (short_title, top.quote.as_str()) } else { (top.title.as_str(), "") };
-    if !top.told && report.verdict == Urgency::NothingFound {
+    if !top.told && report.has_no_problem() {
         return LogHeadline { summary, note, ..LogHeadline::default() };
     }
     LogHeadline {
@@ -120,12 +120,12 @@ fn incident_headline(report: &LogReport, top: &Incident, short_title: &str) -> L
 fn sentences(report: &LogReport, top: &Incident) -> (String, String) {
     let origin = if top.told { String::new() } else { origin(top, top.names_pod) };
     let statement = format!("{}{origin}{}.", top.title, clause(&top.consequence));
-    match report.verdict {
-        Urgency::NothingFound if top.routine => {
-            ("No known problems. Ringside recognised only routine lines.".to_owned(), String::new())
-        }
-        Urgency::NothingFound if !top.told => ("No lasting problem.".to_owned(), statement),
-        _ => (statement, also_note(report)),
+    if report.has_no_problem() && top.routine {
+        ("No known problems. Ringside recognised only routine lines.".to_owned(), String::new())
+    } else if report.has_no_problem() && !top.told {
+        ("No lasting problem.".to_owned(), statement)
+    } else {
+        (statement, also_note(report))
     }
 }
 
@@ -139,7 +139,7 @@ fn also_note(report: &LogReport) -> String {
         [title, rest @ ..] => format!("Also: {title}; and {} more.", rest.len()),
     };
     let errors: Vec<_> = report.unknown.iter().filter(|line| is_error(line)).collect();
-    match describe_unknown(&errors, "error").filter(|_| report.verdict != Urgency::Act) {
+    match describe_unknown(&errors, "error").filter(|_| report.verdict() != Verdict::Act) {
         Some(unknown) => join_sentences([&*note, &unknown.summary]),
         None => note,
     }
@@ -166,13 +166,15 @@ fn is_error(line: &UnknownLine) -> bool {
 }
 
 fn explain_incident(report: &LogReport, top: &Incident) -> String {
-    match report.verdict {
-        Urgency::Wait => {
+    match report.verdict() {
+        _ if report.has_no_problem() => {
+            format!("{NO_PROOF_NOTE}{}", unknown_lines_note(report.totals.unknown))
+        }
+        Verdict::Wait => {
             format!("{} Wait until {}.", top.why, top.until.as_deref().unwrap_or("these lines stop"))
         }
         // The advice is left out, because it is always shown separately.
-        Urgency::Look | Urgency::Act => top.why.clone(),
-        _ => format!("{NO_PROOF_NOTE}{}", unknown_lines_note(report.totals.unknown)),
+        _ => top.why.clone(),
     }
 }
 

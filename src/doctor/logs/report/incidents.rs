@@ -1,13 +1,15 @@
 //! Turns rated groups of log lines into incidents, most urgent first, with consequences listed under their
 //! causes.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::ranking::{self, Ranking, RatedIncident};
 use super::{commands, failures, headline, wording};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge_processes;
+use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::analysis::rating::{GroupRating, rate_group};
 use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
@@ -35,7 +37,23 @@ const MAX_CAUSE_CHAIN: usize = 16;
 /// A report, and the verdict on each group as (group ID, catalogue entry, verdict).
 pub(crate) struct LogSummary {
     pub(crate) report: commands::DraftReport,
-    pub(crate) verdicts: Vec<(u32, u32, Urgency)>,
+    pub(crate) verdicts: Vec<(u32, u32, Verdict)>,
+}
+
+/// The process that a line is about.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Peer {
+    /// The same as `logged_name` if the pod isn't known.
+    pod: String,
+    logged_name: String,
+}
+
+impl Peer {
+    /// Two ports of one host count as the same peer.
+    fn is_same_as(&self, other: &Self) -> bool {
+        let other_hosts = [host_of(&other.pod), host_of(&other.logged_name)];
+        other_hosts.contains(&host_of(&self.pod)) || other_hosts.contains(&host_of(&self.logged_name))
+    }
 }
 
 /// An incident that is still being assembled.
@@ -45,7 +63,7 @@ struct IncidentDraft {
     rating: Rating,
     pods: BTreeSet<String>,
     /// The number of lines, by the peer that they are about.
-    peers: BTreeMap<String, u64>,
+    peers: BTreeMap<Peer, u64>,
     /// The number of nested errors, by catalogue entry.
     nested_errors: BTreeMap<u32, u64>,
     /// The number of lines that this incident caused, by catalogue entry.
@@ -72,7 +90,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
         let cause_index = draft_index
             .and_then(|draft_index| drafts[draft_index].cause_index)
             .filter(|_| group_rating.rating == Rating::Secondary);
-        cause_index.map_or(group_rating.urgency(), |cause_index| drafts[cause_index].incident.verdict)
+        cause_index.map_or(group_rating.verdict(), |cause_index| drafts[cause_index].incident.verdict())
     });
     let verdicts: Vec<_> = verdicts.into_iter().collect();
     let consequences: Vec<_> = drafts
@@ -96,10 +114,10 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     }
     incidents.iter_mut().for_each(|incident| commands::name_pod(&analysis, incident));
     let environment = commands::final_environment(&analysis);
-    let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Urgency, _)| {
+    let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Verdict, _)| {
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let verdict =
-            symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.min(*cause_verdict));
+            symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
         (group.id, group.key.entry, verdict)
     });
     let verdicts = verdicts.collect();
@@ -110,18 +128,13 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     (totals.left_out.older, totals.left_out.until) = analysis.groups.evicted_lines;
     totals.pods = analysis.processes_by_pod.into_keys().collect();
     let (unknown, unknown_others) = analysis.unknown_lines.finish();
-    let verdict = match incidents.iter().map(|incident| incident.verdict).max() {
-        // A log with only harmless lines doesn't prove that the cluster is healthy.
-        Some(Urgency::Harmless) => Urgency::NothingFound,
-        worst => worst.unwrap_or_default(),
-    };
-    // An unknown error isn't necessarily harmless, so it raises the verdict to at least `Look`.
-    let has_errors = unknown.iter().any(|line| line.level == "error");
-    let verdict = if has_errors { verdict.max(Urgency::Look) } else { verdict };
+    // An unknown error isn't necessarily harmless, so it needs a check.
+    let unknown_errors = unknown.iter().any(|line| line.level == "error").then_some(Verdict::CantTell);
+    let worst = incidents.iter().map(Incident::verdict).chain(unknown_errors).min();
     let avoid =
-        incidents.first().filter(|_| verdict == Urgency::Act).and_then(|incident| incident.avoid.clone());
+        incidents.first().filter(|_| worst == Some(Verdict::Act)).and_then(|incident| incident.avoid.clone());
     let mut report = LogReport {
-        verdict,
+        verdict: Urgency::of_log(worst),
         avoid,
         incidents,
         timeline,
@@ -150,7 +163,7 @@ fn build_drafts(
         }
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
-        let key = (entry, group_rating.urgency(), group_rating.rating == Rating::Secondary, pod);
+        let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
             drafts.push(IncidentDraft::new(analysis, entry, *group_rating));
             drafts.len() - 1
@@ -160,9 +173,8 @@ fn build_drafts(
         draft.pods.insert(pod.to_owned());
         let peer = analysis.groups.peer_name(group.key.peer);
         if !peer.is_empty() {
-            let pod = analysis.pod_of_peer(peer);
-            let name = if pod == peer { pod } else { format!("{pod} ({peer})") };
-            *draft.peers.entry(name).or_default() += group.count;
+            let peer = Peer { pod: analysis.pod_of_peer(peer), logged_name: peer.to_owned() };
+            *draft.peers.entry(peer).or_default() += group.count;
         }
         for (entry, count) in &group.inner_entries {
             *draft.nested_errors.entry(*entry).or_default() += count;
@@ -176,18 +188,17 @@ fn build_drafts(
 impl IncidentDraft {
     fn new(analysis: &LogAnalysis<'_>, entry: usize, group_rating: GroupRating) -> Self {
         let definition = &analysis.catalogue.entries[entry];
-        let verdict = group_rating.urgency();
-        let is_info = definition.level.starts_with("info") || definition.level.starts_with("debug");
-        let has_wait_condition = verdict == Urgency::Wait && !definition.until.is_empty();
+        let verdict = group_rating.verdict();
+        let has_wait_condition = verdict == Verdict::Wait && !definition.until.is_empty();
         let incident = Incident {
             id: definition.id.clone(),
-            verdict,
+            verdict: verdict.into(),
             title: definition.title.clone(),
             check: analysis.catalogue.texts(entry).check.clone(),
             asks_rings: definition.asks_rings,
             fix: analysis.catalogue.texts(entry).fix.clone(),
             avoid: definition.avoid.clone(),
-            routine: verdict == Urgency::Harmless && is_info,
+            routine: verdict == Verdict::Harmless && definition.is_informational(),
             links: definition.links.clone(),
             scenario: definition.scenario.clone(),
             versions: definition.versions.clone(),
@@ -245,16 +256,15 @@ impl IncidentDraft {
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
-        let urgent_enough =
-            cause.incident.verdict >= self.incident.verdict || self.rating == Rating::Secondary;
+        let urgent_enough = !self.incident.verdict().is_more_urgent_than(cause.incident.verdict())
+            || self.rating == Rating::Secondary;
         let is_near_in_time = match (self.incident.first, cause.incident.first, cause.incident.last) {
             (Some(start), Some(first), Some(last)) => {
                 start >= first.plus_secs(-BEFORE_CAUSE_SECS) && start <= last.plus_secs(AFTER_CAUSE_SECS)
             }
             _ => true,
         };
-        let same_peer =
-            self.peers.keys().any(|peer| cause.peers.keys().any(|other| wording::is_same_peer(peer, other)));
+        let same_peer = self.peers.keys().any(|peer| cause.peers.keys().any(|other| peer.is_same_as(other)));
         let is_related = if self.peers.is_empty() || cause.peers.is_empty() {
             self.pods.intersection(&cause.pods).next().is_some()
         } else {
@@ -281,7 +291,7 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
             let causes =
                 candidates.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
             // If there are several possible causes, the most urgent one wins.
-            causes.max_by_key(|other| drafts[*other].incident.verdict)
+            causes.max_by_key(|other| Reverse(drafts[*other].incident.verdict()))
         })
     };
     let causes: Vec<_> =
@@ -303,7 +313,7 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
 fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraft> {
     let (mut merged, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::<_, usize>::new());
     for draft in drafts {
-        let key = (draft.entry, draft.incident.verdict, draft.rating == Rating::Secondary);
+        let key = (draft.entry, draft.incident.verdict(), draft.rating == Rating::Secondary);
         match index_by_key.get(&key) {
             Some(index) => IncidentDraft::absorb(&mut merged[*index], draft),
             None => {
@@ -330,7 +340,11 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
     let mut incident = draft.incident;
     let (pods, mut peers) = (
         draft.pods,
-        draft.peers.into_iter().map(|(name, count)| PeerCount { name, count }).collect::<Vec<_>>(),
+        draft
+            .peers
+            .into_iter()
+            .map(|(peer, count)| PeerCount::new(&peer.pod, &peer.logged_name, count))
+            .collect::<Vec<_>>(),
     );
     peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
     incident.pods = pods.into_iter().collect();
@@ -362,7 +376,7 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
             }
         }
     }
-    if incident.until.is_none() && incident.verdict == Urgency::Wait {
+    if incident.until.is_none() && incident.verdict() == Verdict::Wait {
         incident.until =
             Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
     }

@@ -4,7 +4,6 @@
 use std::fmt::Write as _;
 
 use crate::base::markdown::{escape, inline_code};
-use crate::doctor::finding::Urgency;
 use crate::doctor::logs::model::{Incident, LogReport, RelatedLines};
 
 /// The maximum number of timeline events that are rendered. The latest ones are kept.
@@ -75,7 +74,7 @@ fn write_incident(out: &mut String, incident: &Incident) {
         let _ = writeln!(out, "- **Wait until:** {}", escape(until));
     }
     for (label, text) in [("Check", &incident.check), ("Do", &incident.advice())] {
-        if incident.verdict > Urgency::Harmless && !text.is_empty() {
+        if incident.verdict().needs_attention() && !text.is_empty() {
             let _ = writeln!(out, "- **{label}:** {}", escape(text));
         }
     }
@@ -88,7 +87,7 @@ fn write_incident(out: &mut String, incident: &Incident) {
             );
         }
     }
-    if !incident.links.is_empty() && incident.verdict > Urgency::Harmless {
+    if !incident.links.is_empty() && incident.verdict().needs_attention() {
         let _ = writeln!(out, "- **Threads:** {}", incident.links.join(" "));
     }
     for evidence in &incident.evidence {

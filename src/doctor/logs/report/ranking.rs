@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::quote::{is_about_limit, shorten, with_tenant};
 use super::rejections;
 use crate::base::text::{capitalize, fill_template, format_short_list};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
 use crate::doctor::logs::analysis::{LogAnalysis, addresses};
 use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
@@ -63,7 +63,7 @@ pub(crate) struct Ranking {
     /// The title of the first incident, without its quote.
     pub(crate) short_title: String,
     /// The verdict of the cause, for each catalogue entry that is a symptom.
-    pub(crate) symptom_verdicts: BTreeMap<usize, Urgency>,
+    pub(crate) symptom_verdicts: BTreeMap<usize, Verdict>,
 }
 
 pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedIncident>) -> Ranking {
@@ -73,7 +73,7 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedInciden
         recognised.iter().any(|item| {
             let is_symptom = item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
             let same_pod = item.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
-            let outweighs = item.incident.verdict == Urgency::Act && item.weight >= cause.template.weight;
+            let outweighs = item.incident.verdict() == Verdict::Act && item.weight >= cause.template.weight;
             outweighs && !is_symptom && (same_pod || item.incident.pods == analysis.totals.files)
         })
     };
@@ -95,7 +95,7 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedInciden
     let sort_key = |item: &RankedIncident| {
         let incident = &item.incident;
         let urgency =
-            (Reverse(incident.verdict), incident.routine, item.weight < MIN_CAUSE_WEIGHT, is_symptom(item));
+            (incident.verdict(), incident.routine, item.weight < MIN_CAUSE_WEIGHT, is_symptom(item));
         (urgency, Reverse(item.weight), incident.first.is_none(), incident.first, item.entry)
     };
     let mut causes: Vec<_> = causes.into_iter().collect();
@@ -109,7 +109,7 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedInciden
         let cause = top_level.iter_mut().find(|cause| explains(cause, &item, is_symptom(&item)));
         match cause {
             Some(cause) => {
-                symptom_verdicts.extend(item.entry.map(|entry| (entry, cause.incident.verdict)));
+                symptom_verdicts.extend(item.entry.map(|entry| (entry, cause.incident.verdict())));
                 absorb_symptom(&mut cause.incident, item.incident);
             }
             None => top_level.push(item),
@@ -197,7 +197,7 @@ fn add_details(
         runs.find_map(|run| Some(run.facts.exit_errors.first()?.text.clone()))
     };
     let is_about_peer = entry.peer.first().is_some_and(|name| name != "from");
-    if entry.by_error && incident.verdict > Urgency::Harmless {
+    if entry.by_error && incident.verdict().needs_attention() {
         return explain_by_error(analysis, incident, rule);
     }
     let mut title_is_sentence = false;
@@ -212,7 +212,7 @@ fn add_details(
     };
     let detail = match entry.mark {
         _ if peer_detail.is_some() => peer_detail,
-        _ if !entry.quote.is_empty() && incident.verdict > Urgency::Harmless => {
+        _ if !entry.quote.is_empty() && incident.verdict().needs_attention() => {
             quoted_detail(analysis, incident, entry)
         }
         _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
@@ -220,7 +220,7 @@ fn add_details(
             let error = error.to_lowercase();
             !entry.patterns.iter().any(|pattern| pattern.to_lowercase().contains(&error))
         }),
-        _ if is_about_peer && incident.verdict > Urgency::Harmless && !incident.peers.is_empty() => {
+        _ if is_about_peer && incident.verdict().needs_attention() && !incident.peers.is_empty() => {
             let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.as_str()).collect();
             let names = format_short_list(&names, 2);
             // A bare partition ID could be mistaken for a count.
@@ -299,7 +299,7 @@ pub(super) fn find_reason<'c>(
     incident: &Incident,
 ) -> Option<(usize, &'c CatalogueEntry)> {
     let entry = |id: &str| catalogue.index_of(id).map(|index| (index, &catalogue.entries[index]));
-    let (_, own) = entry(&incident.id).filter(|_| incident.verdict == Urgency::Act)?;
+    let (_, own) = entry(&incident.id).filter(|_| incident.verdict() == Verdict::Act)?;
     let related = incident.reasons.iter().chain(&incident.symptoms).filter_map(|related| entry(&related.id));
     // A reason is itself only explained by a weightier one. The lighter ones are its consequences.
     let reasons = related.filter(|(_, other)| {
@@ -408,7 +408,7 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
 /// Whether `item` is a consequence of `cause`.
 fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> bool {
     let (cause_incident, candidate) = (&cause.incident, &item.incident);
-    if candidate.verdict <= Urgency::Harmless {
+    if !candidate.verdict().needs_attention() {
         return false;
     }
     let is_timing_plausible = cause_incident
@@ -417,7 +417,7 @@ fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> 
         .is_none_or(|(first, last)| last >= first.plus_secs(-CAUSE_LAG_SECS));
     if cause_incident.told {
         let is_transient = |template: &cause::CauseTemplate| {
-            candidate.verdict < Urgency::Act && template.is_transient(&candidate.id)
+            candidate.verdict() != Verdict::Act && template.is_transient(&candidate.id)
         };
         let is_listed =
             cause.template.is_some_and(|template| template.explains(&candidate.id) || is_transient(template));
@@ -429,7 +429,7 @@ fn explains(cause: &RankedIncident, item: &RankedIncident, is_symptom: bool) -> 
         return is_timing_plausible && is_symptom || is_listed;
     }
     // A known message explains the symptoms of the same pods.
-    let is_cause = cause_incident.verdict == Urgency::Act
+    let is_cause = cause_incident.verdict() == Verdict::Act
         && cause.weight >= MIN_CAUSE_WEIGHT
         && cause.entry != item.entry;
     let same_pods = candidate.pods.iter().all(|pod| cause_incident.pods.contains(pod));

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use crate::base::go::duration;
 use crate::base::text::format_short_list;
-use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::model::{Incident, PeerCount};
 use crate::doctor::logs::timestamp::LogTime;
 
@@ -35,18 +34,6 @@ pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> S
         format_repeat_count(incident.count),
         format_time_range(incident.first, incident.last)
     )
-}
-
-/// Whether two names mean the same peer: `loki-3 (10.0.0.3:9095)` and `loki-3`, or two ports of one host.
-pub(crate) fn is_same_peer(a: &str, b: &str) -> bool {
-    let name_parts = |name: &str| -> Vec<String> {
-        name.split([' ', '(', ')'])
-            .filter(|part| !part.is_empty())
-            .map(|part| host_of(part).to_owned())
-            .collect()
-    };
-    let b_parts = name_parts(b);
-    name_parts(a).iter().any(|part| b_parts.contains(part))
 }
 
 fn format_time_range(first: Option<LogTime>, last: Option<LogTime>) -> String {

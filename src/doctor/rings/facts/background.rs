@@ -10,6 +10,9 @@ use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 
+/// The command that printed a paste is looked for in this many lines at its top.
+const MAX_PROMPT_LINES: usize = 5;
+
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Background {
     pub(crate) census: PodCensus,
@@ -27,12 +30,19 @@ pub(crate) struct PodCensus {
     listed: BTreeMap<String, ListedPod>,
     /// The pods that the loop over all pods queried.
     queried: BTreeSet<String>,
+    /// Where the pods run, according to pasted commands and to logs.
+    environment: Environment,
 }
 
 impl PodCensus {
     /// Adds the pods in a paste of responses and pod lists.
     pub(crate) fn add(&mut self, text: &str) {
         let text = redact(text);
+        let first_lines = text.trim_start().lines().take(MAX_PROMPT_LINES);
+        let mut prompts = first_lines.take_while(|line| !line.starts_with('{'));
+        if let Some(prompt) = prompts.find_map(Environment::from_prompt) {
+            self.add_environment(&prompt);
+        }
         for response in response::split_responses(&neutralize_commands(&text)) {
             // `kubectl get pods -o name` puts this prefix before each name.
             let queried = SavedResponse::parse(response).name.and_then(|name| name.strip_prefix("pod/"));
@@ -49,6 +59,15 @@ impl PodCensus {
     /// Adds pods that are asked without the user having to paste anything.
     pub(crate) fn add_queried(&mut self, names: impl Iterator<Item = String>) {
         self.queried.extend(names);
+    }
+
+    /// Adds what one input shows about the platform. Its pod needn't be the one that a step is about.
+    pub(crate) fn add_environment(&mut self, environment: &Environment) {
+        self.environment = Environment { pod: None, ..std::mem::take(&mut self.environment).or(environment) };
+    }
+
+    pub(crate) const fn environment(&self) -> &Environment {
+        &self.environment
     }
 
     pub(crate) fn listed(&self) -> impl Iterator<Item = &ListedPod> {

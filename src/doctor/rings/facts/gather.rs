@@ -9,6 +9,7 @@ use crate::base::redact::redact;
 use crate::base::time::WallTime;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::host_of;
+use crate::cluster::access::request_error::{KUBECTL_NO_SUCH_PATH, KUBECTL_TIMEOUT_PREFIX, RequestError};
 use crate::cluster::endpoints::memberlist::MemberlistPage;
 use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use crate::cluster::endpoints::{ready, response};
@@ -16,7 +17,7 @@ use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::platform::neutralize_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording::{self, RecordingError};
-use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for, may_be_down};
+use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 use crate::doctor::rings::heartbeats::history;
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
@@ -99,15 +100,8 @@ fn add_listed_pods(processes: &mut Vec<ProcessEvidence>, pods: Vec<ProcessEviden
     }
 }
 
-/// What kubectl prints in place of a pod's own 404. Any other 404 may come from a proxy, or be for another path.
-const KUBECTL_NO_SUCH_PATH: &str = "the server could not find the requested resource";
-
 /// The Kubernetes status for a pod that doesn't exist.
 const NOT_FOUND: &str = "NotFound";
-
-/// The start of kubectl's error for a timeout. kubectl had just listed the pod, so the timeout is attributed
-/// to the pod and not to the API server.
-const KUBECTL_TIMEOUT_PREFIX: &str = "Unable to connect to the server: ";
 
 /// Interprets a Kubernetes error as the process's result, if the error explains why there is no response.
 fn parse_kubectl_error(name: &str, error: &str) -> Option<Result<ProcessPages, String>> {
@@ -116,7 +110,7 @@ fn parse_kubectl_error(name: &str, error: &str) -> Option<Result<ProcessPages, S
     }
     // Only ingesters are expected to serve a ring.
     if error.ends_with(KUBECTL_NO_SUCH_PATH) && role::may_be_ingester(name) {
-        return Some(Err(format!("404 {KUBECTL_NO_SUCH_PATH}")));
+        return Some(Err(KUBECTL_NO_SUCH_PATH.to_owned()));
     }
     // The pod has no address yet.
     if error.ends_with("address not allowed") {
@@ -149,7 +143,7 @@ fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
             if saved_response.name.is_some_and(role::runs_loki)
                 && saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
         {
-            Err("timed out".to_owned())
+            Err(saved_response.body.lines().next().unwrap_or_default().to_owned())
         }
         (Err(_), None) if ready::names_blocking_instance(saved_response.body) => return None,
         (Err(_), Some(line)) if let Some(reason) = line.strip_prefix(NO_RESPONSE_PREFIX) => {
@@ -353,15 +347,19 @@ impl ProcessEvidence {
         self.pod().is_some()
     }
 
+    pub(crate) fn request_error(&self) -> Option<RequestError> {
+        self.answer.as_ref().err().map(|message| RequestError::classify(message))
+    }
+
     /// Whether Kubernetes reports the pod as down, or the request failed in a way that suggests that the
     /// process is down.
     pub(crate) fn is_unresponsive(&self) -> bool {
-        self.is_reported_down() || self.answer.as_ref().is_err_and(|reason| may_be_down(reason))
+        self.is_reported_down() || self.request_error().is_some_and(RequestError::may_be_down)
     }
 
     /// Whether the process responded, but has no `/ring`, like an ingester before Loki 3.3.
     pub(crate) fn lacks_ring_endpoint(&self) -> bool {
-        self.answer.as_ref().is_err_and(|error| error.ends_with(KUBECTL_NO_SUCH_PATH))
+        self.request_error() == Some(RequestError::NoSuchPath)
     }
 
     /// Whether the request returned nothing about this process: an empty error, or "pod not found".

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::recent_logs::{AddressSighting, RecentLogFailures};
 use super::view::{ProcessView, instance_id_of};
+use crate::cluster::access::request_error::RequestError;
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
 use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
@@ -16,7 +17,7 @@ use crate::dskit::ring::InstanceState;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum DownEvidence {
     /// The instance's process was queried and didn't respond.
-    Unresponsive(ConnectionFailure),
+    Unresponsive(RequestError),
     /// A log shows that connections to the instance fail, and it has shown no sign of life since. The flag is
     /// true if they are refused, and false if they time out.
     ConnectionsFail(bool),
@@ -33,32 +34,6 @@ pub(crate) enum DownEvidence {
     LateHeartbeat(Duration),
     /// The ring marks the instance as UNHEALTHY. Holds the age of the last heartbeat.
     Unhealthy(Duration),
-}
-
-/// How a request to a process failed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ConnectionFailure {
-    /// The machine is up, but nothing listens on the port.
-    Refused,
-    /// Nothing came back: the process is hung, or its machine or the network is down.
-    TimedOut,
-    /// The error doesn't say whether the connection was refused or timed out. Browsers hide the difference.
-    Unknown,
-}
-
-impl ConnectionFailure {
-    /// Classifies an error message from a client, a proxy or Kubernetes.
-    fn from_error(error: &str) -> Self {
-        let error = error.to_lowercase();
-        let contains_any = |needles: &[&str]| needles.iter().any(|needle| error.contains(needle));
-        if contains_any(&["refused"]) {
-            Self::Refused
-        } else if contains_any(&["504", "timeout", "timed out", "deadline"]) {
-            Self::TimedOut
-        } else {
-            Self::Unknown
-        }
-    }
 }
 
 /// Everything that endpoint responses and logs show about one ingester.
@@ -166,7 +141,7 @@ impl InstanceEvidence {
         self.down_evidence.iter().any(|evidence| matches!(evidence, DownEvidence::Unhealthy(_)))
     }
 
-    pub(crate) fn connection_failure(&self) -> Option<ConnectionFailure> {
+    pub(crate) fn connection_failure(&self) -> Option<RequestError> {
         self.down_evidence.iter().find_map(|evidence| match evidence {
             DownEvidence::Unresponsive(failure) => Some(*failure),
             _ => None,
@@ -226,10 +201,7 @@ pub(crate) fn collect_instance_evidence(
             Ok(ProcessPages { pod: Some(pod), .. }) => {
                 instance.down_pod = Some(pod.clone()).filter(|pod| pod.is_down.is_some());
                 instance.down_evidence.extend(
-                    instance
-                        .down_pod
-                        .is_some()
-                        .then_some(DownEvidence::Unresponsive(ConnectionFailure::Refused)),
+                    instance.down_pod.is_some().then_some(DownEvidence::Unresponsive(RequestError::Refused)),
                 );
             }
             Ok(_) if process.readiness == Some(Readiness::Stopping) => {
@@ -239,13 +211,15 @@ pub(crate) fn collect_instance_evidence(
                 instance.down_evidence.push(DownEvidence::Starting)
             }
             Ok(_) => instance.is_responding = true,
-            Err(_) if process.lacks_ring_endpoint() && *instance.id == *process.name => {
-                instance.is_responding = true
-            }
-            Err(error) if process.is_unresponsive() => {
-                instance.down_evidence.push(DownEvidence::Unresponsive(ConnectionFailure::from_error(error)))
-            }
-            Err(_) => {}
+            Err(_) => match process.request_error() {
+                Some(RequestError::NoSuchPath) if *instance.id == *process.name => {
+                    instance.is_responding = true
+                }
+                Some(error) if error.may_be_down() => {
+                    instance.down_evidence.push(DownEvidence::Unresponsive(error))
+                }
+                _ => {}
+            },
         }
     }
     let false_alarm_cutoff_by_view = false_alarm_cutoffs(views, &by_id, assumptions);

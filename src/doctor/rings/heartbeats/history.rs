@@ -11,7 +11,7 @@ use crate::cluster::command::Action;
 use crate::cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
 use crate::doctor::rings::membership::duplicates::duplicate_id_finding;
 use crate::doctor::rings::wording::{fetch_all_rings_step, format_names};
-use crate::doctor::rings::{Diagnostic, Finding, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
 /// Clocks that differ by no more than this count as equal. It allows for the request's round trip.
@@ -61,7 +61,7 @@ pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame
     findings.extend(
         TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)),
     );
-    findings.into_iter().map(Finding::from).collect()
+    findings
 }
 
 /// The changes during the `window` that ends at `frame`.
@@ -93,7 +93,7 @@ pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> 
 }
 
 /// Reports an entry whose address alternates. A pod that has moved doesn't return to its old address.
-fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Diagnostic> {
+fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let mut previous_addrs_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
         if let ChangeKind::Address { from, to } = &change.what {
@@ -109,7 +109,7 @@ fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Opti
 
 /// Reports a response whose timestamp never changes. Only a cache can make a process's clock appear to stand
 /// still.
-fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Diagnostic> {
+fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let server_time = frame.server_now?;
     let earlier_frames = history.frames().rev().skip_while(|other| other.at > frame.at);
     let fetch_times: Vec<_> = earlier_frames
@@ -118,7 +118,7 @@ fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame)
         .collect();
     let elapsed = frame.at.since(*fetch_times.last()?)?;
     (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10)).then(|| {
-        Diagnostic::new(
+        Finding::new(
             FindingKind::FrozenResponse,
             Verdict::CantTell,
             format!(
@@ -134,7 +134,7 @@ fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame)
 
 /// Reports a clock that differs from this machine's. That alone is harmless, because a process reads the ring
 /// with its own clock. The `clock` module compares the clocks of the processes with each other.
-fn check_local_clock_skew(name: &str, frame: &RingFrame) -> Option<Diagnostic> {
+fn check_local_clock_skew(name: &str, frame: &RingFrame) -> Option<Finding> {
     let nanos = frame.server_now?.unix_nanos() - frame.at.unix_nanos();
     let seconds = i64::try_from(nanos / 1_000_000_000).ok()?;
     if seconds.unsigned_abs() <= CLOCK_TOLERANCE_SECS {
@@ -142,7 +142,7 @@ fn check_local_clock_skew(name: &str, frame: &RingFrame) -> Option<Diagnostic> {
     }
     let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
     let direction = if seconds > 0 { "ahead of" } else { "behind" };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::LocalClockSkew,
         Verdict::Healthy,
         format!("The clock of {name} is {offset_text} {direction} this machine’s."),
@@ -157,7 +157,7 @@ fn check_stuck_state(
     history: &SourceHistory,
     frame: &RingFrame,
     (state, kind, max_secs, explanation): (InstanceState, FindingKind, u64, &'static str),
-) -> Option<Diagnostic> {
+) -> Option<Finding> {
     let shown_state = DisplayedState::Stated(state);
     let stuck =
         frame.roster.entries().iter().enumerate().filter(|(index, _)| frame.state(*index) == shown_state);
@@ -178,7 +178,7 @@ fn check_stuck_state(
     let (longest_duration, id) = *stuck.first()?;
     let ids = format_names(stuck.iter().map(|(_, id)| *id));
     let has_or_have = if stuck.len() == 1 { "has" } else { "have" };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         kind,
         Verdict::Act,
         format!("{ids} {has_or_have} been {state} for {}.", format_age(longest_duration)),
@@ -207,7 +207,7 @@ fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Optio
     })
 }
 
-fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Diagnostic> {
+fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
     let is_health_change = |kind: &ChangeKind| matches!(kind, ChangeKind::State { from, to } if [from, to].contains(&&DisplayedState::Unhealthy));
     let mut counts = BTreeMap::<&str, usize>::new();
     for change in
@@ -222,7 +222,7 @@ fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Diagnost
     let ids: Vec<_> = counts.into_iter().filter(is_flapping).map(|(id, _)| id).collect();
     let id = *ids.first()?;
     let keeps_or_keep = if ids.len() == 1 { "keeps" } else { "keep" };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::Flapping,
         Verdict::Act,
         format!("{} {keeps_or_keep} turning UNHEALTHY and recovering.", format_names(&ids)),

@@ -7,14 +7,15 @@ use super::clock::{ClockSkew, Isolation, has_third_clock};
 use crate::base::go::duration;
 use crate::base::text::{is_or_are, join_sentences};
 use crate::base::time::{WallTime, format_age};
+use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::Action;
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, DownEvidence, InstanceEvidence};
+use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::wording::{fetch_all_rings_step, fetch_command, format_names, not_responding_text};
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Readiness, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, Verdict};
 use crate::loki::service::Availability;
 
 /// The rings of schedulers and compactors auto-forget an instance after this many heartbeat timeouts without
@@ -22,8 +23,8 @@ use crate::loki::service::Availability;
 const AUTO_FORGET_TIMEOUTS: i64 = 10;
 
 /// Reports two clocks that differ, when there is no third clock to show which one is wrong.
-fn two_clocks_finding(first_id: &str, second_id: &str, offset_text: &str, is_harmful: bool) -> Diagnostic {
-    Diagnostic::new(
+fn two_clocks_finding(first_id: &str, second_id: &str, offset_text: &str, is_harmful: bool) -> Finding {
+    Finding::new(
         FindingKind::ClockSkew,
         if is_harmful { Verdict::Act } else { Verdict::Harmless },
         format!("The clocks of {first_id} and {second_id} are {offset_text} apart."),
@@ -38,11 +39,11 @@ fn two_clocks_finding(first_id: &str, second_id: &str, offset_text: &str, is_har
 }
 
 impl ClusterEvidence<'_> {
-    pub(crate) fn clock_findings(&self) -> impl Iterator<Item = Diagnostic> {
+    pub(crate) fn clock_findings(&self) -> impl Iterator<Item = Finding> {
         self.skews.iter().map(|skew| self.clock_finding(skew))
     }
 
-    fn clock_finding(&self, skew: &ClockSkew) -> Diagnostic {
+    fn clock_finding(&self, skew: &ClockSkew) -> Finding {
         let ClockSkew { id, offset_secs: seconds, isolation } = skew;
         let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
         let ambiguity = match isolation {
@@ -88,7 +89,7 @@ impl ClusterEvidence<'_> {
         };
         // The heartbeat of a dead process keeps ageing, so the measured skew is a lower bound.
         let verb = if is_down { "was at least" } else { "is" };
-        Diagnostic::new(
+        Finding::new(
             FindingKind::ClockSkew,
             if is_harmful { Verdict::Act } else { Verdict::Harmless },
             Headline::new(format!("The clock of {id} {verb} {offset_text} {direction}."), &hang_note),
@@ -116,7 +117,7 @@ impl ClusterEvidence<'_> {
         kind: FindingKind,
         explanation: &str,
         is_harmful: bool,
-    ) -> Diagnostic {
+    ) -> Finding {
         let ClockSkew { id, offset_secs: seconds, .. } = skew;
         let are_heartbeats_missing = skew.isolation == Isolation::HeartbeatsMissing;
         // A log may be newer than the `/ring` response.
@@ -155,7 +156,7 @@ impl ClusterEvidence<'_> {
             )
         };
         let observer_name = if has_own_view { &**id } else { "The process that shows this ring" };
-        Diagnostic::new(
+        Finding::new(
                 kind,
                 if are_heartbeats_missing && !is_harmful { Verdict::Harmless } else { Verdict::Act },
                 headline,
@@ -220,7 +221,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports a process that marks running ingesters UNHEALTHY because its timeout is no longer than the
     /// time between heartbeats.
-    pub(crate) fn check_short_timeout(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_short_timeout(&self) -> Option<Finding> {
         let has_skew =
             |view: &&ProcessView<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
         let unskewed_views = self.views.iter().filter(|view| !has_skew(view));
@@ -238,7 +239,7 @@ impl ClusterEvidence<'_> {
         let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
         let name = &view.name;
         let age_text = format_age(Duration::from_secs(age.max(0) as u64));
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::ShortTimeout,
             Verdict::Act,
             format!(
@@ -256,7 +257,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports processes that respond but whose heartbeats don't reach the others.
-    pub(crate) fn check_missing_heartbeats(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_missing_heartbeats(&self) -> Option<Finding> {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let is_expired_in_own_ring = |instance: &InstanceEvidence| {
             let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
@@ -317,7 +318,7 @@ impl ClusterEvidence<'_> {
             },
             |(_, step)| step,
         );
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::MissingHeartbeats,
             Verdict::Act,
             headline,
@@ -326,7 +327,7 @@ impl ClusterEvidence<'_> {
         )
         .with_instances(&affected)
         .with_warning("Never remove the entry of a running process from the ring.");
-        Some(Diagnostic { since: Some(WallTime::from_unix_secs(first_affected.heartbeat_at)), ..finding })
+        Some(Finding { since: Some(WallTime::from_unix_secs(first_affected.heartbeat_at)), ..finding })
     }
 
     fn explain_missing_heartbeats(&self, instance: &InstanceEvidence) -> &'static str {
@@ -363,7 +364,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that accept connections but don't respond: paused, short of CPU, or stuck. A lost
     /// node looks the same.
-    pub(crate) fn check_hung_processes(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_hung_processes(&self) -> Option<Finding> {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let still_gets_requests = |instance: &InstanceEvidence| {
             self.views.iter().any(|view| {
@@ -372,8 +373,7 @@ impl ClusterEvidence<'_> {
             })
         };
         let is_hung = |instance: &InstanceEvidence| {
-            instance.connection_failure() == Some(ConnectionFailure::TimedOut)
-                && still_gets_requests(instance)
+            instance.connection_failure() == Some(RequestError::TimedOut) && still_gets_requests(instance)
         };
         let hanging = self.instances_where(is_hung);
         let first_hanging = hanging.first()?;
@@ -403,7 +403,7 @@ impl ClusterEvidence<'_> {
         } else {
             format!("either {hung_clause}, or {node_down_clause}, or {blocked_clause}")
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::Hung,
             Verdict::Act,
             format!("{ids} {}: {reasons}.", not_responding_text(hanging.len())),
@@ -417,7 +417,7 @@ impl ClusterEvidence<'_> {
             ),
         );
         let since = Some(WallTime::from_unix_secs(first_hanging.heartbeat_at));
-        Some(Diagnostic { since, ..finding.with_instances(&hanging) })
+        Some(Finding { since, ..finding.with_instances(&hanging) })
     }
 
     /// How much longer the ring shows a lost ingester as ACTIVE, formatted as a duration.

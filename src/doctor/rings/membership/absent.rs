@@ -7,12 +7,12 @@ use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::instance_id_of;
 use crate::doctor::rings::pods::next_step::{is_same_statefulset, step_for_pod};
 use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Readiness, Verdict, pods};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence, Readiness, Verdict, pods};
 
 impl ClusterEvidence<'_> {
     /// Reports processes that respond and are named like ingesters, but have no ring entry. They may be using
     /// another ingester's entry.
-    pub(crate) fn check_running_without_entry(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_running_without_entry(&self) -> Option<Finding> {
         let is_named_like_ingester =
             |name: &str| self.instances.iter().any(|instance| is_same_statefulset(&instance.id, name));
         let unlisted = self.views.iter().filter(|view| {
@@ -25,7 +25,7 @@ impl ClusterEvidence<'_> {
             1 => "is running but isn’t in the ring",
             _ => "are running but aren’t in the ring",
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::RunningWithoutEntry,
             Verdict::CantTell,
             format!("{} {verb_phrase}.", format_names(&unlisted)),
@@ -41,7 +41,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that neither respond nor have a ring entry. They were shut down for good, or fail
     /// before they join.
-    pub(crate) fn check_down_without_entry(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_down_without_entry(&self) -> Option<Finding> {
         let addresses: Vec<_> = self
             .instances
             .iter()
@@ -75,7 +75,7 @@ impl ClusterEvidence<'_> {
             ),
             None => (format!("{} {verb_phrase}.", format_names(absent_names())), explanation.to_owned()),
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::DownWithoutEntry,
             Verdict::CantTell,
             headline,

@@ -8,12 +8,12 @@ use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
 use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 
 impl ClusterEvidence<'_> {
     /// Reports ingesters whose ring entry has a wrong address. Requests go to that address, but heartbeats
     /// travel by gossip, so the ring itself can't detect the mistake.
-    pub(crate) fn check_wrong_address(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_wrong_address(&self) -> Option<Finding> {
         let find_mismatch = |view: &ProcessView<'_>| {
             let id = view.own_id.clone()?;
             let advertised = host_of(&view.page.desc.ingesters.get(&id)?.addr).to_owned();
@@ -45,7 +45,7 @@ impl ClusterEvidence<'_> {
         let (verb, pronoun) = if mismatches.len() == 1 { ("has", "it") } else { ("have", "they") };
         let actual_address_note =
             if actual.is_empty() { String::new() } else { format!(" {id} answered at {actual}.") };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::WrongAddress,
             Verdict::Act,
             Headline::new(

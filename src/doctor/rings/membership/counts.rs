@@ -9,9 +9,7 @@ use crate::base::text::{
 use crate::cluster::command::Action;
 use crate::doctor::finding::Headline;
 use crate::doctor::rings::wording::{fetch_ring_command, format_names, not_responding_text};
-use crate::doctor::rings::{
-    Diagnostic, FindingKind, NextStep, ProcessEvidence, RingAssumptions, Verdict, pods,
-};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence, RingAssumptions, Verdict, pods};
 use crate::dskit::ring::{push_quorum, query_quorum};
 use crate::loki::service::describe_failures;
 
@@ -19,7 +17,7 @@ use crate::loki::service::describe_failures;
 pub(crate) fn diagnose_without_rings(
     processes: &[ProcessEvidence],
     assumptions: &RingAssumptions,
-) -> Option<Diagnostic> {
+) -> Option<Finding> {
     if let Some(finding) = processes.iter().find_map(|process| check_ingester_counts(process, assumptions)) {
         return Some(finding);
     }
@@ -47,7 +45,7 @@ pub(crate) fn diagnose_without_rings(
         };
         let error = first_unresponsive.answer.as_ref().err().filter(|error| !error.is_empty());
         let error_note = error.map_or_else(String::new, |error| format!(" The error is: {error}."));
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::Unresponsive,
             verdict,
             Headline::new(not_responding_sentence(), consequence),
@@ -91,7 +89,7 @@ pub(crate) fn diagnose_without_rings(
         "Memberlist still lists a process for half a minute after it died, and not every process is in a ring. With replication \
          factor {replication_factor}, pushes need {required} ingesters."
     );
-    Some(Diagnostic::new(
+    Some(Finding::new(
         FindingKind::MemberlistOnly,
         if is_quorum_lost { Verdict::Act } else { Verdict::CantTell },
         Headline::from_sentences([members_text, consequence]),
@@ -101,7 +99,7 @@ pub(crate) fn diagnose_without_rings(
 }
 
 /// Reports the ingester counts in a process's metrics if they prove that requests fail.
-fn check_ingester_counts(process: &ProcessEvidence, assumptions: &RingAssumptions) -> Option<Diagnostic> {
+fn check_ingester_counts(process: &ProcessEvidence, assumptions: &RingAssumptions) -> Option<Finding> {
     let metrics = process.pages()?.metrics.as_ref()?;
     let count_in_states = |states: &[&str]| -> usize {
         let matching = metrics.ring_members.iter().filter(|((ring, state), _)| {
@@ -149,7 +147,7 @@ fn check_ingester_counts(process: &ProcessEvidence, assumptions: &RingAssumption
             consequence,
         ]
     };
-    Some(Diagnostic::new(
+    Some(Finding::new(
         FindingKind::TooFewInMetrics,
         Verdict::Act,
         Headline::from_sentences(headline),
@@ -164,7 +162,7 @@ fn check_ingester_counts(process: &ProcessEvidence, assumptions: &RingAssumption
 }
 
 /// Reports processes that responded, but have no `/ring`.
-fn check_no_ring_endpoint(processes: &[ProcessEvidence]) -> Option<Diagnostic> {
+fn check_no_ring_endpoint(processes: &[ProcessEvidence]) -> Option<Finding> {
     let matching = processes.iter().filter(|process| process.lacks_ring_endpoint());
     let names: Vec<_> = matching.map(|process| &process.name).collect();
     let verb_phrase = match names.len() {
@@ -172,7 +170,7 @@ fn check_no_ring_endpoint(processes: &[ProcessEvidence]) -> Option<Diagnostic> {
         1 => "is running, but has",
         _ => "are running, but have",
     };
-    Some(Diagnostic::new(
+    Some(Finding::new(
         FindingKind::NoRingEndpoint,
         Verdict::CantTell,
         format!("{} {verb_phrase} no /ring.", format_names(&names)),
@@ -187,13 +185,13 @@ fn has_no_memberlist(process: &ProcessEvidence) -> bool {
 }
 
 /// Reports processes that don't use memberlist. This is only used when there is no `/ring` response.
-pub(crate) fn check_no_memberlist(processes: &[ProcessEvidence]) -> Option<Diagnostic> {
+pub(crate) fn check_no_memberlist(processes: &[ProcessEvidence]) -> Option<Finding> {
     let matching: Vec<_> = processes.iter().filter(|process| has_no_memberlist(process)).collect();
     let first_process = matching.first()?;
     let (negation, possessive) =
         if matching.len() == 1 { ("doesn’t", "its") } else { ("don’t", "their") };
     let names = format_names(matching.iter().map(|process| &process.name));
-    Some(Diagnostic::new(
+    Some(Finding::new(
         FindingKind::NoMemberlist,
         Verdict::CantTell,
         format!("{names} {negation} use memberlist: {possessive} rings are in memory, in Consul or in etcd."),

@@ -9,15 +9,15 @@ use crate::cluster::command::Action;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::machine_ip;
 use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
 
 /// The finding for two processes that write the same ring entry.
-pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item = &'a str>) -> Diagnostic {
+pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item = &'a str>) -> Finding {
     let addrs: BTreeSet<_> = addrs.into_iter().collect();
     let hosts: BTreeSet<_> = addrs.iter().map(|addr| host_of(addr)).collect();
     // Two processes on one machine only differ in their ports.
     let locations = if hosts.len() < addrs.len() { addrs } else { hosts };
-    Diagnostic::new(
+    Finding::new(
         FindingKind::DuplicateId,
         Verdict::Act,
         format!("2 processes use the name {id}: {}.", format_names(locations)),
@@ -33,7 +33,7 @@ pub(crate) fn duplicate_id_finding<'a>(id: &str, addrs: impl IntoIterator<Item =
 
 impl ClusterEvidence<'_> {
     /// Reports two processes with one `instance_id`: both respond, or both write the entry.
-    pub(crate) fn check_duplicate_id(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_duplicate_id(&self) -> Option<Finding> {
         let responding_hosts = |id: &Arc<str>| {
             let own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(id));
             own_views.filter_map(|view| machine_ip(view.process.host.as_deref()?)).collect::<BTreeSet<_>>()
@@ -49,10 +49,7 @@ impl ClusterEvidence<'_> {
         let mut history_findings = self.processes.iter().flat_map(|process| &process.over_time);
         match duplicate {
             Some((id, addrs)) => Some(duplicate_id_finding(id, addrs)),
-            None => history_findings
-                .find(|finding| finding.kind() == FindingKind::DuplicateId)
-                .cloned()
-                .map(Diagnostic::from),
+            None => history_findings.find(|finding| finding.kind() == FindingKind::DuplicateId).cloned(),
         }
     }
 
@@ -72,7 +69,7 @@ impl ClusterEvidence<'_> {
         Some((&duplicate.id, duplicate.addrs.iter().map(|addr| &**addr).collect()))
     }
 
-    pub(crate) fn check_replication_factor_mismatch(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_replication_factor_mismatch(&self) -> Option<Finding> {
         let mut names_by_factor = BTreeMap::<usize, Vec<&str>>::new();
         for view in &self.views {
             let names = view.replication_factor().map(|factor| names_by_factor.entry(factor).or_default());
@@ -80,7 +77,7 @@ impl ClusterEvidence<'_> {
         }
         let (lowest, lowest_names) = names_by_factor.pop_first()?;
         let (highest, highest_names) = names_by_factor.pop_last()?;
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::FactorMismatch,
             Verdict::Act,
             format!(
@@ -96,7 +93,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports two processes with one memberlist name. Each member knows only one of them by that name.
-    pub(crate) fn check_duplicate_member(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_duplicate_member(&self) -> Option<Finding> {
         let memberlists = self.processes.iter().filter_map(ProcessEvidence::memberlist);
         let mut addrs_by_name = BTreeMap::<&str, BTreeSet<&str>>::new();
         for member in
@@ -112,7 +109,7 @@ impl ClusterEvidence<'_> {
         let (name, addrs) = addrs_by_name
             .into_iter()
             .find(|(_, addrs)| addrs.len() > 1 && addrs.iter().all(|addr| responding_hosts.contains(addr)))?;
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::DuplicateMember,
             Verdict::Act,
             format!("2 processes use the name {name} in memberlist: {}.", format_names(addrs)),

@@ -4,11 +4,11 @@ use crate::base::text::is_or_are;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::lifecycle::RingKind;
 
 /// Names the read-only instances of a ring and explains the effect.
-pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Diagnostic> {
+pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
     let read_only = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only);
     let read_only: Vec<_> = read_only.into_iter().collect();
     let oldest_update = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
@@ -28,9 +28,9 @@ pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: Wall
             "Where each tenant uses only some instances, no tenant uses a read-only one. Loki itself never sets this flag."
         }
     };
-    Some(Diagnostic {
+    Some(Finding {
         since,
-        ..Diagnostic::new(FindingKind::ReadOnly, Verdict::Healthy, headline, explanation, NextStep::default())
+        ..Finding::new(FindingKind::ReadOnly, Verdict::Healthy, headline, explanation, NextStep::default())
     })
 }
 
@@ -45,10 +45,7 @@ mod tests {
             {"id":"b","state":"ACTIVE"}],"now":4600}"#;
         let page = ring::parse(page).unwrap();
         let finding_for = |kind| check_read_only(&page, kind, WallTime::from_unix_secs(4_600)).unwrap();
-        assert!(
-            finding_for(None).headline.text.starts_with("a ")
-                && finding_for(None).headline.text.contains("1h0m0s")
-        );
+        assert!(finding_for(None).what.starts_with("a ") && finding_for(None).what.contains("1h0m0s"));
         assert_ne!(finding_for(Some(RingKind::Ingester)).why, finding_for(None).why);
         let without_read_only = ring::parse(r#"{"shards":[{"id":"b","state":"ACTIVE"}]}"#).unwrap();
         assert_eq!(check_read_only(&without_read_only, None, WallTime::from_unix_secs(5)), None);

@@ -12,7 +12,7 @@ use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::recent_logs::{AddressSighting, GOSSIP_PORT};
 use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
 use crate::doctor::rings::wording::{MAX_NAMES, format_names};
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Readiness, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, Verdict};
 use crate::dskit::ring::DisplayedState;
 use crate::loki::service::Availability;
 
@@ -101,7 +101,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports a split cluster and names its sides.
-    pub(crate) fn check_split_brain(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_split_brain(&self) -> Option<Finding> {
         let sides = self.split_sides();
         let (largest_side, other_sides) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
         let headline = describe_sides(&sides);
@@ -118,7 +118,7 @@ impl ClusterEvidence<'_> {
                 format!("See whether the name in memberlist.join_members resolves on {first}"),
                 Action::ResolveJoinName.on(first),
             );
-            let finding = Diagnostic::new(FindingKind::Split, Verdict::Act, headline, explanation, next_step);
+            let finding = Finding::new(FindingKind::Split, Verdict::Act, headline, explanation, next_step);
             return Some(finding.with_instances(all_names));
         }
         let has_new_process = self.views.iter().any(registered_recently);
@@ -155,7 +155,7 @@ impl ClusterEvidence<'_> {
             .map(|(_, next_step)| next_step)
             .unwrap_or_else(|| NextStep::with_command(step_text, Action::AllClusterLabels));
         Some(
-            Diagnostic::new(FindingKind::Split, verdict, headline, explanation, next_step)
+            Finding::new(FindingKind::Split, verdict, headline, explanation, next_step)
                 .with_instances(all_names),
         )
     }

@@ -12,7 +12,7 @@ use crate::cluster::command::Action;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::pods::next_step::progress_step;
 use crate::doctor::rings::wording::{fetch_command, fetch_ring_command, format_names};
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Readiness, RingAssumptions, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, RingAssumptions, Verdict};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, push_quorum};
 use crate::loki::tally;
@@ -28,13 +28,13 @@ const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "e
 pub(crate) fn check_empty_or_stale_ring(
     views: &[ProcessView<'_>],
     assumptions: &RingAssumptions,
-) -> Option<Diagnostic> {
+) -> Option<Finding> {
     let first_view = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
         let name = &first_view.name;
         if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
             let names = format_names(views.iter().map(|view| &view.name));
-            return Some(Diagnostic::new(
+            return Some(Finding::new(
                 FindingKind::NoneReady,
                 Verdict::Wait,
                 format!("{names} {} starting, and no ingester is in the ring yet.", is_or_are(views.len())),
@@ -43,7 +43,7 @@ pub(crate) fn check_empty_or_stale_ring(
                 progress_step(name),
             ));
         }
-        return Some(Diagnostic::new(
+        return Some(Finding::new(
             FindingKind::EmptyRing,
             Verdict::Act,
             format!("{name} sees an empty ring, so pushes and queries through it fail."),
@@ -62,7 +62,7 @@ pub(crate) fn check_empty_or_stale_ring(
         (view.page.now.is_none() && age > assumptions.ring.heartbeat_timeout).then_some(age)
     };
     let age_text = format_age(views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?);
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::StaleCopy,
         Verdict::CantTell,
         format!("The last heartbeat was {age_text} ago: all ingesters are down, or this page is that old."),
@@ -76,7 +76,7 @@ pub(crate) fn check_empty_or_stale_ring(
 }
 
 /// The faults in the largest view of the ring: causes first, then informational findings.
-pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptions) -> Vec<Diagnostic> {
+pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptions) -> Vec<Finding> {
     let Some(view) = views.iter().max_by_key(|view| view.page.desc.ingesters.len()) else {
         return Vec::new();
     };
@@ -95,7 +95,7 @@ pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptio
 }
 
 /// Reports instances that are named after a different product than the majority.
-fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Diagnostic> {
+fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
     let ids = || view.page.desc.ingesters.keys();
     let product_of =
         |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
@@ -113,7 +113,7 @@ fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Diagnostic> {
         1 => format!("is in {main_product}’s ring but has the name of a {foreign_product} pod"),
         _ => format!("are in {main_product}’s ring but have the names of {foreign_product} pods"),
     };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::ForeignInstances,
         Verdict::Act,
         format!("{} {verb_phrase}.", format_names(&foreign_ids)),
@@ -128,7 +128,7 @@ fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Diagnostic> {
 }
 
 /// Reports two entries with one address. The cause is a renamed pod, a reused address or a wrong setting.
-fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Diagnostic> {
+fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Finding> {
     /// A process may take this long to move to another address.
     const MAX_MOVE_SECS: u64 = 600;
 
@@ -142,7 +142,7 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
     let are_both_alive = old_entry.timestamp > new_entry.registered_timestamp
         && new_entry.timestamp - old_entry.timestamp <= 2 * assumptions.heartbeat_period.as_secs() as i64;
     if are_both_alive {
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::SharedAddress,
             Verdict::Act,
             format!("{old_id} and {new_id} have the same address, {}.", old_entry.addr),
@@ -167,7 +167,7 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
              stays."
         ),
     };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::SharedAddress,
         // A leftover entry only costs one replica, so fixing it can wait until working hours.
         if is_unhealthy { Verdict::NoSpare } else { Verdict::Wait },
@@ -178,14 +178,14 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
     Some(finding.with_instances([old_id, new_id]))
 }
 
-fn check_missing_tokens(view: &ProcessView<'_>) -> Option<Diagnostic> {
+fn check_missing_tokens(view: &ProcessView<'_>) -> Option<Finding> {
     let is_active_without_tokens = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
         desc.tokens.is_empty()
             && desc.state == InstanceState::Active
             && view.page.shown_state(id) != DisplayedState::Unhealthy
     };
     let (id, _) = view.page.desc.ingesters.iter().find(is_active_without_tokens)?;
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::MissingTokens,
         Verdict::NoSpare,
         format!("{id} is ACTIVE but has no tokens."),
@@ -197,7 +197,7 @@ fn check_missing_tokens(view: &ProcessView<'_>) -> Option<Diagnostic> {
 }
 
 /// Reports tokens that several entries claim.
-fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
+fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let entries = || view.page.desc.ingesters.iter();
     let claimed_count: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
     let contested_count = claimed_count - ring.topology().tokens().len();
@@ -215,7 +215,7 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnos
     let (id, desc, owner_id) = conflict?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
     let is_settling = is_new(desc) || view.page.desc.ingesters.get(owner_id).is_some_and(is_new);
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::ContestedTokens,
         if is_settling { Verdict::Wait } else { Verdict::Harmless },
         format!(
@@ -234,7 +234,7 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnos
 }
 
 /// Reports zones that are missing or differ in size. Only relevant with zone awareness.
-fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
+fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let mut ids_by_zone = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
         ids_by_zone.entry(&desc.zone).or_default().push(id);
@@ -246,7 +246,7 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
         Action::AllZones,
     );
     if let Some(zoneless) = ids_by_zone.get("") {
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::MissingZones,
             Verdict::Act,
             format!(
@@ -267,7 +267,7 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
                 Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
                 Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
             };
-        return Some(Diagnostic::new(
+        return Some(Finding::new(
             FindingKind::MissingZones,
             verdict,
             format!(
@@ -288,7 +288,7 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
     let (smallest, largest) =
         (ids_by_zone.iter().map(size_and_name).min()?, ids_by_zone.iter().map(size_and_name).max()?);
     (largest.0 * 2 > smallest.0 * 3).then(|| {
-        Diagnostic::new(
+        Finding::new(
             FindingKind::UnevenZones,
             Verdict::Healthy,
             format!(
@@ -309,13 +309,13 @@ fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
 }
 
 /// Reports an ingester that owns far more than its fair share of the ring.
-fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Diagnostic> {
+fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
     let instance_stats = tally::instance_stats(ring, view.now);
     let ownership_ratio = |stats: &tally::InstanceStats| stats.percent / stats.expected_percent;
     let candidates = instance_stats.iter().filter(|stats| stats.expected_percent > 0.0);
     let largest = candidates.max_by(|a, b| ownership_ratio(a).total_cmp(&ownership_ratio(b)))?;
     (ownership_ratio(largest) > 1.5).then(|| {
-        Diagnostic::new(
+        Finding::new(
             FindingKind::UnevenOwnership,
             Verdict::Healthy,
             format!(
@@ -358,7 +358,7 @@ mod tests {
         let mut processes = Vec::new();
         assert!(gather::add_pages(&mut processes, "loki-0", &ring_json(rows)));
         let findings = find_faults(&view::collect_views(&processes), assumptions);
-        findings.into_iter().map(|finding| (finding.verdict, finding.kind.key(), finding.about)).collect()
+        findings.into_iter().map(|finding| (finding.verdict, finding.kind().key(), finding.about)).collect()
     }
 
     const HEALTHY_ROWS: [Row; 3] = [

@@ -9,7 +9,7 @@ use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
 use crate::doctor::rings::wording::{fetch_command, format_names};
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Readiness, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, Verdict};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
 pub(crate) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If its \
@@ -18,11 +18,11 @@ pub(crate) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes
 
 impl ClusterEvidence<'_> {
     /// Explains responses of `/ready` that came without a ring, if all of them say that the process is waiting.
-    pub(crate) fn check_waiting_without_rings(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_waiting_without_rings(&self) -> Option<Finding> {
         let are_all_waiting =
             self.processes.iter().all(|process| process.readiness == Some(Readiness::NotYet));
         (are_all_waiting && !self.processes.is_empty() && self.views.is_empty()).then(|| {
-            Diagnostic::new(
+            Finding::new(
                 FindingKind::NoneReady,
                 Verdict::Wait,
                 "Loki is running, but isn’t ready yet.".to_owned(),
@@ -37,7 +37,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports that all queried processes are still starting, and so get no requests.
-    pub(crate) fn check_none_ready(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_none_ready(&self) -> Option<Finding> {
         const MAX_STARTUP_SECS: i64 = 180;
 
         let is_waiting = |view: &ProcessView<'_>| {
@@ -61,7 +61,7 @@ impl ClusterEvidence<'_> {
             1 => ("isn’t ready yet and gets", "it is"),
             _ => ("aren’t ready yet and get", "they are"),
         };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::NoneReady,
             if max_age.is_some_and(|age| age > MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait },
             format!("{} {not_ready_phrase} no requests until {until_phrase}.", format_names(names())),
@@ -77,7 +77,7 @@ impl ClusterEvidence<'_> {
 
     /// Reports processes that can't become ready while another ingester's entry is UNHEALTHY. Waiting doesn't
     /// help.
-    pub(crate) fn check_readiness_blocked(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_readiness_blocked(&self) -> Option<Finding> {
         let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
         let waiting: Vec<_> = self.views.iter().filter(is_waiting).collect();
         let timeout = self.assumptions.ring.heartbeat_timeout;
@@ -87,7 +87,7 @@ impl ClusterEvidence<'_> {
         let blockers = self.instances_where(is_blocking);
         let first_blocker = blockers.first()?;
         let names = || waiting.iter().map(|view| view.name.as_str());
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::ReadinessBlocked,
             Verdict::Act,
             format!(
@@ -157,7 +157,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// Reports instances that are joining or leaving.
-    pub(crate) fn check_transient_states(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_transient_states(&self) -> Option<Finding> {
         let instances = self.transient_instances();
         let first_instance = instances.first()?;
         let explanation_for = |state| match state {
@@ -173,7 +173,7 @@ impl ClusterEvidence<'_> {
         let explanation = Some(join_sentences(reasons)).filter(|explanation| !explanation.is_empty())?;
         let headline = format!("{}.", describe_states(&instances));
         Some(
-            Diagnostic::new(
+            Finding::new(
                 FindingKind::Transient,
                 Verdict::Wait,
                 headline,

@@ -11,10 +11,10 @@ use reasons::CauseLocation;
 use super::facts::overview::ClusterEvidence;
 use super::facts::role;
 use super::wording::{MAX_NAMES, fetch_all_rings_step, format_names};
-use super::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Verdict};
+use super::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
 use crate::base::text::{format_short_list, is_or_are};
 use crate::cluster::command::Action;
-use crate::cluster::pod_list::ListedPod;
+use crate::cluster::pod_list::{ListedPod, describe_status};
 use crate::doctor::finding::Headline;
 
 /// A pod together with the evidence about its process.
@@ -31,7 +31,7 @@ fn pod_names<'w>(pods: &'w [PodEvidence<'w>]) -> impl Iterator<Item = &'w str> {
 }
 
 /// Reports the pods that aren't running, and why.
-pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Diagnostic> {
+pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Finding> {
     let (down, running) = listed_pods(processes).partition::<Vec<_>, _>(|(_, pod)| pod.is_down.is_some());
     // Pods that are starting rank last, because they may be up shortly. Optional pods, such as caches, rank
     // after required ones.
@@ -66,7 +66,7 @@ pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Diagnos
         None => (Verdict::Act, NEEDS_RING_PAGES_NOTE),
     };
     let step = step_for_pod(pod, &first_down.name).unwrap_or_else(fetch_all_rings_step);
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::PodsDown,
         verdict,
         headline,
@@ -77,16 +77,15 @@ pub(super) fn check_not_running(processes: &[ProcessEvidence]) -> Option<Diagnos
 }
 
 /// The reason why a pod is down, as a short phrase.
-pub(super) fn down_reason(pod: &ListedPod) -> &str {
-    match &pod.is_down {
-        _ if pod.is_killed_by_probe => "killed by its liveness probe",
-        Some(status) => status,
-        None => "",
+pub(super) fn down_reason(pod: &ListedPod) -> String {
+    if pod.is_killed_by_probe {
+        return "killed by its liveness probe".to_owned();
     }
+    pod.is_down.as_deref().map(describe_status).unwrap_or_default()
 }
 
 /// Reports that all pods are running, which doesn't show whether requests work.
-pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Diagnostic> {
+pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Finding> {
     let pods: Vec<_> = listed_pods(processes).collect();
     let (_, first_pod) = pods.first()?;
     let pods_where = |predicate: fn(&ListedPod) -> bool| {
@@ -105,7 +104,7 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Diagnos
             Action::LastLines.on(&process.name)
         );
         let headline = Headline::new(headline, NEEDS_RING_PAGES_NOTE);
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::PodsRunning,
             Verdict::CantTell,
             headline,
@@ -127,13 +126,15 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Diagnos
             (Some(exit_reason), _) if exit_reason == "OOMKilled" => {
                 format!("{name} was OOMKilled and is running again.")
             }
-            (Some(exit_reason), _) => format!("{name} is running again after {exit_reason}."),
+            (Some(exit_reason), _) => {
+                format!("{name} is running again after {}.", describe_status(exit_reason))
+            }
             (None, Some(ago)) => format!("{name} restarted {ago} ago and is running again."),
             (None, None) => format!("{name} is running again."),
         };
         let step = step_for_pod(pod, name).unwrap_or_else(fetch_all_rings_step);
         let headline = Headline::new(headline, NEEDS_RING_PAGES_NOTE);
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::PodsRunning,
             Verdict::CantTell,
             headline,
@@ -147,7 +148,7 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Diagnos
     }
     let subject = if pods.len() == 1 { "The pod is" } else { "All pods are" };
     let headline = format!("{subject} running, according to {}.", first_pod.cli().platform_name());
-    Some(Diagnostic::new(
+    Some(Finding::new(
         FindingKind::PodsRunning,
         Verdict::CantTell,
         Headline::new(headline, NEEDS_RING_PAGES_NOTE),
@@ -156,10 +157,10 @@ pub(super) fn check_all_running(processes: &[ProcessEvidence]) -> Option<Diagnos
     ))
 }
 
-fn check_unready(unready: &[PodEvidence<'_>]) -> Option<Diagnostic> {
+fn check_unready(unready: &[PodEvidence<'_>]) -> Option<Finding> {
     let (process, pod) = unready.first()?;
     let names = format_names(pod_names(unready));
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::PodsRunning,
         Verdict::CantTell,
         Headline::new(
@@ -182,10 +183,7 @@ pub(super) fn explain_status(pod: &ListedPod) -> String {
 
 /// Reports the pods that are down and that none of `findings` names, such as queriers and the gateway. No
 /// ring shows them, and requests need them as much as the ingesters.
-pub(super) fn check_unreported(
-    evidence: &ClusterEvidence<'_>,
-    findings: &[Diagnostic],
-) -> Option<Diagnostic> {
+pub(super) fn check_unreported(evidence: &ClusterEvidence<'_>, findings: &[Finding]) -> Option<Finding> {
     let responding = evidence.processes.iter().filter(|process| process.pages().is_some());
     let covered =
         findings.iter().flat_map(|finding| &finding.about).chain(responding.map(|process| &process.name));
@@ -211,7 +209,7 @@ pub(super) fn check_unreported(
         Some((_, consequence)) => consequence.to_owned(),
         None => format!("The list has no running pod of {workload}."),
     };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::PodsDown,
         verdict_on(worst),
         Headline::new(

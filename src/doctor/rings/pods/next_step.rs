@@ -8,7 +8,7 @@ use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::wording::fetch_all_rings_step;
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, ProcessEvidence};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence};
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.
@@ -51,13 +51,13 @@ pub(super) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Comman
 
 impl ClusterEvidence<'_> {
     /// The step that replaces a finding's first step if the user has already pasted that step's output.
-    pub(crate) fn step_beyond_inputs(&self, finding: &Diagnostic) -> Option<NextStep> {
+    pub(crate) fn step_beyond_inputs(&self, finding: &Finding) -> Option<NextStep> {
         let census = &self.background.census;
         let asks_for_rings = finding.first == fetch_all_rings_step() && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
         let asks_for_pods = finding.first.command == Some(Command::from(Action::ListPods).to_string())
             && census.has_list()
-            && finding.kind != FindingKind::SharedAddress;
+            && finding.kind() != FindingKind::SharedAddress;
         if !asks_for_rings && !asks_for_pods {
             return None;
         }

@@ -1,20 +1,21 @@
 //! Says when entries can be forgotten, and how.
 
+use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::Action;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::wording::{MAX_NAMES, describe_requests, fetch_command, format_names};
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::{InstanceState, RingConfig};
 use crate::loki::service::Availability;
 
 impl ClusterEvidence<'_> {
     /// Suggests forgetting entries whose processes are known to be down, if requests would work without them.
-    pub(crate) fn suggest_forget(&self) -> Option<Diagnostic> {
+    pub(crate) fn suggest_forget(&self) -> Option<Finding> {
         let is_dead = |instance: &InstanceEvidence| {
-            instance.connection_failure() == Some(ConnectionFailure::Refused)
+            instance.connection_failure() == Some(RequestError::Refused)
                 && instance.is_down()
                 && instance.is_marked_unhealthy()
                 && !instance.is_scaled_away()
@@ -63,7 +64,7 @@ impl ClusterEvidence<'_> {
         };
         let is_leaving = dead.iter().any(|instance| instance.state == InstanceState::Leaving);
         let leaving_note = if is_leaving { " During a rollout, leave LEAVING entries alone." } else { "" };
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::Forgettable,
             Verdict::Act,
             format!(

@@ -16,7 +16,7 @@ use crate::doctor::rings::pods::next_step::step_for_lost_instance;
 use crate::doctor::rings::wording::{
     all_instances_subject, describe_pushes, describe_requests, fetch_ring_command, format_names,
 };
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, ProcessEvidence, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
 use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
 use crate::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
 use crate::loki::service::Availability;
@@ -48,7 +48,7 @@ impl ClusterEvidence<'_> {
 
     /// The finding on whether requests work when they are routed by partition. `None` if no response shows
     /// partitions, if queries don't use them, or if requests should work but a log shows that they fail.
-    pub(crate) fn check_partition_availability(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_partition_availability(&self) -> Option<Finding> {
         let now = self.now()?;
         let mut partition_sets: Vec<_> = self.processes.iter().filter_map(ingester_partitions).collect();
         // Most processes show the same partitions.
@@ -65,7 +65,7 @@ impl ClusterEvidence<'_> {
         (worst.verdict == Verdict::Act || !self.log_failures.do_requests_fail()).then_some(worst)
     }
 
-    fn diagnose_partitions(&self, partitions: &[Partition], now: WallTime) -> Diagnostic {
+    fn diagnose_partitions(&self, partitions: &[Partition], now: WallTime) -> Finding {
         let queried: Vec<_> = partitions.iter().filter(|partition| is_queried(partition, now)).collect();
         let best_owner_health = |partition: &Partition| {
             partition.owners().iter().map(|id| self.owner_health(id)).max().unwrap_or(OwnerHealth::Down)
@@ -97,7 +97,7 @@ impl ClusterEvidence<'_> {
                 .first()
                 .map(|instance| step_for_lost_instance(instance))
                 .or_else(|| owner_step(partitions, first_unserved));
-            let finding = Diagnostic::new(
+            let finding = Finding::new(
                 FindingKind::Requests,
                 Verdict::Act,
                 headline,
@@ -117,7 +117,7 @@ impl ClusterEvidence<'_> {
             let step = maybe_down
                 .first()
                 .map_or_else(NextStep::default, |instance| step_for_lost_instance(instance));
-            let finding = Diagnostic::new(
+            let finding = Finding::new(
                 FindingKind::Requests,
                 Verdict::Act,
                 headline,
@@ -140,14 +140,14 @@ impl ClusterEvidence<'_> {
     }
 
     /// Adds to a finding the evidence that these ingesters are down, since when, and a warning.
-    fn with_loss_details(&self, finding: Diagnostic, down: &[&InstanceEvidence]) -> Diagnostic {
+    fn with_loss_details(&self, finding: Finding, down: &[&InstanceEvidence]) -> Finding {
         if down.is_empty() {
             return finding;
         }
         let since = down.iter().map(|instance| instance.heartbeat_at).max().filter(|_| self.skews.is_empty());
         let since = since.map(WallTime::from_unix_secs);
         let explanation = format!("{} {}", self.explain_losses(down), finding.why);
-        Diagnostic { since, why: explanation, ..finding }.with_instances(down).with_warning(FORGET_WARNING)
+        Finding { since, why: explanation, ..finding }.with_instances(down).with_warning(FORGET_WARNING)
     }
 
     /// The finding for a cluster in which every partition has a healthy owner.
@@ -156,7 +156,7 @@ impl ClusterEvidence<'_> {
         queried: &[&Partition],
         down: &[&InstanceEvidence],
         loss_text: Option<String>,
-    ) -> Diagnostic {
+    ) -> Finding {
         let has_no_spare_owner = |partition: &&&Partition| {
             partition.owners().iter().filter(|id| self.owner_health(id) > OwnerHealth::Down).count() < 2
         };
@@ -205,7 +205,7 @@ impl ClusterEvidence<'_> {
             format!("{push_route}, and a query asks an owner of every partition.{settings_note}");
         let step = down.first().map_or_else(NextStep::default, |instance| step_for_lost_instance(instance));
         self.with_loss_details(
-            Diagnostic::new(FindingKind::Requests, availability.into(), headline, explanation, step),
+            Finding::new(FindingKind::Requests, availability.into(), headline, explanation, step),
             down,
         )
     }
@@ -242,7 +242,7 @@ impl ClusterEvidence<'_> {
     pub(crate) fn partition_findings(
         &self,
         process: &ProcessEvidence,
-    ) -> impl Iterator<Item = (FindingKind, Diagnostic)> {
+    ) -> impl Iterator<Item = (FindingKind, Finding)> {
         let now = process.answer.as_ref().ok().and_then(|pages| pages.at);
         let now = self.now().or(now);
         let process_partitions = ingester_partitions(process);
@@ -253,7 +253,7 @@ impl ClusterEvidence<'_> {
         let anomalies = process_partitions.into_iter().flat_map(move |partitions| {
             [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]
         });
-        standalone_finding.into_iter().chain(anomalies.flatten()).map(|finding| (finding.kind, finding))
+        standalone_finding.into_iter().chain(anomalies.flatten()).map(|finding| (finding.kind(), finding))
     }
 }
 
@@ -274,7 +274,7 @@ fn format_partitions(partitions: &[&Partition]) -> String {
 }
 
 /// Reports failing pushes if no partition is active.
-fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagnostic> {
+fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
     if partitions.iter().any(Partition::is_active) {
         return None;
     }
@@ -288,7 +288,7 @@ fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) ->
         (Verdict::Act, "No partition is Active, so pushes to Kafka fail.")
     };
     let step = NextStep::with_command("See which ingesters are running", Action::ListIngesters);
-    Some(Diagnostic::new(FindingKind::Requests, verdict, headline, PENDING_EXPLANATION, step))
+    Some(Finding::new(FindingKind::Requests, verdict, headline, PENDING_EXPLANATION, step))
 }
 
 /// Diagnoses partitions without an ingester ring. Their owners are known, but not whether the owners are
@@ -297,7 +297,7 @@ fn diagnose_without_ring(
     partitions: &[Partition],
     now: Option<WallTime>,
     process: &ProcessEvidence,
-) -> Diagnostic {
+) -> Finding {
     if let Some(finding) = check_no_active_partition(partitions, now) {
         return finding;
     }
@@ -306,7 +306,7 @@ fn diagnose_without_ring(
     let unserved: Vec<_> =
         partitions.iter().filter(gets_queries).filter(|partition| partition.owners().is_empty()).collect();
     let Some(first_unserved) = unserved.first() else {
-        return Diagnostic::new(
+        return Finding::new(
             FindingKind::Unverified,
             Verdict::CantTell,
             Headline::new(
@@ -321,7 +321,7 @@ fn diagnose_without_ring(
         );
     };
     let verb = if unserved.len() == 1 { "has" } else { "have" };
-    Diagnostic::new(
+    Finding::new(
         FindingKind::Requests,
         Verdict::Act,
         format!("Queries fail: {} {verb} no owner.", format_partitions(&unserved)),
@@ -346,7 +346,7 @@ fn owner_step(partitions: &[Partition], partition: &Partition) -> Option<NextSte
 }
 
 /// Reports a partition that has been Pending for too long.
-fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagnostic> {
+fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Finding> {
     let pending_age = |partition: &Partition| {
         let age = now?.since(WallTime::from_unix_secs(partition.state_timestamp))?;
         (partition.state == PartitionState::Pending && partition.state_timestamp > 0).then_some(age)
@@ -368,7 +368,7 @@ fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Optio
         _ => partition_logs_step(owner),
     };
     let age = format_age(Duration::from_secs(age.as_secs()));
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::PartitionPending,
         Verdict::CantTell,
         format!("Partition {} has been Pending for {age} and gets no logs.", stuck.id),
@@ -379,7 +379,7 @@ fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Optio
 }
 
 /// Reports owners of partitions that don't exist.
-fn check_unknown_partitions(partitions: &[Partition]) -> Option<Diagnostic> {
+fn check_unknown_partitions(partitions: &[Partition]) -> Option<Finding> {
     let missing: Vec<_> =
         partitions.iter().filter(|partition| partition.state == PartitionState::Unknown).collect();
     let owners: Vec<_> = missing
@@ -390,7 +390,7 @@ fn check_unknown_partitions(partitions: &[Partition]) -> Option<Diagnostic> {
     let first_owner = owners.first()?;
     let owns_verb = if owners.len() == 1 { "owns" } else { "own" };
     let exist_phrase = if missing.len() == 1 { "doesn’t exist" } else { "don’t exist" };
-    let finding = Diagnostic::new(
+    let finding = Finding::new(
         FindingKind::PartitionUnknown,
         Verdict::CantTell,
         format!(

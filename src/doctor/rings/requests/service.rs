@@ -3,9 +3,10 @@
 use super::assessment::{Assessment, Caution, Inquiry, Obstacles, Reason, are_all_stopping};
 use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, WallTime, format_age};
+use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::Action;
 use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, DownEvidence, InstanceEvidence};
+use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
 use crate::doctor::rings::heartbeats::clock::Isolation;
@@ -18,7 +19,7 @@ use crate::doctor::rings::wording::{
     MAX_NAMES, all_instances_subject, fetch_all_rings_step, format_names, not_responding_text,
     requests_at_risk,
 };
-use crate::doctor::rings::{Diagnostic, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::{Availability, describe_failures};
 
@@ -28,7 +29,7 @@ pub(crate) const FORGET_WARNING: &str =
 
 /// What the doctor has to say about requests.
 pub(crate) enum RequestsReport {
-    Finding(Box<Diagnostic>),
+    Finding(Box<Finding>),
     /// No ingester is lost, so the effect on requests belongs to the finding about the cause.
     Consequence {
         text: String,
@@ -92,7 +93,7 @@ impl Assessment<'_> {
 impl ClusterEvidence<'_> {
     /// Reports whether pushes and queries work. `cause` is the finding that may explain it if no ingester is
     /// lost.
-    pub(crate) fn check_availability(&self, cause: Option<&Diagnostic>) -> Option<RequestsReport> {
+    pub(crate) fn check_availability(&self, cause: Option<&Finding>) -> Option<RequestsReport> {
         let report = |finding| RequestsReport::Finding(Box::new(finding));
         // Once a log shows failing requests, unknown settings are irrelevant.
         let check_unknown_settings = || {
@@ -119,11 +120,11 @@ impl ClusterEvidence<'_> {
                 text: self.consequence_of(cause, &assessment),
                 warnings: warnings.collect(),
             },
-            None => report(Diagnostic { avoid: warnings.collect(), ..self.requests_finding(&assessment) }),
+            None => report(Finding { avoid: warnings.collect(), ..self.requests_finding(&assessment) }),
         })
     }
 
-    fn requests_finding(&self, assessment: &Assessment<'_>) -> Diagnostic {
+    fn requests_finding(&self, assessment: &Assessment<'_>) -> Finding {
         let (reason, lost) = (self.reason_for(assessment), assessment.lost());
         let verdict = self.verdict_on(assessment, &reason);
         let explanation = match reason {
@@ -139,10 +140,10 @@ impl ClusterEvidence<'_> {
         });
         let since = lost.iter().map(|instance| instance.heartbeat_at).max().filter(|_| self.skews.is_empty());
         let headline = self.requests_headline(assessment, &reason);
-        Diagnostic {
+        Finding {
             since: since.map(WallTime::from_unix_secs),
             scenario: self.scenario_for(assessment, verdict).map(str::to_owned),
-            ..Diagnostic::new(
+            ..Finding::new(
                 FindingKind::Requests,
                 verdict,
                 headline,
@@ -216,10 +217,10 @@ impl ClusterEvidence<'_> {
     }
 
     /// Describes what `cause` does to requests while no ingester is lost.
-    fn consequence_of(&self, cause: &Diagnostic, assessment: &Assessment<'_>) -> String {
+    fn consequence_of(&self, cause: &Finding, assessment: &Assessment<'_>) -> String {
         let do_requests_fail = assessment.do_requests_fail();
         // Each ring answers queries, but only with the logs that were pushed to it.
-        let misses_logs = cause.kind == FindingKind::Split && !do_requests_fail;
+        let misses_logs = cause.kind() == FindingKind::Split && !do_requests_fail;
         let effect = match cause.verdict {
             Verdict::Wait if misses_logs => {
                 return "Pushes work, but until the rings merge, each query misses the logs of the other rings.".to_owned();
@@ -233,7 +234,7 @@ impl ClusterEvidence<'_> {
                 return "Pushes and queries through it fail.".to_owned();
             }
             // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each heartbeat.
-            _ if do_requests_fail && cause.kind == FindingKind::ShortTimeout => {
+            _ if do_requests_fail && cause.kind() == FindingKind::ShortTimeout => {
                 format!("While it does, {}.", assessment.clause())
             }
             // A process whose clock is far ahead refuses pushes.
@@ -417,8 +418,7 @@ impl ClusterEvidence<'_> {
         // Kubernetes shows a hung pod as running. A pod that merely can't be reached from here must not be
         // restarted, so it also has to be UNHEALTHY to count as hung.
         let is_hung = |instance: &&&InstanceEvidence| {
-            instance.connection_failure() == Some(ConnectionFailure::TimedOut)
-                && instance.is_marked_unhealthy()
+            instance.connection_failure() == Some(RequestError::TimedOut) && instance.is_marked_unhealthy()
         };
         let hung: Vec<_> = lost.iter().filter(is_hung).map(|instance| &*instance.id).collect();
         let hung_note = match &hung[..] {
@@ -473,9 +473,7 @@ fn describe_down_evidence(instance: &InstanceEvidence) -> String {
     let other_evidence = instance.down_evidence.iter().filter(|evidence| match evidence {
         DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving => false,
         // The log adds nothing if the request for the ring was refused as well.
-        DownEvidence::ConnectionsFail(true) => {
-            instance.connection_failure() != Some(ConnectionFailure::Refused)
-        }
+        DownEvidence::ConnectionsFail(true) => instance.connection_failure() != Some(RequestError::Refused),
         _ => true,
     });
     let phrases: Vec<_> = other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect();
@@ -501,7 +499,7 @@ fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> Stri
         DownEvidence::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
             format!("is down ({})", down_reason(pod))
         }
-        DownEvidence::Unresponsive(ConnectionFailure::Refused) => "refuses connections".to_owned(),
+        DownEvidence::Unresponsive(RequestError::Refused) => "refuses connections".to_owned(),
         DownEvidence::Unresponsive(_) => "isn’t responding".to_owned(),
         DownEvidence::ScaledAway => "isn’t in the list of pods".to_owned(),
         DownEvidence::ConnectionsFail(_) if instance.may_only_lack_grpc_port() => {

@@ -3,12 +3,12 @@
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::pods::next_step::{grpc_port, grpc_port_step};
 use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Diagnostic, FindingKind, Verdict};
+use crate::doctor::rings::{Finding, FindingKind, Verdict};
 
 impl ClusterEvidence<'_> {
     /// Reports processes that are running according to their responses or heartbeats, but whose gRPC port is
     /// closed according to a recent log.
-    pub(crate) fn check_grpc_port(&self) -> Option<Diagnostic> {
+    pub(crate) fn check_grpc_port(&self) -> Option<Finding> {
         let cut_off = self.instances_where(|instance| instance.is_cut_off);
         let first_cut_off = cut_off.first()?;
         let ids = format_names(&cut_off);
@@ -20,7 +20,7 @@ impl ClusterEvidence<'_> {
             (false, _) => format!("{ids} send heartbeats, but requests can’t reach their gRPC port."),
         };
         let port = grpc_port(first_cut_off);
-        let finding = Diagnostic::new(
+        let finding = Finding::new(
             FindingKind::GrpcPortClosed,
             Verdict::Act,
             headline,

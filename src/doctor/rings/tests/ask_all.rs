@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
+use crate::cluster::access::request_error::RequestError;
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ProcessEvidence, fetch_all_rings_step};
 
@@ -42,13 +43,11 @@ fn fetch_all_rings_command_writes_errors_to_its_output() {
     std::fs::remove_dir_all(&folder).unwrap();
     let mut processes = Vec::new();
     assert!(gather::add_pages(&mut processes, "rings.txt", &output));
-    let summarize = |process: ProcessEvidence| {
-        (process.name, process.answer.map_or_else(|error| error, |_| "a ring".to_owned()))
-    };
+    let summarize = |process: ProcessEvidence| (process.request_error(), process.name);
     let summaries: Vec<_> = processes.into_iter().map(summarize).collect();
-    let results: Vec<_> = summaries.iter().map(|(name, result)| (name.as_str(), result.as_str())).collect();
-    let refused = "dial tcp 10.0.0.2:3100: connect: connection refused";
-    assert_eq!(results, [("loki-0", "a ring"), ("loki-1", refused), ("loki-2", "timed out")], "{output}");
+    let results: Vec<_> = summaries.iter().map(|(error, name)| (name.as_str(), *error)).collect();
+    let (refused, timed_out) = (Some(RequestError::Refused), Some(RequestError::TimedOut));
+    assert_eq!(results, [("loki-0", None), ("loki-1", refused), ("loki-2", timed_out)], "{output}");
 }
 
 #[test]

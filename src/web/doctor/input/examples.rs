@@ -19,6 +19,8 @@ struct Example {
     note: &'static str,
     /// Whether the ring uses zone awareness.
     has_zones: bool,
+    /// The command above the output, as in a paste from a terminal. It shows the platform.
+    prompt: &'static str,
 }
 
 /// The example that opens for a `#/ring` link without settings.
@@ -31,12 +33,15 @@ const EXAMPLES: [Example; 7] = [
         "3 ingesters, as one pod sees them",
         "captured from a running Loki: 128 tokens each, replication factor 3",
     ),
-    ring_example(
-        "one-unhealthy",
-        "one-unhealthy.json",
-        "1 of 3 ingesters killed",
-        "captured from a running Loki, a minute after the kill",
-    ),
+    Example {
+        prompt: "$ kubectl get --raw /api/v1/namespaces/loki/pods/loki-1:3100/proxy/ring\n",
+        ..ring_example(
+            "one-unhealthy",
+            "one-unhealthy.json",
+            "1 of 3 ingesters killed",
+            "captured from a running Loki, a minute after the kill",
+        )
+    },
     ring_example(
         "single-replica",
         "single-replica.json",
@@ -74,7 +79,7 @@ const fn ring_example(
     title: &'static str,
     note: &'static str,
 ) -> Example {
-    Example { key, file, name: "loki-1", title, note, has_zones: false }
+    Example { key, file, name: "loki-1", title, note, has_zones: false, prompt: "" }
 }
 
 const fn file_example(
@@ -83,7 +88,7 @@ const fn file_example(
     title: &'static str,
     note: &'static str,
 ) -> Example {
-    Example { key, file, name: file.split_at("doctor/".len()).1, title, note, has_zones: false }
+    Example { key, file, name: file.split_at("doctor/".len()).1, title, note, has_zones: false, prompt: "" }
 }
 
 /// The examples on the empty page.
@@ -154,7 +159,7 @@ impl ClusterSession {
                 let message = format!("Could not load the example from {url}. Are you still online?");
                 return self.input_error.set(Some(message));
             };
-            self.add_example(example.name, &text);
+            self.add_example(example.name, &[example.prompt, &text].concat());
             self.settings.update(|settings| match link_settings {
                 Some(link_settings) => *settings = link_settings,
                 None => {

@@ -6,7 +6,7 @@ use web_sys::{PointerEvent, WheelEvent};
 use crate::base::time::{Instant, WallTime};
 use crate::draw::geometry::Point;
 use crate::draw::real::observed;
-use crate::draw::snapshot::{History, Snapshot};
+use crate::draw::snapshot::{History, Phase, Snapshot};
 use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::web::browser;
@@ -56,8 +56,11 @@ impl TimelineState {
         match self.hover {
             Some(Hover::Node(node)) => name(node).to_owned(),
             Some(Hover::Lane { node, at }) => {
-                let phase = self.history.lanes.get(node as usize).map_or("", |lane| lane.phase_at(at).name());
-                let phase = if phase == "not started" { "not in the ring yet" } else { phase };
+                let phase =
+                    self.history.lanes.get(node as usize).map_or("", |lane| match lane.phase_at(at) {
+                        Phase::Waiting => "not in the ring yet",
+                        phase => phase.name(),
+                    });
                 format!("{} at {}: {phase}", name(node), format_time(at))
             }
             Some(Hover::Milestone(index)) => {

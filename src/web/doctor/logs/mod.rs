@@ -17,7 +17,7 @@ use super::widgets::findings::{FindingItem, scenario_link};
 use super::widgets::fold::Fold;
 use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
 use crate::base::text;
-use crate::doctor::finding::{FindingKind, Urgency, Verdict};
+use crate::doctor::finding::{FindingKind, Verdict};
 use crate::doctor::logs::{EvidenceLine, Incident, LogReport, LogTime, RelatedLines, UnknownLine};
 use crate::doctor::rings::IncidentSection;
 
@@ -138,8 +138,8 @@ fn describe_period(first: LogTime, last: LogTime) -> String {
 
 fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> impl IntoView + use<> {
     let is_new = |section| !coverage.sections.contains(&section);
-    let verdict = coverage.verdict.unwrap_or_else(|| incident.verdict.into());
-    let advice = if incident.verdict <= Urgency::Harmless {
+    let verdict = coverage.verdict.unwrap_or_else(|| incident.verdict());
+    let advice = if !incident.verdict().needs_attention() {
         ().into_any()
     } else if has_ring && incident.asks_rings {
         view! { <p>"The ring pages that you gave answer that: see the top of this page."</p> }.into_any()
@@ -172,7 +172,7 @@ fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> im
 
 /// The collapsed rest of an incident: its peers, related lines, public reports and versions.
 fn incident_background(incident: &Incident, advice: Option<AnyView>) -> Option<impl IntoView + use<>> {
-    let links = if incident.verdict > Urgency::Harmless { incident.links.clone() } else { Vec::new() };
+    let links = if incident.verdict().needs_attention() { incident.links.clone() } else { Vec::new() };
     let related_lines = |label: &str, kinds: &[RelatedLines]| {
         (!kinds.is_empty()).then(|| {
             view! { <p>{format!("{label}: {}", count_lines(kinds))}</p>{kind_list(kinds.to_vec())} }

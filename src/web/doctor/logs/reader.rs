@@ -56,7 +56,7 @@ pub(crate) async fn analyze_logs(
             }
         }
     }
-    Ok(Some(analyzer.finish_draft()))
+    Ok(Some(analyzer.finish_draft().0))
 }
 
 pub(crate) async fn read_range(blob: &Blob, from: f64, to: f64) -> Option<Vec<u8>> {

@@ -76,6 +76,8 @@ impl ClusterSession {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.pod_census.get());
         self.add_followed_evidence(&mut evidence, &mut census);
+        self.raw_log_report
+            .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
         let inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
         if inputs.is_empty() {
             return None;

@@ -14,11 +14,11 @@ use pending::NoVerdict;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
-use super::widgets::findings::{badge_class, verdict_label};
+use super::widgets::findings::badge_class;
 use super::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::base::text::{format_short_list, join_sentences};
 use crate::base::time::WallTime;
-use crate::doctor::case::report::{InputsReport, Urgency, render_markdown};
+use crate::doctor::case::report::{InputsReport, render_markdown};
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::web::browser;
@@ -32,7 +32,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let announcement = diagnosis.select(|result| {
         let (headline, consequence) = headline_parts(result);
-        format!("{}: {headline}{consequence}", verdict_label(result.diagnosis.verdict))
+        format!("{}: {headline}{consequence}", result.diagnosis.verdict.title())
     });
     Effect::new(move || {
         if let Some(text) = announcement.get() {
@@ -53,7 +53,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         <section class="answer" aria-labelledby="verdict-headline" id="verdict">
             <div class="row wrap">
                 {move || verdict.get().map(|verdict| view! {
-                    <p class=badge_class(verdict) id="verdict-word" data-verdict=verdict.key()>{verdict_label(verdict)}</p>
+                    <p class=badge_class(verdict) id="verdict-word" data-verdict=verdict.key()>{verdict.title()}</p>
                 })}
                 <SinceLine />
                 {move || session.has_only_examples().then(|| view! { <p id="source">"Example, not your cluster"</p> })}
@@ -117,7 +117,7 @@ fn SinceLine() -> impl IntoView {
         let report = session.log_report.get().filter(|_| is_log_finding.get() == Some(true))?;
         // Skip an incident whose title is a whole sentence, because that title already names its pod.
         let incident =
-            report.incidents.first().filter(|first| !first.told && first.verdict > Urgency::Harmless)?;
+            report.incidents.first().filter(|first| !first.told && first.verdict().needs_attention())?;
         // Lines that don't name their pod are attributed to their file, which already has a chip.
         let is_file = |pod: &str| session.files.with(|files| files.iter().any(|file| file.name == pod));
         let pods: Vec<_> = incident.pods.iter().filter(|pod| !is_file(pod)).collect();

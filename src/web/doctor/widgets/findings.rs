@@ -9,14 +9,6 @@ use crate::doctor::config::Severity;
 use crate::doctor::finding::Verdict;
 use crate::sim::experiment::catalog;
 
-pub(crate) const fn verdict_label(verdict: Verdict) -> &'static str {
-    match verdict {
-        // On a badge, the bare verb looks like a button.
-        Verdict::CantTell => "Needs a check",
-        _ => verdict.title(),
-    }
-}
-
 /// The CSS classes of a verdict's badge.
 pub(crate) const fn badge_class(verdict: Verdict) -> &'static str {
     match verdict {
@@ -46,7 +38,7 @@ pub(crate) fn FindingItem(
     view! {
         <li data-testid=test_id data-finding=key data-verdict=verdict.map(Verdict::key)>
             <p class="finding-meta">
-                {badge.map(|verdict| view! { <span class=badge_class(verdict)>{verdict_label(verdict)}</span> })}
+                {badge.map(|verdict| view! { <span class=badge_class(verdict)>{verdict.title()}</span> })}
                 <span>{origin}</span>
             </p>
             <h3>{render_text(&title)}</h3>

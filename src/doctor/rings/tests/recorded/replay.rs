@@ -12,7 +12,8 @@ use super::capture::{
     Liveness, RecordedEntry, RecordedPod, RecordedPoll, Replay, capture_to_extract, read_replay,
 };
 use crate::base::time::WallTime;
-use crate::doctor::rings::facts::instances::{ConnectionFailure, InstanceEvidence};
+use crate::cluster::access::request_error::RequestError;
+use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
 use crate::doctor::rings::facts::{gather, process_outcome};
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
@@ -198,7 +199,7 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
     );
     // A hung process never finishes the queries that it has accepted.
     let is_any_hung = evidence.instances.iter().any(|instance| {
-        instance.connection_failure() == Some(ConnectionFailure::TimedOut)
+        instance.connection_failure() == Some(RequestError::TimedOut)
             && !view.marks_unhealthy(&instance.id, evidence.assumptions.ring.heartbeat_timeout)
     });
     let query = match evidence.skews.iter().find_map(|skew| evidence.is_sole_scheduler_down(skew)) {
