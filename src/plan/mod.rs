@@ -19,7 +19,7 @@ mod settings;
 mod step;
 #[cfg(test)]
 mod tests;
-mod tolerance;
+pub(crate) mod tolerance;
 mod values;
 
 use std::collections::BTreeMap;

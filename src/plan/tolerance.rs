@@ -20,7 +20,7 @@ const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
 /// The description of one ingester, as input for `Rings::new`.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) struct RingMember {
+pub(crate) struct RingMember {
     pub(super) name: String,
     pub(super) zone: String,
     /// If empty, tokens are generated at random.
@@ -37,7 +37,7 @@ impl RingMember {
     }
 
     /// An ingester from a real ring, with its own tokens.
-    pub(super) fn with_tokens(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
+    pub(crate) fn with_tokens(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
         Self { name, zone, tokens, token_seed: 1, is_healthy }
     }
 
@@ -49,19 +49,19 @@ impl RingMember {
 
 /// The ingesters' ring as distributors see it and, if that differs, as queriers see it.
 #[derive(Debug)]
-pub(super) struct Rings(Ring, Option<Ring>);
+pub(crate) struct Rings(Ring, Option<Ring>);
 
 /// What fails while some ingesters are down.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct LossImpact {
+pub(crate) struct LossImpact {
     /// The share of streams that can't be written.
-    pub(super) unwritable_share: f64,
+    pub(crate) unwritable_share: f64,
     /// Whether queries for recent logs fail.
-    pub(super) queries_fail: bool,
+    pub(crate) queries_fail: bool,
 }
 
 impl Rings {
-    pub(super) fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
+    pub(crate) fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
         let to_ring_entry = |member: &RingMember| {
             let random_tokens = || {
                 let mut prng = Prng::stream(member.token_seed, &member.name, 0);
@@ -125,10 +125,19 @@ impl Rings {
     }
 
     /// The impact on requests while the ingesters that match `is_lost(name, zone)` don't respond.
-    pub(super) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+    pub(crate) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+        self.impact_with_lookups(MAX_LOOKUPS, is_lost)
+    }
+
+    /// Like `impact_of_losing`, but looks up every token, so that it misses no stream of a large ring.
+    pub(crate) fn exact_impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+        self.impact_with_lookups(usize::MAX, is_lost)
+    }
+
+    fn impact_with_lookups(&self, max_lookups: usize, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
         let is_down = |index: u32| is_lost(self.0.id(index), &self.0.instance(index).zone);
         let failing_key_count =
-            estimate_write_stats(&self.0, NOW, MAX_LOOKUPS, |index| !is_down(index)).failing_keys;
+            estimate_write_stats(&self.0, NOW, max_lookups, |index| !is_down(index)).failing_keys;
         let mut buffer = LookupBuffer::default();
         let set = self.read_ring().replication_set_for_operation(
             Operation::READ,
@@ -147,8 +156,18 @@ impl Rings {
         LossImpact { unwritable_share: failing_key_count as f64 / KEY_SPACE_SIZE as f64, queries_fail }
     }
 
+    /// The ingesters of a stream that has the most replicas on those that match `is_lost`.
+    pub(crate) fn weakest_replica_set(&self, is_lost: impl Fn(&str) -> bool) -> Vec<&str> {
+        let mut buffer = LookupBuffer::default();
+        let replica_sets = self.boundary_keys().into_iter().map(|key| {
+            let replicas = self.0.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
+            replicas.into_iter().map(|index| &**self.0.id(index)).collect::<Vec<_>>()
+        });
+        replica_sets.max_by_key(|names| names.iter().filter(|name| is_lost(name)).count()).unwrap_or_default()
+    }
+
     /// The share of streams whose replicas are all on ingesters that match `is_selected`.
-    pub(super) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
+    pub(crate) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (self.boundary_keys(), LookupBuffer::default());
         let ranges_only_on_selected = key_shares(&sample_keys).filter(|(key, _)| {
             let replicas = self.0.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;

@@ -109,10 +109,11 @@ pub(super) fn hash() -> String {
     hash.trim_start_matches('#').to_owned()
 }
 
-/// Navigates to another hash route.
+/// Navigates to the top of another hash route.
 pub(super) fn navigate(hash: &str) {
     if let Some(window) = window() {
         let _ = window.location().set_hash(hash);
+        window.scroll_to_with_x_and_y(0.0, 0.0);
     }
 }
 

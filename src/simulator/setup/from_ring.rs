@@ -1,20 +1,28 @@
-//! Builds a simulated cluster from a real ring, with the same names, zones and tokens. After running for a
-//! short time, its instances also have the same states.
+//! Builds a simulated cluster from a real ring, with the same names, zones and tokens.
 //!
-//! `/ring` says nothing about the rest of the cluster. So every instance becomes an already running process
-//! with a tokens file, and everything else gets Loki's defaults. Then UNHEALTHY instances are killed and
-//! LEAVING ones are stopped.
+//! Every instance becomes an already running process with a tokens file. Then the lost ones are killed, so
+//! that after a heartbeat timeout the simulated ring looks like the real one.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
 
 use crate::base::time::{Instant, WallTime};
-use crate::dskit::ring::{DisplayedState, ReplicationStrategy, Ring};
+use crate::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 
-/// The time at which UNHEALTHY instances are killed and LEAVING ones are stopped.
-const STOPPED_AT: GoDuration = GoDuration::secs(1);
+/// The time at which lost instances are killed.
+const KILLED_AT: GoDuration = GoDuration::secs(1);
+/// The simulator replays this wait before it shows anything, so a longer heartbeat timeout isn't waited for.
+const MAX_WAIT_FOR_TIMEOUT: Duration = Duration::from_secs(300);
 /// The largest ring that is simulated. Larger rings would be too slow to use.
 pub const MAX_INSTANCES: usize = 1_000;
+/// Every pod that serves requests sorts all tokens of the ring. Above this total, the ingesters leave that
+/// to one distributor and one querier.
+const MAX_SORTED_TOKENS: usize = 1_280_000;
+/// Names that suggest more StatefulSets than this are taken for host names.
+const MAX_STATEFUL_SETS: usize = 8;
 
 /// Why a ring cannot become a cluster.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -34,85 +42,145 @@ pub struct ScenarioAt {
     pub at: Instant,
 }
 
-/// Builds the cluster for `ring` as seen at `now`.
+/// An instance of a real ring.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RealIngester {
+    pub(crate) name: String,
+    /// The StatefulSet that the name suggests.
+    pub(crate) group: String,
+    pub(crate) zone: String,
+    pub(crate) tokens: Vec<u32>,
+    pub(crate) is_lost: bool,
+}
+
+/// Builds the cluster for `ring` as seen at `now`. What a ring doesn't show gets Loki's defaults.
 pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
-    let instance_count = ring.instances().len();
-    if instance_count == 0 {
-        return Err(FromRingError::Empty);
-    } else if instance_count > MAX_INSTANCES {
-        return Err(FromRingError::TooMany(instance_count));
-    } else if ring.config().strategy != ReplicationStrategy::Default {
-        return Err(FromRingError::NotIngesters);
-    }
-    let health = ring.health_at(now);
+    let (config, health) = (ring.config(), ring.health_at(now));
+    let ingesters = list_ingesters(ring, |_, instance| {
+        let state = DisplayedState::from_instance(instance, health);
+        matches!(state, DisplayedState::Unhealthy | DisplayedState::LEAVING)
+    })?;
     let mut options = Options {
-        groups: pod_groups(ring),
-        replication_factor: ring.config().replication_factor,
-        zone_awareness_enabled: ring.config().zone_awareness_enabled,
-        tokens_files: tokens_files(ring),
-        settled: true,
+        replication_factor: config.replication_factor,
+        zone_awareness_enabled: config.zone_awareness_enabled,
         ..Options::default()
     };
+    options.lifecycler.heartbeat_timeout = GoDuration(config.heartbeat_timeout);
+    Ok(scenario_from_ingesters(&ingesters, options))
+}
+
+/// The instances of `ring`, by StatefulSet and ordinal.
+pub(crate) fn list_ingesters(
+    ring: &Ring,
+    is_lost: impl Fn(&str, &InstanceDesc) -> bool,
+) -> Result<Vec<RealIngester>, FromRingError> {
+    match ring.instances().len() {
+        0 => return Err(FromRingError::Empty),
+        count if count > MAX_INSTANCES => return Err(FromRingError::TooMany(count)),
+        _ if ring.config().strategy != ReplicationStrategy::Default => {
+            return Err(FromRingError::NotIngesters);
+        }
+        _ => {}
+    }
+    let has_sets = are_stateful_set_pods(ring.instances().iter().map(|(id, _)| &**id));
+    let to_ingester = |name: &str, instance: &InstanceDesc| RealIngester {
+        name: name.to_owned(),
+        group: split_ordinal(name).filter(|_| has_sets).map_or("observed", |(set, _)| set).to_owned(),
+        zone: instance.zone.to_string(),
+        tokens: instance.tokens.to_vec(),
+        is_lost: is_lost(name, instance),
+    };
+    let mut ingesters: Vec<_> = ring.instances().iter().map(|(id, entry)| to_ingester(id, entry)).collect();
+    ingesters.sort_by(|a, b| split_ordinal(&a.name).cmp(&split_ordinal(&b.name)));
+    Ok(ingesters)
+}
+
+/// Splits `loki-write-2` into `loki-write` and 2.
+fn split_ordinal(name: &str) -> Option<(&str, u16)> {
+    let (set, ordinal) = name.rsplit_once('-').filter(|(set, _)| !set.is_empty())?;
+    Some((set, ordinal.parse().ok()?))
+}
+
+/// Whether the names look like those of one or a few StatefulSets, unlike `ip-10-0-1-23` and `ip-10-0-2-87`.
+fn are_stateful_set_pods<'a>(names: impl Iterator<Item = &'a str>) -> bool {
+    let mut lowest_ordinals = BTreeMap::new();
+    for name in names {
+        let Some((set, ordinal)) = split_ordinal(name) else { return false };
+        let lowest = lowest_ordinals.entry(set).or_insert(ordinal);
+        *lowest = ordinal.min(*lowest);
+    }
+    let set_count = lowest_ordinals.len();
+    set_count == 1 || set_count <= MAX_STATEFUL_SETS && lowest_ordinals.values().all(|lowest| *lowest <= 1)
+}
+
+/// The ingesters of each StatefulSet, in their given order.
+pub(crate) fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIngester>> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for ingester in ingesters {
+        groups.entry(&*ingester.group).or_default().push(ingester);
+    }
+    groups
+}
+
+/// Builds a running cluster of these ingesters with the settings in `options`.
+pub(crate) fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options) -> ScenarioAt {
+    let token_owners = ingesters.iter().filter(|ingester| !ingester.tokens.is_empty());
+    options.tokens_files = token_owners.map(|owner| (owner.name.clone(), owner.tokens.clone())).collect();
+    if let Some(most_tokens) = options.tokens_files.values().map(Vec::len).max() {
+        options.lifecycler.num_tokens = most_tokens.min(4096);
+    }
     options.lifecycler.persist_tokens = true;
-    options.lifecycler.heartbeat_timeout = GoDuration(ring.config().heartbeat_timeout);
-    let max_tokens = ring.instances().iter().map(|(_, instance)| instance.tokens.len()).max().unwrap_or(0);
-    options.lifecycler.num_tokens = max_tokens.clamp(1, 4096);
+    options.groups = pod_groups(ingesters, options.lifecycler.num_tokens);
+    options.settled = true;
     // Killed pods stay down, as in the real cluster.
     options.deployment.restart_backoff = GoDuration::ZERO;
 
-    let mut steps = Vec::new();
-    for (id, instance) in ring.instances() {
-        let pod = id.to_string();
-        let (command, note) = match DisplayedState::from_instance(instance, health) {
-            DisplayedState::Unhealthy => (Command::Kill { pod, dark: false }, "it was UNHEALTHY"),
-            DisplayedState::LEAVING => {
-                // Keep the entry in the ring: an instance that unregisters would only be LEAVING for a
-                // moment.
-                options.lifecycler.unregister_on_shutdown = false;
-                (Command::Terminate { pod }, "it was LEAVING")
-            }
-            DisplayedState::Stated(_) => continue,
-        };
-        steps.push(TimedCommand { at: STOPPED_AT, command, note: note.to_owned() });
-    }
-    let matches_at = if steps.is_empty() {
-        STOPPED_AT
-    } else {
-        GoDuration(STOPPED_AT.0 + ring.config().heartbeat_timeout + GoDuration::secs(20).0)
+    let kill = |ingester: &RealIngester| TimedCommand {
+        at: KILLED_AT,
+        command: Command::Kill { pod: ingester.name.clone(), dark: false },
+        note: "it was unavailable in the real ring".to_owned(),
     };
+    let steps: Vec<_> = ingesters.iter().filter(|ingester| ingester.is_lost).map(kill).collect();
+    let wait = options.lifecycler.heartbeat_timeout.0.min(MAX_WAIT_FOR_TIMEOUT) + Duration::from_secs(20);
+    let matches_at = if steps.is_empty() { KILLED_AT.0 } else { KILLED_AT.0 + wait };
     let scenario = Scenario {
         name: "observed".to_owned(),
-        title: format!("The ring at {}", now.to_rfc3339()),
-        about: format!(
-            "A cluster built from the {instance_count} instances of a real ring, with the same names, zones and tokens. \
-             Everything a ring page does not show has Loki's defaults."
-        ),
+        title: "Your cluster".to_owned(),
+        about: "A copy of a real ring.".to_owned(),
         seed: 1,
-        until: GoDuration(matches_at.0 + GoDuration::secs(600).0),
+        until: GoDuration(matches_at + Duration::from_secs(600)),
         options,
         steps,
         watch: Vec::new(),
         expect: Vec::new(),
     };
-    Ok(ScenarioAt { scenario, at: Instant::START + matches_at.0 })
+    ScenarioAt { scenario, at: Instant::START + matches_at }
 }
 
-/// One pod group per zone. Ingesters alone cannot accept pushes and queries, so pods that can are added.
-fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
-    let target = guess_target(ring);
-    let mut zones: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for (id, instance) in ring.instances() {
-        zones.entry(&instance.zone).or_default().push(id.to_string());
-    }
-    let zone_group = |(zone, names): (&str, Vec<String>)| PodGroup {
-        name: if zone.is_empty() { "observed".to_owned() } else { format!("observed-{zone}") },
-        count: names.len(),
-        names,
-        target,
-        zones: if zone.is_empty() { Vec::new() } else { vec![zone.to_owned()] },
-        ..PodGroup::default()
+/// One pod group per StatefulSet. Ingesters alone cannot accept pushes and queries, so pods that can are
+/// added.
+fn pod_groups(ingesters: &[RealIngester], tokens_each: usize) -> Vec<PodGroup> {
+    let is_large = ingesters.len() * ingesters.len() * tokens_each > MAX_SORTED_TOKENS;
+    let target = if is_large { Target::Ingester } else { guess_target(ingesters) };
+    let ingester_group = |(name, members): (&str, Vec<&RealIngester>)| {
+        let mut zones: Vec<_> = members.iter().map(|member| member.zone.clone()).collect();
+        if zones.iter().all(|zone| *zone == zones[0]) {
+            zones.truncate(usize::from(!zones[0].is_empty()));
+        }
+        let ordinals = members.iter().filter_map(|member| split_ordinal(&member.name));
+        let next_ordinal = ordinals.map(|(_, ordinal)| usize::from(ordinal) + 1).max().unwrap_or(0);
+        PodGroup {
+            name: name.to_owned(),
+            names: members.iter().map(|member| member.name.clone()).collect(),
+            count: members.len(),
+            // A pod that the user adds must not get the name of an existing one.
+            first: next_ordinal.saturating_sub(members.len()),
+            target,
+            zones,
+            ..PodGroup::default()
+        }
     };
-    let mut groups: Vec<_> = zones.into_iter().map(zone_group).collect();
+    let mut groups: Vec<_> = by_group(ingesters).into_iter().map(ingester_group).collect();
     let extra_pods: &[(&str, Target)] = match target {
         Target::Ingester => &[("distributor", Target::Distributor), ("querier", Target::Querier)],
         Target::Write => &[("read", Target::Read)],
@@ -130,8 +198,8 @@ fn pod_groups(ring: &Ring) -> Vec<PodGroup> {
 }
 
 /// Guesses Loki's `-target` from the instances' names.
-fn guess_target(ring: &Ring) -> Target {
-    let all_contain = |substring: &str| ring.instances().iter().all(|(id, _)| id.contains(substring));
+fn guess_target(ingesters: &[RealIngester]) -> Target {
+    let all_contain = |substring: &str| ingesters.iter().all(|ingester| ingester.name.contains(substring));
     if all_contain("ingester") {
         Target::Ingester
     } else if all_contain("write") {
@@ -139,11 +207,6 @@ fn guess_target(ring: &Ring) -> Target {
     } else {
         Target::All
     }
-}
-
-fn tokens_files(ring: &Ring) -> BTreeMap<String, Vec<u32>> {
-    let files = ring.instances().iter().filter(|(_, instance)| !instance.tokens.is_empty());
-    files.map(|(id, instance)| (id.to_string(), instance.tokens.to_vec())).collect()
 }
 
 #[cfg(test)]
@@ -175,10 +238,9 @@ mod tests {
     fn describe_ring(ring: &Ring, now: WallTime) -> Vec<String> {
         let instance_stats = RingStats::new(ring, now).instances;
         let describe_instance =
-            |((id, instance), stats): (
-                &(std::sync::Arc<str>, crate::dskit::ring::InstanceDesc),
-                &InstanceStats,
-            )| { format!("{id} {} {} {:?}", instance.zone, stats.shown_state, instance.tokens) };
+            |((id, instance), stats): (&(std::sync::Arc<str>, InstanceDesc), &InstanceStats)| {
+                format!("{id} {} {} {:?}", instance.zone, stats.shown_state, instance.tokens)
+            };
         ring.instances().iter().zip(&instance_stats).map(describe_instance).collect()
     }
 
@@ -213,6 +275,21 @@ mod tests {
         // A LEAVING entry without heartbeats is UNHEALTHY by then, as in the real ring.
         let expected: Vec<_> = original.iter().map(|line| line.replace("LEAVING", "UNHEALTHY")).collect();
         assert_eq!(rebuilt, expected);
+    }
+
+    #[test]
+    fn pods_are_grouped_by_stateful_set_only_if_their_names_look_like_that() {
+        let groups_of = |names: &[&str]| {
+            let (ring, now) = ring_with(&names.iter().map(|name| (*name, "ACTIVE", "")).collect::<Vec<_>>());
+            let groups = scenario_from_ring(&ring, now).unwrap().scenario.options.groups;
+            groups
+                .iter()
+                .map(|group| format!("{}: {}", group.name, group.names.join(" ")))
+                .collect::<Vec<_>>()
+        };
+        assert_eq!(groups_of(&["a-10", "b-0", "a-2", "a-0"]), ["a: a-0 a-2 a-10", "b: b-0"]);
+        assert_eq!(groups_of(&["ip-1-23", "ip-2-87"]), ["observed: ip-1-23 ip-2-87"]);
+        assert_eq!(groups_of(&["loki-0", "loki-x7f"]), ["observed: loki-x7f loki-0"]);
     }
 
     #[test]

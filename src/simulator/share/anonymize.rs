@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::Permalink;
-use crate::sim::{PodGroup, Scenario};
+use crate::sim::{Command, Options, Target, WorkloadOptions};
 
 impl Permalink {
     /// The names that were set explicitly for individual pods, as in a scenario made from a real cluster.
@@ -13,59 +15,115 @@ impl Permalink {
         self.scenario.options.groups.iter().flat_map(|group| &group.names).map(String::as_str)
     }
 
-    /// A copy with generic names for pods, groups and zones. `None` if the result isn't a valid scenario.
+    /// A copy with generic names for pods, groups, zones, cluster labels and the tenant. Tokens stay. `None`
+    /// if the result isn't a valid scenario.
     pub fn anonymized(&self) -> Option<Self> {
-        let groups = &self.scenario.options.groups;
-        let mut replacements = BTreeMap::new();
-        for (index, PodGroup { name, zones, .. }) in groups.iter().enumerate() {
-            replacements.insert(name.clone(), format!("group-{index}"));
-            for zone in zones.iter().filter(|zone| !zone.is_empty()) {
-                let number = replacements.len();
-                replacements.entry(zone.clone()).or_insert_with(|| format!("zone-{number}"));
+        let mut scenario = self.scenario.clone();
+        let mut names = NewNames::default();
+        names.rename_options(&mut scenario.options);
+        for (index, step) in scenario.steps.iter_mut().enumerate() {
+            step.note.clear();
+            if let Command::Start { rename: Some(name), .. } = &step.command {
+                names.pods.entry(name.clone()).or_insert_with(|| format!("renamed-{index}"));
             }
         }
-        replacements.extend(
-            self.custom_pod_names()
-                .enumerate()
-                .map(|(index, name)| (name.to_owned(), format!("pod-{index}"))),
-        );
-        let mut value = serde_json::to_value(&self.scenario).ok()?;
-        replace_names(&mut value, &replacements);
-        let scenario = Scenario::from_value(&value).ok()?;
-        let new_name = |name: &Option<String>| Some(replacements.get(name.as_ref()?)?.clone());
+        (scenario.steps, scenario.expect) = names.applied_to(&(&scenario.steps, &scenario.expect))?;
+        scenario.check().ok()?;
+        let [observer, selected, follow] =
+            [&self.observer, &self.selected, &self.follow].map(|name| names.pod(name.as_ref()?));
         // Drop the fingerprint: names decide which process is contacted first, so the renamed run differs in
         // details.
-        let [observer, selected, follow] = [&self.observer, &self.selected, &self.follow].map(new_name);
         Some(Self { scenario, observer, selected, follow, fingerprint: None, ..self.clone() })
     }
 }
 
-/// Replaces every string and key that is in `replacements`, either alone or after `group:` or `zone:`.
-fn replace_names(value: &mut Value, replacements: &BTreeMap<String, String>) {
-    let replacement_for = |text: &str| {
-        let (kind, name) = match text.split_once(':') {
-            Some((kind @ ("group" | "zone"), name)) => (Some(kind), name),
-            _ => (None, text),
-        };
-        let new_name = replacements.get(name)?;
-        Some(kind.map_or_else(|| new_name.clone(), |kind| format!("{kind}:{new_name}")))
-    };
-    match value {
-        Value::String(text) => {
-            if let Some(new_text) = replacement_for(text) {
-                *text = new_text;
+/// The new name for each old one. The kinds are kept apart, because a group may be called `ingester`, like a
+/// target and a ring, and a zone may have the name of a group.
+#[derive(Default)]
+struct NewNames {
+    groups: BTreeMap<String, String>,
+    pods: BTreeMap<String, String>,
+    zones: BTreeMap<String, String>,
+    cluster_labels: BTreeMap<String, String>,
+}
+
+impl NewNames {
+    fn rename_options(&mut self, options: &mut Options) {
+        let targets: Vec<_> = options.groups.iter().map(|group| group.target).collect();
+        rename(&mut options.memberlist.cluster_label, "cluster", &mut self.cluster_labels);
+        for (index, group) in options.groups.iter_mut().enumerate() {
+            let count_alike =
+                |targets: &[Target]| targets.iter().filter(|other| **other == group.target).count();
+            let kind = if group.target == Target::All { "loki" } else { group.target.name() };
+            let new_name = match count_alike(&targets) {
+                1 => kind.to_owned(),
+                _ => lettered(kind, count_alike(&targets[..index])),
+            };
+            let new_pod =
+                |ordinal| (group.pod_name(ordinal), format!("{new_name}-{}", group.first + ordinal));
+            self.pods.extend((0..group.count.max(group.names.len())).map(new_pod));
+            self.groups.insert(std::mem::replace(&mut group.name, new_name.clone()), new_name);
+            group.names.clear();
+            group.zones.iter_mut().for_each(|zone| rename(zone, "zone", &mut self.zones));
+            if let Some(label) = &mut group.cluster_label {
+                rename(label, "cluster", &mut self.cluster_labels);
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(|item| replace_names(item, replacements)),
-        Value::Object(fields) => {
-            let old_fields = std::mem::take(fields);
-            fields.extend(old_fields.into_iter().map(|(key, mut value)| {
-                replace_names(&mut value, replacements);
-                (replacement_for(&key).unwrap_or(key), value)
-            }));
-        }
-        _ => {}
+        let files = std::mem::take(&mut options.tokens_files).into_iter();
+        options.tokens_files = files.filter_map(|(pod, tokens)| Some((self.pod(&pod)?, tokens))).collect();
+        options.workload.tenant = WorkloadOptions::default().tenant;
     }
+
+    /// Also knows the pods that scaling adds to a group.
+    fn pod(&self, name: &str) -> Option<String> {
+        self.pods.get(name).cloned().or_else(|| {
+            let (group, ordinal) = name.rsplit_once('-')?;
+            Some(format!("{}-{ordinal}", self.groups.get(group)?))
+        })
+    }
+
+    /// A copy of commands or expectations, with the new names.
+    fn applied_to<T: DeserializeOwned>(&self, original: &impl Serialize) -> Option<T> {
+        let mut value = serde_json::to_value(original).ok()?;
+        self.replace_in(&mut value, "");
+        serde_json::from_value(value).ok()
+    }
+
+    fn replace_in(&self, value: &mut Value, key: &str) {
+        match value {
+            Value::String(text) => {
+                if let Some(new_text) = self.replacement(key, text) {
+                    *text = new_text;
+                }
+            }
+            Value::Array(items) => items.iter_mut().for_each(|item| self.replace_in(item, key)),
+            Value::Object(fields) => fields.iter_mut().for_each(|(key, value)| self.replace_in(value, key)),
+            _ => {}
+        }
+    }
+
+    fn replacement(&self, key: &str, text: &str) -> Option<String> {
+        match (key, text.split_once(':')) {
+            ("ring" | "state", _) => None,
+            ("group" | "groups", _) => self.groups.get(text).cloned(),
+            (_, Some(("group", name))) => Some(format!("group:{}", self.groups.get(name)?)),
+            (_, Some(("zone", name))) => Some(format!("zone:{}", self.zones.get(name)?)),
+            _ => self.pod(text),
+        }
+    }
+}
+
+/// Replaces a name that isn't empty. Equal names get the same replacement.
+fn rename(name: &mut String, kind: &str, known: &mut BTreeMap<String, String>) {
+    if !name.is_empty() {
+        let index = known.len();
+        *name = known.entry(name.clone()).or_insert_with(|| lettered(kind, index)).clone();
+    }
+}
+
+/// `zone-a`, `zone-b` and so on. It never ends like the name of a pod.
+fn lettered(kind: &str, index: usize) -> String {
+    ('a'..='z').nth(index).map_or_else(|| format!("{kind}-z{index}"), |letter| format!("{kind}-{letter}"))
 }
 
 #[cfg(test)]
@@ -73,6 +131,7 @@ mod tests {
     use super::*;
     use crate::base::time::WallTime;
     use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
+    use crate::sim::Scenario;
     use crate::simulator::Simulator;
     use crate::simulator::setup::from_ring::scenario_from_ring;
 
@@ -95,7 +154,24 @@ mod tests {
         let anonymized = permalink.anonymized().unwrap();
         let text = anonymized.to_file();
         assert!(!text.contains("payments") && !text.contains("secret"), "{text}");
-        assert_eq!(anonymized.observer.as_deref(), Some("pod-1"));
+        assert_eq!(anonymized.observer.as_deref(), Some("loki-1"));
+        Simulator::new(anonymized.scenario).unwrap();
+    }
+
+    #[test]
+    fn a_name_is_replaced_by_its_kind_even_if_it_is_also_a_keyword() {
+        let scenario = Scenario::parse(
+            r#"{"name": "x", "until": "1m", "options": {
+                "groups": [{"name": "ingester", "names": ["acme"], "target": "ingester", "zones": ["ingester"]},
+                    {"name": "acme", "target": "querier"}],
+                "memberlist": {"cluster_label": "acme"}, "workload": {"tenant": "acme"}},
+            "steps": [{"at": "1s", "do": {"scale": {"group": "acme", "count": 5}}, "note": "acme grows"},
+                {"at": "2s", "do": {"partition": {"parts": [["zone:ingester"], ["group:acme", "acme-4"]]}}},
+                {"at": "3s", "do": {"start": {"pod": "acme", "rename": "acme-new"}}},
+                {"at": "4s", "do": {"forget": {"via": "acme-new", "ring": "ingester", "id": "acme"}}}]}"#,
+        );
+        let anonymized = Permalink::new(scenario.unwrap()).anonymized().unwrap();
+        assert!(!anonymized.to_file().contains("acme"), "{}", anonymized.to_file());
         Simulator::new(anonymized.scenario).unwrap();
     }
 }

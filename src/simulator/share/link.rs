@@ -23,6 +23,17 @@ impl Permalink {
         if link.len() > MAX_LINK_BYTES { Err(LinkTooLong { length: link.len() }) } else { Ok(link) }
     }
 
+    /// Like [`Self::to_query_string`], but also beyond the length that works everywhere. `None` if the link
+    /// would be too long to open.
+    #[cfg_attr(not(feature = "web"), allow(dead_code))]
+    pub(crate) fn to_long_query_string(&self) -> Option<String> {
+        // Random tokens hardly compress, which tells the outcome without packing megabytes.
+        let token_count: usize = self.scenario.options.tokens_files.values().map(Vec::len).sum();
+        let link = (token_count * size_of::<u32>() <= MAX_PARSED_LINK_BYTES)
+            .then(|| self.encode_query(self.is_built_in()));
+        link.filter(|link| link.len() <= MAX_PARSED_LINK_BYTES)
+    }
+
     /// A query string that always embeds the scenario and has no length limit. It is for standalone files,
     /// which can't load the built-in scenarios from the site.
     pub(super) fn to_self_contained_query(&self) -> String {

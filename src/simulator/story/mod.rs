@@ -1,6 +1,6 @@
 //! How a scenario is presented: its main events, the stream to trace, and the time at which it opens.
 
-pub(super) mod ingester_names;
+pub(crate) mod ingester_names;
 pub(super) mod phrases;
 pub mod sentences;
 

@@ -2,6 +2,7 @@
 //! step, the reason and the other findings. Beside it is the ring or, without one, what the logs and
 //! configurations say. Only tables and settings are collapsed.
 
+mod breaking_points;
 mod input;
 mod live;
 pub(super) mod logs;
@@ -12,6 +13,7 @@ mod widgets;
 
 use std::time::Duration;
 
+use breaking_points::BreakingPoints;
 use input::chips::InputList;
 use input::field::InputForm;
 use input::link::UrlState;
@@ -188,6 +190,7 @@ fn FullView() -> impl IntoView {
                     </div>
                 </Show>
                 <div class="cluster-reports">
+                    <BreakingPoints />
                     <Partitions />
                     <Show when=move || !has_ring.get()><CompactPodLanes /></Show>
                     <LogSection />

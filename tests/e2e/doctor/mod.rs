@@ -1,6 +1,7 @@
 //! End-to-end tests of the My cluster view.
 
 mod bad_input;
+mod breaking_points;
 mod fetching;
 mod files;
 mod live;

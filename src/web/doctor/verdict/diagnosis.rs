@@ -29,6 +29,8 @@ pub(crate) struct PageDiagnosis {
     pub(crate) contradictions: Vec<config::ConfigFinding>,
     /// A sentence that lists the settings behind the verdict; empty if there are no rings.
     pub(crate) settings_note: String,
+    /// The ring settings behind the verdict.
+    pub(crate) assumptions: RingAssumptions,
     /// The state of each instance's process.
     pub(crate) process_states: BTreeMap<Arc<str>, ProcessState>,
     pub(crate) has_wrong_clock: bool,
@@ -96,6 +98,7 @@ impl ClusterSession {
             diagnosis,
             contradictions,
             settings_note,
+            assumptions,
             process_states: states_by_instance,
             has_wrong_clock,
         })

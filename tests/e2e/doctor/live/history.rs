@@ -96,7 +96,7 @@ fn a_recording_is_saved_and_opened_again() {
 fn a_watched_ring_continues_in_the_simulator_with_the_same_names() {
     let site = Site::start();
     let (_pod, page) = watch_a_shutdown(&site);
-    page.click("#what-if");
+    page.click("#open-unbroken");
     page.click("[data-testid=open-log]");
     page.click("[data-testid=show-nodes]");
     page.wait_until("the laboratory has the cluster", |page| {

@@ -178,7 +178,7 @@ fn verdict_command_and_warning_come_first_and_the_reason_is_open() {
             );
 
             let script = "return [...document.querySelectorAll(
-                    '#verdict-why, [data-testid=finding-row], #ring-canvas, #trace-toggle, #what-if')]
+                    '#verdict-why, [data-testid=finding-row], #ring-canvas, #trace-toggle, #open-unbroken')]
                 .filter(it => !it.checkVisibility()).map(it => it.outerHTML)";
             assert_eq!(
                 from_json::<Vec<String>>(page.eval(script, &[])),

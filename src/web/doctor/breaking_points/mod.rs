@@ -1,0 +1,166 @@
+//! The card "Your cluster, ready to break". Each of its lines opens a copy of the cluster in the simulator.
+
+mod share;
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use share::ShareForm;
+
+use super::logs::worker::ask_worker;
+use super::session::ClusterSession;
+use super::verdict::diagnosis::DiagnosisMemo;
+use crate::base::text::capitalize;
+use crate::simulator::setup::from_ring::FromRingError;
+use crate::web::handover::PendingScenario;
+use crate::whatif::breaking_points::{
+    Card, Doubt, Fault, LABELS, Outlook, RealCluster, RealSettings, TOPIC, build_card,
+};
+
+/// A card with the cluster that it is about. It stays on screen while the next one is worked out.
+type Answered = Arc<(Arc<RealCluster>, Card)>;
+
+/// Renders nothing unless the displayed ring decides whether pushes and queries work.
+#[component]
+pub(super) fn BreakingPoints() -> impl IntoView {
+    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
+    let assumptions = diagnosis.select(|result| result.assumptions.clone());
+    let process_states = diagnosis.select(|result| result.process_states.clone());
+    let settings = Memo::new(move |_| {
+        let configs = session.configs.get();
+        RealSettings::new(
+            &assumptions.get()?,
+            &configs.iter().map(|config| &config.examined).collect::<Vec<_>>(),
+        )
+    });
+    // A poll that only brings new heartbeats gives an equal cluster, so nothing after this memo runs again.
+    let observed = Memo::new(move |_| {
+        if session.with_sources(|sources| sources.iter().any(|source| source.partitions.is_some())) {
+            return None;
+        }
+        let (settings, states) = (settings.get()?, process_states.get()?);
+        session.with_ring(|shown| RealCluster::new(shown.ring(), shown.now, &states, settings).map(Arc::new))
+    });
+    let cluster = Memo::new(move |_| observed.get()?.ok());
+    let has_cluster = Memo::new(move |_| cluster.with(Option::is_some));
+    let too_large = move || match observed.get()? {
+        Err(error @ FromRingError::TooMany(_)) => {
+            Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
+        }
+        _ => None,
+    };
+    view! {
+        <Show when=move || has_cluster.get()><CardView cluster /></Show>
+        {too_large}
+    }
+}
+
+/// Keeps a card up to date with `cluster`, one calculation at a time. Also returns whether one is running.
+fn answer_in_background(
+    cluster: Memo<Option<Arc<RealCluster>>>,
+) -> (RwSignal<Option<Answered>>, RwSignal<bool>) {
+    let (answered, is_busy) = (RwSignal::new(None::<Answered>), RwSignal::new(false));
+    Effect::new(move || {
+        let Some(cluster) = cluster.get() else { return };
+        if is_busy.get() || answered.get_untracked().is_some_and(|answered| answered.0 == cluster) {
+            return;
+        }
+        is_busy.set(true);
+        // This task has to outlive the view, so that it ends its worker.
+        wasm_bindgen_futures::spawn_local(async move {
+            let response = ask_worker(TOPIC, &serde_json::to_string(&*cluster).unwrap_or_default()).await;
+            if is_busy.is_disposed() {
+                return;
+            }
+            let card = response.and_then(|json| serde_json::from_str(&json).ok());
+            let card = card.unwrap_or_else(|| build_card(&cluster));
+            answered.set(Some(Arc::new((cluster, card))));
+            is_busy.set(false);
+        });
+    });
+    (answered, is_busy)
+}
+
+#[component]
+fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
+    let pending = expect_context::<PendingScenario>();
+    let (answered, is_busy) = answer_in_background(cluster);
+    let is_sharing = RwSignal::new(false);
+    let open_unbroken = move |_| {
+        if let Some(cluster) = cluster.get_untracked() {
+            pending.open_in_simulator(cluster.scenario(&Fault::default()));
+        }
+    };
+    let lines = (0..LABELS.len()).map(|index| view! { <LineView index answered /> }).collect_view();
+    view! {
+        <section class="breaking" id="breaking" aria-labelledby="breaking-title"
+            aria-busy=move || is_busy.get().to_string()>
+            <h2 id="breaking-title">"Your cluster, ready to break"</h2>
+            <p class="note">"Each line opens a copy in the simulator, with your names, tokens and settings."</p>
+            <ul>{lines}</ul>
+            <Assumptions cluster />
+            <div class="row wrap">
+                <button type="button" class="chip" id="open-unbroken" on:click=open_unbroken>"Open it as it is"</button>
+                <button type="button" class="chip" id="breaking-share" aria-expanded=move || is_sharing.get().to_string()
+                    on:click=move |_| is_sharing.update(|is_sharing| *is_sharing = !*is_sharing)>
+                    "Share without names"
+                </button>
+            </div>
+            <Show when=move || is_sharing.get()><ShareForm answered /></Show>
+        </section>
+    }
+}
+
+#[component]
+fn LineView(index: usize, answered: RwSignal<Option<Answered>>) -> impl IntoView {
+    let pending = expect_context::<PendingScenario>();
+    let line = Memo::new(move |_| answered.get().map(|answered| answered.1[index].clone()));
+    let open = move |_| {
+        if let Some(answered) = answered.get_untracked() {
+            pending.open_in_simulator(answered.0.scenario(&answered.1[index].fault));
+        }
+    };
+    let class = move || match line.get().map(|line| line.outlook) {
+        Some(Outlook::Broken) => "bad",
+        Some(Outlook::Breaks) => "warn",
+        Some(Outlook::Holds) | None => "",
+    };
+    view! {
+        <li>
+            <button type="button" id=format!("breaking-{index}") disabled=move || line.with(Option::is_none) on:click=open>
+                <span class="breaking-label">{LABELS[index]}</span>
+                <strong class=class>{move || line.get().map_or_else(|| "Working it out…".into(), |line| line.answer)}</strong>
+                <span class="breaking-detail">{move || line.get().map(|line| line.detail)}</span>
+            </button>
+        </li>
+    }
+}
+
+/// What was assumed, and how to replace that with facts.
+#[component]
+fn Assumptions(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let settle_button = move |doubt: Doubt| {
+        let settle = move |_| {
+            session.settings.update(|settings| match doubt {
+                Doubt::ZoneAwareness => settings.zone_awareness = true,
+                Doubt::ReplicationFactor => settings.replication_factor = "1".into(),
+            });
+        };
+        let label = match doubt {
+            Doubt::ZoneAwareness => "Show it with zone awareness",
+            Doubt::ReplicationFactor => "Show it with replication factor 1",
+        };
+        view! { " "<button type="button" class="link" id="breaking-settle" on:click=settle>{label}</button> }
+    };
+    move || {
+        let cluster = cluster.get()?;
+        Some(view! {
+            <p class="note" id="breaking-assumed">
+                {cluster.describe_assumptions()}
+                {cluster.lacks_config().then_some(" Paste your configuration to use its settings.")}
+                {cluster.doubt().map(settle_button)}
+            </p>
+        })
+    }
+}

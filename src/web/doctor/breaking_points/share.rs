@@ -1,0 +1,73 @@
+//! Shares a line of the card as a link or a file, with the cluster's names replaced.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::Answered;
+use crate::base::text::format_count;
+use crate::simulator::share::MAX_LINK_BYTES;
+use crate::web::browser;
+use crate::web::page::PageContext;
+use crate::whatif::breaking_points::LABELS;
+
+#[component]
+pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    // The index of the shared line; `None` for the cluster as it is.
+    let chosen = RwSignal::new(None::<usize>);
+    let permalink = Memo::new(move |_| {
+        let answered = answered.get()?;
+        let fault = chosen.get().and_then(|index| answered.1.get(index)).map(|line| line.fault.clone());
+        answered.0.shareable(&fault.unwrap_or_default()).map(Arc::new)
+    });
+    let url = Memo::new(move |_| {
+        Some(format!("{}#/simulate?{}", browser::site_url(), permalink.get()?.to_long_query_string()?))
+    });
+    let warning = move || {
+        match url.with(|url| url.as_ref().map(String::len)) {
+        None if answered.with(Option::is_none) => None,
+        None if permalink.with(Option::is_none) => Some("The simulator can’t run this cluster.".to_owned()),
+        None => Some("This ring has too many tokens for a link. Send the file, which opens when dropped on Simulate.".to_owned()),
+        Some(length) => (length > MAX_LINK_BYTES).then(|| {
+            format!(
+                "The link has {} characters. Browsers open it, but chat and mail may cut it off, so the file is safer.",
+                format_count(length as u64)
+            )
+        }),
+    }
+    };
+    let copy =
+        move |_| page.copy_to_clipboard(url.get_untracked().unwrap_or_default(), "Save the file instead.");
+    let save = move |_| {
+        if let Some(permalink) = permalink.get_untracked() {
+            browser::download("cluster.ringside.json", &permalink.to_file(), "application/json");
+        }
+    };
+    let options = LABELS
+        .iter()
+        .enumerate()
+        .map(|(index, label)| view! { <option value=index.to_string()>{*label}</option> });
+    view! {
+        <div class="breaking-share">
+            <div class="row wrap">
+                <select id="breaking-shared" aria-label="What to share"
+                    on:change=move |event| chosen.set(event_target_value(&event).parse().ok())>
+                    <option value="">"As it is"</option>
+                    {options.collect_view()}
+                </select>
+                <button type="button" class="chip" id="breaking-copy" disabled=move || url.with(Option::is_none) on:click=copy>
+                    "Copy link"
+                </button>
+                <button type="button" class="chip" id="breaking-save" disabled=move || permalink.with(Option::is_none) on:click=save>
+                    "Save file"
+                </button>
+            </div>
+            <p class="note warn" id="breaking-length" role="status">{warning}</p>
+            <p class="note">
+                "Ingesters and zones get generic names, and tokens stay. Addresses, the namespace, the cluster label and tenants are left out. "
+                {move || url.get().map(|url| view! { <a id="breaking-link" href=url target="_blank" rel="noopener">"See what others get"</a> })}
+            </p>
+        </div>
+    }
+}

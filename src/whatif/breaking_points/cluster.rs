@@ -1,0 +1,178 @@
+//! A real cluster, reduced to what decides how it breaks, and its copy in the simulator.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::line::Fault;
+use super::settings::{DISK_WORK, RealSettings, SettingsSource};
+use crate::base::text::{format_list, format_short_list, is_or_are};
+use crate::base::time::{Instant, WallTime};
+use crate::draw::snapshot::ProcessState;
+use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
+use crate::plan::tolerance::{RingMember, Rings};
+use crate::sim::{Command, GoDuration, TimedCommand};
+use crate::simulator::setup::from_ring::{
+    FromRingError, RealIngester, ScenarioAt, by_group, list_ingesters, scenario_from_ingesters,
+};
+use crate::simulator::share::Permalink;
+
+/// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
+const LEAD_TIME: Duration = Duration::from_secs(2);
+/// A longer run is cut off. The restarts in its first hour show all there is to see.
+const MAX_FAULT_TIME: Duration = Duration::from_secs(3_600);
+
+/// It has no heartbeats, so two polls of a cluster in which nothing happened give equal values.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RealCluster {
+    pub(super) ingesters: Vec<RealIngester>,
+    pub(super) settings: RealSettings,
+}
+
+/// A setting that no input shows, and whose default is unlikely for this ring.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Doubt {
+    /// The ring has zones, so zone awareness may be on.
+    ZoneAwareness,
+    /// The ring has one ingester, so the replication factor may be 1.
+    ReplicationFactor,
+}
+
+impl RealCluster {
+    /// An ingester counts as lost unless it is ACTIVE and nothing suggests that its process is down.
+    pub(crate) fn new(
+        ring: &Ring,
+        now: WallTime,
+        process_states: &BTreeMap<Arc<str>, ProcessState>,
+        settings: RealSettings,
+    ) -> Result<Self, FromRingError> {
+        let health = HeartbeatHealth::at(now, settings.options.lifecycler.heartbeat_timeout.0);
+        let ingesters = list_ingesters(ring, |name, instance| {
+            DisplayedState::from_instance(instance, health) != DisplayedState::ACTIVE
+                || process_states.get(name).is_some_and(|state| *state != ProcessState::Up)
+        })?;
+        let mut cluster = Self { ingesters, settings };
+        if cluster.assumes_chart_flags() {
+            cluster.settings.options.lifecycler.unregister_on_shutdown = false;
+        }
+        Ok(cluster)
+    }
+
+    /// Whether the pods are laid out as the Helm chart does it for zones, and nothing contradicts its flags.
+    fn assumes_chart_flags(&self) -> bool {
+        !self.settings.is_unregister_known && self.zones().len() > 1 && by_group(&self.ingesters).len() > 1
+    }
+
+    pub(super) fn zones(&self) -> BTreeSet<&str> {
+        self.ingesters.iter().map(|ingester| &*ingester.zone).filter(|zone| !zone.is_empty()).collect()
+    }
+
+    pub(super) fn lost(&self) -> BTreeSet<&str> {
+        self.ingesters.iter().filter(|ingester| ingester.is_lost).map(|lost| &*lost.name).collect()
+    }
+
+    /// For example, `loki-3 is unavailable`.
+    pub(super) fn describe_lost(&self) -> String {
+        let lost = Vec::from_iter(self.lost());
+        format!("{} {} unavailable", format_short_list(&lost, 2), is_or_are(lost.len()))
+    }
+
+    pub(super) fn rings(&self) -> Rings {
+        let to_member = |RealIngester { name, zone, tokens, .. }: &RealIngester| {
+            RingMember::with_tokens(name.clone(), zone.clone(), tokens.clone().into(), true)
+        };
+        let options = &self.settings.options;
+        let config = RingConfig {
+            replication_factor: options.replication_factor,
+            zone_awareness_enabled: options.zone_awareness_enabled,
+            ..RingConfig::default()
+        };
+        let members: Vec<_> = self.ingesters.iter().map(to_member).collect();
+        Rings::new(&members, config, options.lifecycler.num_tokens)
+    }
+
+    pub(crate) fn doubt(&self) -> Option<Doubt> {
+        if self.ingesters.len() == 1 && !self.settings.is_factor_known {
+            Some(Doubt::ReplicationFactor)
+        } else {
+            (self.zones().len() > 1 && !self.settings.is_awareness_known).then_some(Doubt::ZoneAwareness)
+        }
+    }
+
+    pub(super) fn with_opposite(&self, doubt: Doubt) -> Self {
+        let mut opposite = self.clone();
+        match doubt {
+            Doubt::ZoneAwareness => opposite.settings.options.zone_awareness_enabled = true,
+            Doubt::ReplicationFactor => opposite.settings.options.replication_factor = 1,
+        }
+        opposite
+    }
+
+    /// A sentence with what was assumed rather than read. It has no names, because it stays in shared links.
+    pub(crate) fn describe_assumptions(&self) -> String {
+        let RealSettings { options, strategy, source, is_factor_known, .. } = &self.settings;
+        let factor = format!("replication factor {}", options.replication_factor);
+        let replay = format!("{}\u{202f}s to replay the WAL", DISK_WORK.0.as_secs());
+        let flush = format!("{}\u{202f}s for the last flush", DISK_WORK.0.as_secs());
+        let candidates = [
+            (!is_factor_known, &*factor),
+            (self.doubt() == Some(Doubt::ZoneAwareness), "zone awareness off"),
+            (self.assumes_chart_flags(), "unregister_on_shutdown off as in the Helm chart"),
+            (
+                self.ingesters.iter().any(|ingester| ingester.tokens.is_empty()),
+                "random tokens where the ring shows none",
+            ),
+            (!self.lost().is_empty(), "that unavailable ingesters are down and stay down"),
+            (strategy.is_none(), "a rolling update by Kubernetes"),
+            (options.ingester.wal, &*replay),
+            (options.ingester.flush_on_shutdown || !options.ingester.wal, &*flush),
+            (
+                *source == SettingsSource::Config && !options.lifecycler.persist_tokens,
+                "the same tokens after a restart",
+            ),
+            (*source == SettingsSource::Defaults, "Loki’s defaults for the rest"),
+            (
+                *source == SettingsSource::Rejected,
+                "Loki’s defaults for the rest, because the simulator can’t run your settings",
+            ),
+        ];
+        let assumed: Vec<_> =
+            candidates.into_iter().filter_map(|(applies, text)| applies.then_some(text)).collect();
+        format!("Assumed: {}.", format_list(&assumed))
+    }
+
+    /// Whether a configuration would replace some assumptions.
+    pub(crate) fn lacks_config(&self) -> bool {
+        self.settings.source == SettingsSource::Defaults
+    }
+
+    /// The cluster in the simulator, shortly after `fault`.
+    pub(crate) fn scenario(&self, fault: &Fault) -> ScenarioAt {
+        let mut ingesters = self.ingesters.clone();
+        // A rolling update begins at the end of the list, and would bring a lost pod back on its way.
+        if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
+            ingesters.sort_by_key(|ingester| !ingester.is_lost);
+        }
+        let ScenarioAt { mut scenario, at } =
+            scenario_from_ingesters(&ingesters, self.settings.options.clone());
+        let fault_at = at + LEAD_TIME;
+        let to_step = |command: &Command| TimedCommand {
+            at: GoDuration(fault_at.since(Instant::START)),
+            command: command.clone(),
+            note: String::new(),
+        };
+        scenario.steps.extend(fault.commands.iter().map(to_step));
+        scenario.title = format!("{} {}", scenario.title, fault.title).trim_end().to_owned();
+        scenario.about = format!("{} {}", scenario.about, self.describe_assumptions());
+        scenario.until.0 += fault.lasts.0.min(MAX_FAULT_TIME);
+        ScenarioAt { scenario, at: fault_at + fault.opens_after.0 }
+    }
+
+    /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.
+    pub(crate) fn shareable(&self, fault: &Fault) -> Option<Permalink> {
+        let ScenarioAt { scenario, at } = self.scenario(fault);
+        Permalink { at, ..Permalink::new(scenario) }.anonymized()
+    }
+}

@@ -1,0 +1,62 @@
+//! The card "Your cluster, ready to break": what a real cluster can lose, what losing a zone does, and what a
+//! restart costs. Each line comes with the fault that shows it in the simulator.
+
+mod cluster;
+mod line;
+mod losses;
+mod restart;
+mod settings;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use cluster::{Doubt, RealCluster};
+pub(crate) use line::{Fault, Line, Outlook};
+pub(crate) use settings::RealSettings;
+
+use crate::base::text::capitalize;
+
+/// The name of the request for a card, among the messages to a web worker.
+pub(crate) const TOPIC: &str = "breaking-points";
+/// What each line of the card is about.
+pub(crate) const LABELS: [&str; 3] = ["Lose ingesters", "Lose a zone", "Restart all ingesters"];
+
+pub(crate) type Card = [Line; 3];
+
+/// Works out the card. That simulates a rollout, so it belongs off the main thread.
+pub(crate) fn build_card(cluster: &RealCluster) -> Card {
+    let mut card = answer_all(cluster);
+    if let Some(doubt) = cluster.doubt() {
+        let others = answer_all(&cluster.with_opposite(doubt));
+        for (line, other) in card.iter_mut().zip(others) {
+            add_other_outcome(line, &other, doubt);
+        }
+    }
+    for line in &mut card {
+        line.answer = capitalize(&line.answer);
+    }
+    card
+}
+
+/// [`build_card`], from JSON to JSON.
+pub(crate) fn respond(request: &str) -> Option<String> {
+    serde_json::to_string(&build_card(&serde_json::from_str(request).ok()?)).ok()
+}
+
+fn answer_all(cluster: &RealCluster) -> Card {
+    let rings = cluster.rings();
+    [losses::lose_ingesters, losses::lose_a_zone, restart::restart_all].map(|answer| answer(cluster, &rings))
+}
+
+/// Gives both outcomes if they differ in more than their numbers, so that the card claims neither.
+fn add_other_outcome(line: &mut Line, other: &Line, doubt: Doubt) {
+    if line.outlook == other.outlook {
+        return;
+    }
+    let (setting, assumed, opposite) = match doubt {
+        Doubt::ZoneAwareness => ("zone awareness", "off", "on"),
+        Doubt::ReplicationFactor => ("the replication factor", "3", "1"),
+    };
+    line.detail = format!("If it is {assumed}, {}. If it is {opposite}, {}.", line.answer, other.answer);
+    line.answer = format!("depends on {setting}");
+    line.outlook = Outlook::Breaks;
+}

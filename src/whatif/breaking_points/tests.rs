@@ -1,0 +1,242 @@
+//! Tests the card against the simulator, and what its links contain.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::time::Duration;
+
+use super::*;
+use crate::base::prng::Prng;
+use crate::base::snapshots::assert_snapshots;
+use crate::base::time::{Instant, WallTime};
+use crate::doctor::config::{build_scenario, examine};
+use crate::doctor::rings::RingAssumptions;
+use crate::draw::snapshot::ProcessState;
+use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
+use crate::sim::{GoDuration, Simulation};
+use crate::simulator::setup::from_ring::ScenarioAt;
+use crate::simulator::share::{MAX_LINK_BYTES, Permalink};
+
+const NOW: i64 = 1_000_000;
+const ZONE_AWARE: &str =
+    "common: {replication_factor: 3, ring: {zone_awareness_enabled: true, kvstore: {store: memberlist}}}";
+const NOT_ZONE_AWARE: &str =
+    "common: {replication_factor: 3, ring: {zone_awareness_enabled: false, kvstore: {store: memberlist}}}";
+const ONE_COPY: &str = "common: {replication_factor: 1}\nmemberlist: {join_members: [loki]}";
+const OPERATOR: &str = "deploymentMode: Distributed\nrollout_operator: {enabled: true}\ningester: {replicas: 12, strategy: {type: OnDelete}}";
+
+/// A ring whose names all contain `acme`, and whose first `dead` ingesters have stopped their heartbeats.
+#[derive(Clone, Copy)]
+struct Shape {
+    ingesters: usize,
+    zones: usize,
+    dead: usize,
+    tokens: usize,
+}
+
+const fn shape(ingesters: usize, zones: usize, dead: usize) -> Shape {
+    Shape { ingesters, zones, dead, tokens: 128 }
+}
+
+impl Shape {
+    fn ring(self, now: i64) -> Ring {
+        let instance = |index: usize| {
+            let (name, zone) = match self.zones {
+                0 => (format!("acme-{index}"), String::new()),
+                zones => (
+                    format!("acme-ingester-z{}-{}", index % zones, index / zones),
+                    format!("acme-zone-{}", index % zones),
+                ),
+            };
+            let mut prng = Prng::stream(1, &name, 0);
+            let mut tokens: Vec<_> = (0..self.tokens).map(|_| prng.next_u64() as u32).collect();
+            tokens.sort_unstable();
+            let entry = InstanceDesc {
+                addr: "172.31.9.9:9095".into(),
+                state: InstanceState::Active,
+                timestamp: if index < self.dead { 1 } else { now },
+                zone: zone.into(),
+                tokens: tokens.into(),
+                ..InstanceDesc::default()
+            };
+            (name, entry)
+        };
+        Ring::new(&(0..self.ingesters).map(instance).collect::<Desc>(), RingConfig::default())
+    }
+
+    fn with(self, config: &str) -> RealCluster {
+        RealCluster::new(
+            &self.ring(NOW),
+            WallTime::from_unix_secs(NOW),
+            &BTreeMap::new(),
+            settings(config).unwrap(),
+        )
+        .unwrap()
+    }
+}
+
+fn settings(config: &str) -> Option<RealSettings> {
+    let report = (!config.is_empty()).then(|| examine(config).unwrap());
+    RealSettings::new(&RingAssumptions::from_evidence(report.iter(), &[]), &Vec::from_iter(&report))
+}
+
+/// Whether pushes and whether queries fail in the simulator, from its start until shortly after it opens.
+fn simulated_failures(cluster: &RealCluster, fault: &Fault) -> (bool, bool) {
+    let ScenarioAt { scenario, at } = cluster.scenario(fault);
+    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    simulation.run_until(at + Duration::from_secs(20));
+    let tally = simulation.world.ledger.tally;
+    (tally.pushes_failed > 0, tally.queries_failed > 0)
+}
+
+#[test]
+fn cards_match_their_snapshots() {
+    let cases = [
+        ("1, nothing else known", shape(1, 0, 0).with("")),
+        ("1 with 1 copy", shape(1, 0, 0).with(ONE_COPY)),
+        ("2", shape(2, 0, 0).with("")),
+        ("3", shape(3, 0, 0).with("")),
+        ("3 with 1 copy", shape(3, 0, 0).with(ONE_COPY)),
+        ("3, 1 dead", shape(3, 0, 1).with("")),
+        ("3, all dead", shape(3, 0, 3).with("")),
+        ("12 without tokens", Shape { tokens: 0, ..shape(12, 0, 0) }.with("")),
+        ("12 in zones, nothing else known", shape(12, 3, 0).with("")),
+        ("12 in zones, zone-aware", shape(12, 3, 0).with(ZONE_AWARE)),
+        ("12 in zones, not zone-aware", shape(12, 3, 0).with(NOT_ZONE_AWARE)),
+        ("12 in zones, rollout operator", shape(12, 3, 0).with(OPERATOR)),
+        ("12 in zones, 1 dead", shape(12, 3, 1).with(ZONE_AWARE)),
+        ("6 in 1 zone, zone-aware", shape(6, 1, 0).with(ZONE_AWARE)),
+        ("300 in 2 zones", Shape { tokens: 512, ..shape(300, 2, 0) }.with(ZONE_AWARE)),
+        ("300, 2 dead", shape(300, 0, 2).with("")),
+    ];
+    let render = |(name, cluster): (&str, RealCluster)| {
+        let card: Card =
+            serde_json::from_str(&respond(&serde_json::to_string(&cluster).unwrap()).unwrap()).unwrap();
+        let mut text = String::new();
+        for (label, line) in LABELS.iter().zip(card) {
+            let _ = writeln!(text, "{label} ({:?}): {}\n  {}", line.outlook, line.answer, line.detail);
+            cluster.scenario(&line.fault).scenario.check().unwrap();
+        }
+        (name.to_owned(), text + &cluster.describe_assumptions())
+    };
+    assert_snapshots("whatif/breaking-points", cases.map(render));
+}
+
+#[test]
+fn the_simulator_shows_what_each_line_says() {
+    let cluster = shape(6, 3, 0).with(ZONE_AWARE);
+    let [ingesters, zone, restart] = build_card(&cluster);
+    let mut one_less = ingesters.fault.clone();
+    one_less.commands.pop();
+    assert_eq!(simulated_failures(&cluster, &one_less), (false, false));
+    assert_eq!(simulated_failures(&cluster, &ingesters.fault), (true, true));
+    assert_eq!((zone.outlook, simulated_failures(&cluster, &zone.fault)), (Outlook::Holds, (false, false)));
+    assert_eq!(
+        (restart.outlook, simulated_failures(&cluster, &restart.fault)),
+        (Outlook::Breaks, (true, true))
+    );
+
+    let cluster = shape(6, 3, 0).with(NOT_ZONE_AWARE);
+    let zone = losses::lose_a_zone(&cluster, &cluster.rings());
+    assert_eq!((zone.outlook, simulated_failures(&cluster, &zone.fault)), (Outlook::Breaks, (true, true)));
+}
+
+#[test]
+fn the_zone_line_opens_the_real_ring_with_that_zone_down() {
+    let cluster = shape(6, 3, 0).with(ZONE_AWARE);
+    let ScenarioAt { scenario, at } =
+        cluster.scenario(&losses::lose_a_zone(&cluster, &cluster.rings()).fault);
+    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    simulation.run_until(at);
+    for (name, instance) in shape(6, 3, 0).ring(NOW).instances() {
+        let pod = &simulation.pods[simulation.find_pod(name).unwrap() as usize];
+        assert_eq!((&*pod.zone, pod.is_up()), (&*instance.zone, &*instance.zone != "acme-zone-0"));
+        assert_eq!(scenario.options.tokens_files[&**name], *instance.tokens);
+    }
+}
+
+#[test]
+fn the_simulator_gets_the_settings_of_the_configuration() {
+    let config = "common: {replication_factor: 5}\nmemberlist: {join_members: [loki], rejoin_interval: 90s}\n\
+        ingester:\n  autoforget_unhealthy: true\n  lifecycler:\n    heartbeat_period: 7s\n    \
+        unregister_on_shutdown: true\n    ring: {heartbeat_timeout: 3m, zone_awareness_enabled: true}\n";
+    let options = shape(10, 5, 0).with(config).scenario(&Fault::default()).scenario.options;
+    let lifecycler = &options.lifecycler;
+    assert_eq!(options.replication_factor, 5);
+    assert_eq!(
+        [lifecycler.heartbeat_period, lifecycler.heartbeat_timeout, options.memberlist.rejoin_interval],
+        [7, 180, 90].map(GoDuration::secs)
+    );
+    assert!(
+        options.zone_awareness_enabled
+            && lifecycler.unregister_on_shutdown
+            && options.ingester.autoforget_unhealthy
+    );
+}
+
+#[test]
+fn settings_that_the_simulator_rejects_are_replaced_and_the_card_says_so() {
+    let cluster = shape(3, 0, 0).with("ingester: {lifecycler: {heartbeat_period: 0s}}");
+    assert!(cluster.describe_assumptions().contains("can’t run your settings"));
+    cluster.scenario(&Fault::default()).scenario.check().unwrap();
+}
+
+#[test]
+fn a_cluster_that_writes_to_kafka_gets_no_card() {
+    assert_eq!(settings("distributor: {kafka_writes_enabled: true, ingester_writes_enabled: false}"), None);
+}
+
+#[test]
+fn a_new_heartbeat_changes_nothing_and_a_silent_process_counts_as_lost() {
+    let poll = |now: i64, states: &[(&str, ProcessState)]| {
+        let states = states.iter().map(|(name, state)| ((*name).into(), *state)).collect();
+        RealCluster::new(
+            &shape(3, 0, 0).ring(now),
+            WallTime::from_unix_secs(now),
+            &states,
+            settings("").unwrap(),
+        )
+        .unwrap()
+    };
+    assert_eq!(poll(NOW, &[]), poll(NOW + 5, &[("acme-0", ProcessState::Up)]));
+    assert_eq!(poll(NOW, &[("acme-0", ProcessState::Unknown)]), shape(3, 0, 1).with(""));
+}
+
+#[test]
+fn no_secret_reaches_a_link_and_a_shared_link_has_tokens_but_no_names() {
+    let config = "common:\n  instance_addr: 172.31.9.9\n  storage: {s3: {s3: 's3://key:hunter2@bucket', secret_access_key: hunter2}}\n\
+        memberlist:\n  cluster_label: hunter2\n  node_name: hunter2\n  advertise_addr: 172.31.9.9\n  \
+        join_members: ['dns+gossip.hunter2.svc:7946', 'http://user:hunter2@172.31.9.9']\n\
+        ingester:\n  lifecycler:\n    availability_zone: hunter2\n    tokens_file_path: /hunter2\n    \
+        ring: {zone_awareness_enabled: true, kvstore: {store: memberlist, prefix: hunter2, consul: {acl_token: hunter2}}}\n";
+    assert!(build_scenario(&examine(config).unwrap()).unwrap().scenario.to_json().contains("hunter2"));
+    let cluster = shape(6, 3, 1).with(config);
+    let token_sets = |link: &Permalink| {
+        let mut sets: Vec<_> = link.scenario.options.tokens_files.values().cloned().collect();
+        sets.sort();
+        sets
+    };
+    for fault in build_card(&cluster).map(|line| line.fault).into_iter().chain([Fault::default()]) {
+        let own = Permalink::new(cluster.scenario(&fault).scenario);
+        assert!(!own.to_file().contains("hunter2") && !own.to_file().contains("172.31"));
+        let query = cluster.shareable(&fault).unwrap().to_long_query_string().unwrap();
+        let shared = Permalink::from_query_string(&query).unwrap().unwrap();
+        assert!(!shared.to_file().contains("acme"), "{}", shared.to_file());
+        assert_eq!(token_sets(&shared), token_sets(&own));
+        Simulation::from_scenario(&shared.scenario).unwrap();
+    }
+}
+
+#[test]
+fn small_clusters_fit_any_link_larger_ones_a_long_link_and_the_largest_a_file() {
+    let shared = |ingesters, tokens| {
+        Shape { tokens, ..shape(ingesters, 0, 0) }.with("").shareable(&Fault::default()).unwrap()
+    };
+    assert!(shared(7, 128).to_long_query_string().unwrap().len() <= MAX_LINK_BYTES);
+    let long = shared(200, 128);
+    assert_eq!(Permalink::from_query_string(&long.to_long_query_string().unwrap()), Ok(Some(long)));
+    assert_eq!(shared(300, 128).to_long_query_string(), None);
+    let largest = shared(300, 512);
+    assert_eq!(largest.to_long_query_string(), None);
+    let opened = Permalink::from_file(&largest.to_file()).unwrap();
+    assert!(opened == largest && opened.at > Instant::START);
+}

@@ -1,0 +1,39 @@
+//! Tests that the card "Your cluster, ready to break" leads from a pasted ring to the simulator.
+
+use ringside::simulator::share::Permalink;
+use serde_json::json;
+
+use super::reader::ClusterPage;
+use crate::page::Screen;
+use crate::server::Site;
+
+#[test]
+fn a_pasted_ring_loses_a_zone_in_the_simulator_and_is_shared_without_names() {
+    let site = Site::start();
+    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    let shard = |index: u32| {
+        json!({
+            "id": format!("acme-{index}"), "zone": format!("acme-zone-{}", index % 3), "state": "ACTIVE",
+            "timestamp": 1_800_000_000, "tokens": [index * 300_000_000 + 1, index * 350_000_000 + 2_000_000_000],
+        })
+    };
+    page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());
+    page.wait_for_text("#breaking-0", "It can lose 1 of 6 ingesters");
+    page.wait_for_text("#breaking-1", "Depends on zone awareness");
+    page.click("#breaking-settle");
+    page.wait_for_text("#breaking-1", "It can lose any 1 of its 3 zones");
+
+    page.click("#breaking-share");
+    page.select_option("#breaking-shared", "1");
+    page.wait_until("the link loses a zone", |page| {
+        let link = page.attribute("#breaking-link", "href");
+        let shared =
+            Permalink::from_query_string(link.split_once('?').unwrap().1).unwrap().unwrap().to_file();
+        assert!(!shared.contains("acme"), "{shared}");
+        shared.contains("zone:zone-a")
+    });
+
+    page.click("#breaking-1");
+    page.wait_for_text(".lab-centre", "acme-zone-0");
+    page.assert_console_is_clean();
+}
