@@ -15,8 +15,24 @@ pub struct Discovery {
     pub rings: Vec<String>,
     /// How many more such pods there are than [`MAX_DISCOVERED_PODS`].
     pub omitted: usize,
-    /// Kubernetes' `PodList` of Loki's pods, with only the fields that the diagnosis reads.
+    /// Kubernetes' `PodList` of Loki's pods and their StatefulSets, with only the fields that the diagnosis reads.
     pub pods: serde_json::Value,
     /// An ingester's configuration as YAML, with secrets masked.
     pub config: Option<String>,
+    #[serde(default)]
+    pub access: Option<LiveAccess>,
+}
+
+/// How a cluster in Kubernetes was reached. Commands in the advice go the same way.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LiveAccess {
+    /// `None` for the current context.
+    pub context: Option<String>,
+    /// `None` for the file that kubectl would read.
+    pub kubeconfig: Option<String>,
+    pub namespace: String,
+    /// Loki's HTTP port.
+    pub port: Option<u16>,
+    /// `server.http_path_prefix`.
+    pub path_prefix: String,
 }

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::access::discovery::LiveAccess;
 use crate::cluster::platform::{Platform, PlatformCli, is_valid_pod_name};
 use crate::cluster::pod_list::ListedPod;
 
@@ -39,6 +40,13 @@ pub(crate) struct Environment {
 impl From<Runtime> for Environment {
     fn from(runtime: Runtime) -> Self {
         Self { runtime: Some(runtime), ..Self::default() }
+    }
+}
+
+impl From<LiveAccess> for Environment {
+    fn from(LiveAccess { context, kubeconfig, namespace, port, path_prefix }: LiveAccess) -> Self {
+        let (namespace, path_prefix) = (Some(namespace), Some(path_prefix));
+        Self { context, kubeconfig, namespace, port, path_prefix, ..Runtime::Kubernetes.into() }
     }
 }
 

@@ -18,7 +18,7 @@ use pod::{FollowedPod, PodChange, PodEvent, RingOutline, elapsed};
 use round::Visit;
 
 use super::access::address;
-use super::access::discovery::{Discovery, MAX_DISCOVERED_PODS};
+use super::access::discovery::{Discovery, LiveAccess, MAX_DISCOVERED_PODS};
 use super::platform::is_valid_pod_name;
 use super::pod_list::{self, ListedPod};
 use super::poller::is_stale;
@@ -54,6 +54,7 @@ pub(crate) struct FollowedCluster {
     /// The list of pods as `kubectl get pods -o json` prints it.
     pod_list: String,
     config: Option<String>,
+    pub(crate) access: Option<LiveAccess>,
     omitted: usize,
     events: VecDeque<PodEvent>,
 
@@ -106,7 +107,8 @@ impl FollowedCluster {
         }
     }
 
-    fn update_pods(&mut self, Discovery { rings, omitted, pods, config }: Discovery, now: WallTime) {
+    fn update_pods(&mut self, Discovery { rings, omitted, pods, config, access }: Discovery, now: WallTime) {
+        self.access = access;
         // The parser looks for the kind at the start, and a `Value` sorts its keys.
         self.pod_list = format!(r#"{{"apiVersion":"v1","kind":"PodList","items":{}}}"#, pods["items"]);
         let listed = pod_list::parse(&self.pod_list).unwrap_or_default();

@@ -50,6 +50,7 @@ pub(crate) fn add_followed(
         }
     }
     gather::add_pages(processes, "pods", cluster.pod_list());
+    census.live = cluster.access.clone().map(Into::into);
     census.add(cluster.pod_list());
     census.add_queried(cluster.pods().iter().map(|pod| pod.name.clone()));
 }

@@ -1,36 +1,14 @@
 //! What a diagnosis needs to know if Ringside read the cluster itself.
 
 use super::ClusterInputs;
-use crate::cluster::command::{Environment, Runtime};
+use crate::cluster::access::discovery::LiveAccess;
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
-
-/// How a cluster in Kubernetes was reached. Commands in the advice go the same way.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct LiveAccess {
-    /// `None` for the current context.
-    pub context: Option<String>,
-    /// `None` for the file that kubectl would read.
-    pub kubeconfig: Option<String>,
-    pub namespace: String,
-    /// Loki's HTTP port.
-    pub port: Option<u16>,
-    /// `server.http_path_prefix`.
-    pub path_prefix: String,
-}
 
 impl ClusterInputs<'_> {
     /// Says that the inputs were read from Kubernetes, so that the advice doesn't ask the user to paste them.
     pub fn set_live_access(&mut self, access: &LiveAccess) {
-        let LiveAccess { context, kubeconfig, namespace, port, path_prefix } = access.clone();
-        self.census.live = Some(Environment {
-            context,
-            kubeconfig,
-            namespace: Some(namespace),
-            port,
-            path_prefix: Some(path_prefix),
-            ..Runtime::Kubernetes.into()
-        });
+        self.census.live = Some(access.clone().into());
     }
 }
 

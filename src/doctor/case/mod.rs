@@ -13,7 +13,6 @@ use std::borrow::Cow;
 use std::io::Read;
 
 pub use diagnosis::CheckResult;
-pub use live::LiveAccess;
 
 use super::config::{self, ConfigReport, NamedConfigReport};
 use super::input::file;

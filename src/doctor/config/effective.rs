@@ -108,6 +108,11 @@ impl ValueResolver<'_, '_> {
         let node = self.file.tree.node(entry.value.node);
         let value = match ConfigValue::from_node(kind, &self.file.tree, node) {
             Ok(value) => value,
+            // `/config` writes some lists as one text with commas.
+            Err(_) if self.file.is_dump() => match (kind, node.text()) {
+                (ValueKind::List, Some(text)) => ConfigValue::from_comma_list(text),
+                _ => ConfigValue::Unknown,
+            },
             Err(expected) => {
                 let found = node.text().map_or_else(String::new, super::value::display_value);
                 self.invalid_values.push(InvalidValue {

@@ -74,11 +74,13 @@ impl ConfigValue {
     pub(super) fn from_default(setting: &Setting) -> Self {
         let text = setting.default;
         match setting.kind {
-            ValueKind::List => {
-                Self::List(text.split(',').filter(|item| !item.is_empty()).map(Into::into).collect())
-            }
+            ValueKind::List => Self::from_comma_list(text),
             kind => Self::from_text(kind, text).unwrap_or(Self::Unknown),
         }
+    }
+
+    pub(super) fn from_comma_list(text: &str) -> Self {
+        Self::List(text.split(',').filter(|item| !item.is_empty()).map(strip_credentials_on_parse).collect())
     }
 
     /// Parses a YAML node as the given kind of value. If Loki would reject the node, the error describes the

@@ -9,12 +9,12 @@ use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::config;
 
-use super::live::{LiveCluster, parse_timeout};
+use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::kubernetes::{KubernetesArgs, KubernetesError};
-use crate::remote::{HttpArgs, Snapshot, is_address};
+use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
 use crate::terminal::Progress;
 
 /// The pause between two checks of `--wait`.

@@ -2,15 +2,11 @@
 
 use std::time::Duration;
 
-use ringside::base::go::duration;
 use tokio::runtime::Runtime;
 
 use crate::input::InputError;
 use crate::kubernetes::{self, Client, KubernetesArgs, KubernetesError};
 use crate::remote::{self, Addresses, Budget, HttpArgs, Snapshot};
-
-/// Far more than any request needs, and little enough to add to a clock.
-const MAX_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 
 pub(super) struct LiveCluster {
     source: Source,
@@ -43,14 +39,5 @@ impl LiveCluster {
                 Source::Addresses(addresses) => Ok(vec![addresses.read(&budget).await]),
             }
         })
-    }
-}
-
-pub(super) fn parse_timeout(text: &str) -> Result<Duration, String> {
-    let timeout = duration::parse(text).map_err(|error| error.to_string())?;
-    if timeout.is_zero() || timeout > MAX_TIMEOUT {
-        Err("use more than 0s and at most 1h".into())
-    } else {
-        Ok(timeout)
     }
 }

@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use ringside::base::time::WallTime;
+use ringside::cluster::access::discovery::LiveAccess;
 use serde_json::{Value, json};
 
 use super::KubernetesError;
 use super::client::{Client, Listing};
-use super::objects::Pod;
-use super::server::{Product, find_container};
+use super::objects::{Pod, StatefulSet};
+use super::server::{LokiPod, Product, find_container};
+use crate::input;
 use crate::remote::{Budget, Failure};
 
 /// The pods of one Helm release or LokiStack, or else all of Loki's pods in a namespace.
@@ -45,7 +47,7 @@ fn may_support_loki(pod: &Pod) -> bool {
 
 impl InstallationId {
     /// Whether a pod, or the template of a StatefulSet, runs this installation's Loki.
-    pub(super) fn is_run_by(&self, pod: &Pod) -> bool {
+    fn is_run_by(&self, pod: &Pod) -> bool {
         find_container(pod).is_some_and(|(_, product)| product == self.product)
             && release(pod) == self.release.as_ref()
     }
@@ -82,12 +84,35 @@ impl Installation {
         }
     }
 
-    /// Lists this installation's pods again. There may be none left.
-    pub(crate) async fn refresh(&mut self, client: &Client, budget: &Budget) -> Result<(), Failure> {
-        let pods = list_pods(client, budget, Some(&self.id.namespace)).await?;
-        let same = group(pods).into_iter().find(|installation| installation.id == self.id);
+    /// Lists this installation's pods again, and returns them with its StatefulSets. There may be none left.
+    pub(crate) async fn refresh(&mut self, client: &Client, budget: &Budget) -> Result<Value, Failure> {
+        let (pods, sets) = tokio::join!(
+            list_pods(client, budget, Some(&self.id.namespace)),
+            self.stateful_sets(client, budget)
+        );
+        let same = group(pods?).into_iter().find(|installation| installation.id == self.id);
         self.pods = same.map(|installation| installation.pods).unwrap_or_default();
-        Ok(())
+        Ok(self.to_json(sets.iter().flatten().map(StatefulSet::to_json).collect(), input::system_now()))
+    }
+
+    pub(super) async fn stateful_sets(
+        &self,
+        client: &Client,
+        budget: &Budget,
+    ) -> Result<Vec<StatefulSet>, Failure> {
+        let is_own = |set: &StatefulSet| self.id.is_run_by(&set.spec.template);
+        client.list(budget, Listing::StatefulSets, Some(&self.id.namespace), is_own).await
+    }
+
+    pub(crate) fn access(&self, client: &Client, pods: &[LokiPod]) -> LiveAccess {
+        let server = pods.first().map(|pod| &pod.server);
+        LiveAccess {
+            context: client.flags.context.clone(),
+            kubeconfig: client.flags.kubeconfig.as_ref().map(|path| path.display().to_string()),
+            namespace: self.id.namespace.clone(),
+            port: server.map(|server| server.port),
+            path_prefix: server.map(|server| server.prefix.clone()).unwrap_or_default(),
+        }
     }
 
     /// Such as `namespace logs`, or `release east in namespace logs`.
@@ -100,7 +125,7 @@ impl Installation {
     }
 
     /// The pods and `others` as `kubectl get -o json` prints them.
-    pub(crate) fn to_json(&self, others: Vec<Value>, now: WallTime) -> Value {
+    pub(super) fn to_json(&self, others: Vec<Value>, now: WallTime) -> Value {
         let items: Vec<_> = self.pods.iter().map(|pod| pod.to_json(now)).chain(others).collect();
         json!({ "apiVersion": "v1", "items": items, "kind": "PodList" })
     }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside::base::text::{format_short_list, plural};
-use ringside::doctor::case::LiveAccess;
 
 use super::client::{Client, LogRange, RECENT_SECS};
 use super::objects::{Event, Pod, StatefulSet};
@@ -22,14 +21,7 @@ pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
     let (rights, user) = survey.missing_rights();
     let namespace = &survey.installation.id.namespace;
     let missing_role = (!rights.is_empty()).then(|| role::manifest(&rights, namespace, user));
-    let server = survey.located.pods.first().map(|pod| &pod.server);
-    let access = LiveAccess {
-        context: client.flags.context.clone(),
-        kubeconfig: client.flags.kubeconfig.as_ref().map(|path| path.display().to_string()),
-        namespace: namespace.clone(),
-        port: server.map(|server| server.port),
-        path_prefix: server.map(|server| server.prefix.clone()).unwrap_or_default(),
-    };
+    let access = survey.installation.access(client, &survey.located.pods);
     let checks = [
         Some(CheckLine::new(CheckStatus::Passed, "Cluster", &client.description)),
         Some(survey.check_pods()),

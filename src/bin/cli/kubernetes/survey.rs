@@ -62,7 +62,6 @@ impl Survey {
     pub(super) async fn take(client: &Client, budget: &Budget, installation: Installation) -> Self {
         let (now, id) = (input::system_now(), &installation.id);
         let namespace = Some(&*id.namespace);
-        let is_own_set = |set: &StatefulSet| id.is_run_by(&set.spec.template);
         let is_recent =
             |event: &Event| event.age_secs(now) <= RECENT_SECS && concerns(event, &installation.pods);
         let read_pods = async {
@@ -83,7 +82,7 @@ impl Survey {
             (located, processes, logs, config)
         };
         let (stateful_sets, events, (located, processes, logs, config)) = tokio::join!(
-            client.list(budget, Listing::StatefulSets, namespace, is_own_set),
+            installation.stateful_sets(client, budget),
             client.list(budget, Listing::Events, namespace, is_recent),
             read_pods,
         );

@@ -22,7 +22,7 @@ pub(crate) struct Relay {
     pub(crate) rules: Arc<RelayRules>,
     permits: Arc<Semaphore>,
     /// Limits both the wait for a permit and Loki's response time.
-    pub(crate) timeout: Duration,
+    timeout: Duration,
 }
 
 /// The parts of a request that reach Loki.

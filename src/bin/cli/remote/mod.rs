@@ -37,6 +37,9 @@ const MAX_CONCURRENT: usize = 64;
 /// The overall deadline of a check, in time limits of one request.
 const TIMEOUTS_PER_CHECK: u32 = 6;
 
+/// Far more than any request needs, and little enough to add to a clock.
+const MAX_TIMEOUT: Duration = Duration::from_secs(60 * 60);
+
 /// A path that is safe to request. Other paths may change something: some versions of Loki shut down on
 /// `GET /ingester/shutdown`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -129,6 +132,10 @@ pub(crate) enum Failure {
     Api { status: StatusCode, message: String },
     #[error("the connection to Kubernetes broke ({0})")]
     ApiServerLost(String),
+    #[error(
+        "{0}, and no other pod has responded; a firewall or a NetworkPolicy may keep the API server from them"
+    )]
+    NoPodReached(Box<Self>),
     #[error("the login for Kubernetes failed: {0}")]
     Login(String),
 }
@@ -166,7 +173,7 @@ pub(crate) struct Budget {
 
 impl Budget {
     pub(crate) fn new(timeout: Duration) -> Self {
-        let deadline = Instant::now() + timeout.saturating_mul(TIMEOUTS_PER_CHECK);
+        let deadline = Instant::now() + timeout.min(MAX_TIMEOUT).saturating_mul(TIMEOUTS_PER_CHECK);
         Self { permits: Semaphore::new(MAX_CONCURRENT), timeout, deadline }
     }
 
@@ -183,6 +190,15 @@ impl Budget {
             result.unwrap_or(Err(Failure::Timeout(self.timeout)))
         };
         tokio::time::timeout_at(self.deadline, queued).await.unwrap_or(Err(Failure::Deadline))
+    }
+}
+
+pub(crate) fn parse_timeout(text: &str) -> Result<Duration, String> {
+    let timeout = duration::parse(text).map_err(|error| error.to_string())?;
+    if timeout.is_zero() || timeout > MAX_TIMEOUT {
+        Err("use more than 0s and at most 1h".into())
+    } else {
+        Ok(timeout)
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use ringside::doctor::case::LiveAccess;
+use ringside::cluster::access::discovery::LiveAccess;
 
 use crate::input;
 use crate::terminal::check_list::CheckLine;

@@ -1,5 +1,6 @@
 //! Follows the pods of a Loki in Kubernetes, and proxies their endpoints.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
@@ -12,10 +13,9 @@ use ringside::cluster::access::discovery::{DISCOVERY_PATH, Discovery, MAX_DISCOV
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use crate::input;
 use crate::kubernetes::{self, Client, Installation, KubernetesArgs, KubernetesError, LokiPod};
 use crate::relay::{Forwarded, Relay, RelayRules, RequestHead, error_response, uncached_response};
-use crate::remote::{Budget, Endpoint, Failure};
+use crate::remote::{self, Budget, Endpoint, Failure};
 
 /// The most requests to pods at once. A browser sends 6.
 const MAX_CONCURRENT: usize = 16;
@@ -31,9 +31,12 @@ const MIN_LIST_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) struct Cluster {
     client: Client,
     relay: Relay,
+    /// The time limit of a request to a pod.
+    timeout: Duration,
     /// The only pods that requests are forwarded to.
     pods: RwLock<Vec<LokiPod>>,
     listing: Mutex<Listing>,
+    has_reached_a_pod: AtomicBool,
 }
 
 struct Listing {
@@ -54,8 +57,13 @@ impl Cluster {
         let installation = Installation::find_one(&client, &budget).await?;
         let description = format!("{}, {}", installation.name(), client.description);
         let pods = RwLock::new(kubernetes::locate_pods(&client, &budget, &installation).await.pods);
+        // `get` applies the time limit itself, because it decides what a timeout means.
+        let relay = Relay::new(rules, MAX_CONCURRENT, timeout.saturating_mul(2));
         let listing = Mutex::new(Listing { installation, latest: None, config: None });
-        Ok((Self { client, relay: Relay::new(rules, MAX_CONCURRENT, timeout), pods, listing }, description))
+        Ok((
+            Self { client, relay, timeout, pods, listing, has_reached_a_pod: AtomicBool::new(false) },
+            description,
+        ))
     }
 
     pub(super) fn into_router(self) -> Router {
@@ -77,11 +85,11 @@ impl Cluster {
     }
 
     async fn list_again(&self, listing: &mut Listing) -> Result<Discovery, Failure> {
-        let budget = Budget::new(self.relay.timeout.max(MIN_LIST_TIMEOUT));
-        listing.installation.refresh(&self.client, &budget).await?;
+        let budget = Budget::new(self.timeout.max(MIN_LIST_TIMEOUT));
+        let pods = listing.installation.refresh(&self.client, &budget).await?;
         let mut located = kubernetes::locate_pods(&self.client, &budget, &listing.installation).await;
         if listing.config.as_ref().is_none_or(|(at, _)| at.elapsed() > CONFIG_MAX_AGE) {
-            let budget = Budget::new(self.relay.timeout);
+            let budget = Budget::new(self.timeout);
             let config = kubernetes::read_config(&self.client, &budget, &mut located, is_ready).await;
             listing.config = config.map(|config| (Instant::now(), config.text));
         }
@@ -90,12 +98,25 @@ impl Cluster {
             with_ring.map(|pod| format!("{}{}", relay_path(pod), Endpoint::RING)).collect();
         let omitted = rings.len().saturating_sub(MAX_DISCOVERED_PODS);
         rings.truncate(MAX_DISCOVERED_PODS);
+        let access = Some(listing.installation.access(&self.client, &located.pods));
         *self.pods.write().unwrap_or_else(PoisonError::into_inner) = located.pods;
         Ok(Discovery {
             rings,
             omitted,
-            pods: listing.installation.to_json(Vec::new(), input::system_now()),
+            pods,
+            access,
             config: listing.config.as_ref().map(|(_, text)| text.clone()),
+        })
+    }
+
+    /// Until some pod has responded, the way from the API server may be closed, so a ready pod isn't taken for down.
+    async fn get(&self, pod: &LokiPod, request: Forwarded) -> Result<remote::Response, Failure> {
+        let result =
+            Budget::new(self.timeout).run(self.client.proxy(pod, request.endpoint, &request.query)).await;
+        let is_way_open = self.has_reached_a_pod.fetch_or(result.is_ok(), Ordering::Relaxed);
+        result.map_err(|failure| match failure {
+            _ if is_way_open || !pod.is_ready || !failure.suggests_down() => failure,
+            failure => Failure::NoPodReached(Box::new(failure)),
         })
     }
 
@@ -153,7 +174,8 @@ async fn forward(State(cluster): State<Arc<Cluster>>, request: Request) -> Respo
         return error_response(StatusCode::NOT_FOUND, "Loki has no such pod");
     };
     // None of the browser's headers is passed on.
-    let (client, pod) = (&cluster.client, &pod);
-    let get = |Forwarded { endpoint, query, .. }| async move { client.proxy(pod, endpoint, &query).await };
-    cluster.relay.handle(&RequestHead { uri: &uri, ..request }, &pod.name, get).await
+    cluster
+        .relay
+        .handle(&RequestHead { uri: &uri, ..request }, &pod.name, |request| cluster.get(&pod, request))
+        .await
 }

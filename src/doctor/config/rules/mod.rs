@@ -53,11 +53,9 @@ pub(super) struct RuleContext<'a> {
 /// Runs all rules. The findings are sorted by severity, most severe first, then sure before guessed, then by line.
 pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
-    const RULES: [Check; 14] = [
-        text::check,
-        keys::check,
-        misplaced::check,
-        versions::check,
+    // Whether Loki can read the file at all.
+    const SYNTAX_RULES: [Check; 3] = [keys::check, misplaced::check, versions::check];
+    const RULES: [Check; 10] = [
         validate::check_all,
         chart::check,
         replication_factor::check,
@@ -71,12 +69,15 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     ];
     // The rules for related products such as Mimir and Tempo. They apply to anything that uses dskit's
     // memberlist.
-    const SIBLING_RULES: [Check; 4] =
-        [text::check, join::check_members, addresses::check_memberlist, table::check];
-    let rules: &[Check] =
-        if let ConfigFlavour::Sibling(_) = context.file.flavour { &SIBLING_RULES } else { &RULES };
+    const SIBLING_RULES: [Check; 3] = [join::check_members, addresses::check_memberlist, table::check];
+    let rules: [&[Check]; 2] = match context.file.flavour {
+        ConfigFlavour::Sibling(_) => [&[], &SIBLING_RULES],
+        _ if context.file.is_dump() => [&[], &RULES],
+        _ => [&SYNTAX_RULES, &RULES],
+    };
     let mut findings = Vec::new();
-    for rule in rules {
+    text::check(context, &mut findings);
+    for rule in rules.into_iter().flatten() {
         rule(context, &mut findings);
     }
     // Within a severity, values that Helm rejects come first, because nothing is deployed until they are

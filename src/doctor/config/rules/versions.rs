@@ -8,15 +8,7 @@ use crate::doctor::config::edit::diff::Fix;
 use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::dskit::settings::MEMBERLIST;
 
-/// The minimum number of top-level sections in the output of `/config`. The chart writes as many, but no `target`.
-const MIN_DUMP_SECTIONS: usize = 20;
-
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    // The output of `/config` comes from a running process, so all of its keys are valid.
-    let section_count = context.file.tree.node(context.file.root).entries().len();
-    if section_count >= MIN_DUMP_SECTIONS && context.file.entry_at("target").is_some() && !context.is_helm() {
-        return;
-    }
     findings.extend(changed_keys::all_removed().flat_map(|change| check_removed_key(context, change)));
     let Some(loki_version) = context.file.loki_version() else { return };
     let is_after_loki_version = |since: &(u32, u32)| loki_version < *since;

@@ -190,6 +190,16 @@ impl<'a> ConfigFile<'a> {
         self.flags = helm::extra_arg_names(self.values());
     }
 
+    /// Whether this is the output of `/config`. It comes from a running process, so its keys and values are valid.
+    pub(crate) fn is_dump(&self) -> bool {
+        /// The chart writes as many top-level sections, but no `target`.
+        const MIN_SECTIONS: usize = 20;
+
+        self.tree.node(self.root).entries().len() >= MIN_SECTIONS
+            && self.entry_at("target").is_some()
+            && self.flavour != ConfigFlavour::Helm
+    }
+
     /// Reinterprets the values for the given chart version.
     pub(crate) fn set_chart_version(&mut self, chart_version: Version) {
         let mut topology = helm::compute_topology(self.values(), chart_version);

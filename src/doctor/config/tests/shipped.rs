@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::triggered_rules;
-use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine};
+use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine, mask_config};
 
 /// Returns the name and the contents of each file in a fixture directory, sorted by name.
 fn read_fixtures(directory: &str) -> Vec<(String, String)> {
@@ -53,6 +53,31 @@ fn sorted_triggered_rules(text: &str) -> Vec<&'static str> {
     let mut rules = triggered_rules(text, Severity::Look);
     rules.sort_unstable();
     rules
+}
+
+/// `/config` of a real Loki with the chart's configuration for three single binaries, and planted secrets.
+const RUNNING_CONFIG: &str = include_str!("../../../../tests/fixtures/doctor/config/running-loki.yaml");
+
+#[test]
+fn the_configuration_of_a_running_loki_is_never_called_invalid() {
+    assert_eq!(sorted_triggered_rules(RUNNING_CONFIG), ["ABORT-JOIN"]);
+    let report = examine(RUNNING_CONFIG).unwrap();
+    assert_eq!(report.get("memberlist.join_members").unwrap().value.as_list().unwrap().len(), 3);
+    let of_a_later_release = format!("{RUNNING_CONFIG}new_section: {{}}\n")
+        .replace("    gossip_nodes: 3\n", "    gossip_nodes: auto\n    gossip_node: 1\n");
+    assert_eq!(sorted_triggered_rules(&of_a_later_release), ["ABORT-JOIN"]);
+}
+
+#[test]
+fn masking_removes_the_secrets_of_a_configuration_and_changes_no_finding() {
+    let configs = read_fixtures("shipped").into_iter().chain(read_fixtures("captures"));
+    for (name, text) in configs.chain([("running".to_owned(), RUNNING_CONFIG.to_owned())]) {
+        if examine(&text).unwrap().flavour == ConfigFlavour::Loki {
+            let masked = mask_config(&text, "10.244.200.1", &mut |_, _| ()).unwrap();
+            assert!(!masked.contains("hunter"), "{name}");
+            assert_eq!(sorted_triggered_rules(&masked), sorted_triggered_rules(&text), "{name}");
+        }
+    }
 }
 
 /// Imitates the response of Loki's `/config` endpoint: every key with its effective value.

@@ -26,11 +26,11 @@ use ringside::dskit::ring::Ring;
 use ringside::loki::tally::{InstanceStats, RingStats};
 use serde_json::{Value, json};
 
-use super::live::{LiveCluster, parse_timeout};
+use super::live::LiveCluster;
 use super::report;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingSettingsArgs};
-use crate::remote::{HttpArgs, Snapshot, is_address};
+use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
 use crate::terminal::format_table;
 
 mod members;
