@@ -13,6 +13,16 @@ impl ClusterInputs<'_> {
 }
 
 impl ClusterDiagnosis {
+    /// The most urgent verdict on what the rings show, as opposed to logs, configurations and pod lists.
+    pub fn ring_verdict(&self) -> Option<Verdict> {
+        use FindingKind::{Config, Log, PodsDown, PodsRunning, Rule, Unread};
+
+        let is_about_rings = |finding: &&Finding| {
+            !matches!(finding.kind(), Config | Log | PodsDown | PodsRunning | Rule(_) | Unread)
+        };
+        self.findings.iter().filter(is_about_rings).map(|finding| finding.verdict).min()
+    }
+
     /// Adds that something on the way to Loki, such as a login, kept its ring from being read. That becomes the
     /// headline unless the other inputs show a problem.
     pub fn add_obstacle(&mut self, headline: &str, step: &str) {
@@ -25,6 +35,9 @@ impl ClusterDiagnosis {
         if index == 0 {
             (self.verdict, self.since, self.avoid) = (Verdict::CantTell, None, None);
             (self.headline, self.first) = (finding.what.clone(), finding.first.clone());
+        }
+        if self.findings.is_empty() {
+            self.rests_on = "Nothing was read.".to_owned();
         }
         self.findings.insert(index, finding);
     }

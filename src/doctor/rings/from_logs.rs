@@ -13,7 +13,7 @@ use crate::base::time::WallTime;
 use crate::cluster::command::Action;
 use crate::doctor::finding::Headline;
 use crate::doctor::logs::catalogue::placeholders::Tense;
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
+use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::doctor::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
 
 /// Whether the log's most urgent incident is one that rings don't show, and that makes running ingesters look
@@ -214,8 +214,17 @@ fn merge_if_covered(
     evidence: &ClusterEvidence<'_>,
     findings: &mut [Finding],
 ) -> bool {
-    // A log infers these only from what other processes say about an instance. The rings show them directly.
     let cause = CauseKind::of(top_incident);
+    // Each side of a split declares the other dead, although all of its processes respond.
+    let is_responding = |peer: &PeerCount| find_instance(evidence, peer).is_some_and(|it| it.has_served_ring);
+    if findings.iter().any(|finding| finding.kind() == FindingKind::Split)
+        && (cause == Some(CauseKind::Lost) || declares_member_dead(top_incident))
+        && !top_incident.peers.is_empty()
+        && top_incident.peers.iter().all(is_responding)
+    {
+        return true;
+    }
+    // A log infers these only from what other processes say about an instance. The rings show them directly.
     if !is_request_failure(top_incident) && !matches!(cause, Some(CauseKind::Lost | CauseKind::TooFew)) {
         return false;
     }
@@ -258,6 +267,12 @@ fn merge_if_covered(
         loss_finding.repeats.push(IncidentSection::Why);
     }
     true
+}
+
+fn declares_member_dead(incident: &Incident) -> bool {
+    let catalogue = Catalogue::embedded();
+    let mark = catalogue.index_of(&incident.id).and_then(|entry| catalogue.entries[entry].mark);
+    mark == Some(LifecycleMark::PeerFailed)
 }
 
 /// Whether the incident only says that requests or connections fail.

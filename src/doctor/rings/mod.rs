@@ -209,7 +209,7 @@ impl<'w> DiagnosisBuilder<'w> {
             }
         }
         for finding in &mut findings {
-            if let Some(step) = evidence.step_beyond_inputs(finding) {
+            if let Some(step) = evidence.step_beyond_inputs(finding, config_count) {
                 finding.first = step;
             }
         }

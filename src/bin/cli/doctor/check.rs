@@ -137,7 +137,7 @@ impl CheckCommand {
 }
 
 /// Diagnoses what was read from a running cluster together with the user's files.
-fn diagnose(files: &[&str], snapshot: Snapshot) -> Result<Diagnosed, InputError> {
+fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputError> {
     let mut inputs = CheckInputs::default();
     if let Some(access) = &snapshot.access {
         inputs.cluster_inputs.set_live_access(access);
@@ -164,6 +164,9 @@ fn diagnose(files: &[&str], snapshot: Snapshot) -> Result<Diagnosed, InputError>
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
     if let Some(obstacle) = &snapshot.obstacle {
         result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
+    }
+    if let Some(verdict) = result.situation.ring_verdict().filter(|_| snapshot.is_from_kubernetes) {
+        snapshot.mark_ring(verdict);
     }
     Ok(Diagnosed { result, report, has_only_configs, skipped_files, unusable, snapshot })
 }

@@ -8,6 +8,7 @@ use kube::config::{KubeConfigOptions, Kubeconfig, KubeconfigError};
 use ringside::base::query;
 use ringside::base::text::{ellipsize, format_short_list};
 use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use ringside::doctor::logs::mask_line;
 use serde::de::DeserializeOwned;
 
 use super::KubernetesArgs;
@@ -27,13 +28,13 @@ pub(crate) struct Client {
     pub(crate) description: String,
 }
 
-/// No variant quotes the kubeconfig or the output of its plugin, which hold credentials.
+/// No variant quotes the kubeconfig or the standard output of its plugin, which hold credentials.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ConnectError {
     #[error(
-        "{0}. Give a kubeconfig with --kubeconfig or KUBECONFIG, or give addresses or files instead of -n"
+        "there is no kubeconfig: {0}. Give one with --kubeconfig or KUBECONFIG, or give addresses or files instead of -n"
     )]
-    NoKubeconfig(KubeconfigError),
+    NoKubeconfig(String),
     #[error("the kubeconfig isn’t valid; `kubectl config view` says where")]
     Syntax,
     #[error("the kubeconfig has no {wanted}. Choose one with --context: {}", format_short_list(.available, 8))]
@@ -42,14 +43,21 @@ pub(crate) enum ConnectError {
     Empty,
     #[error("the kubeconfig can’t be used: {0}")]
     Unusable(String),
-    #[error("{0}. Log in again, and try whether `kubectl get pods` works")]
+    #[error(
+        "the kubeconfig’s login plugin {program} can’t be started: {error}. Install it, or put it on your PATH"
+    )]
+    NoPlugin { program: String, error: std::io::Error },
+    #[error("{0}. Log in again, and check that `kubectl get pods` works")]
     Login(Failure),
 }
 
 impl From<KubeconfigError> for ConnectError {
     fn from(error: KubeconfigError) -> Self {
         match error {
-            KubeconfigError::FindPath | KubeconfigError::ReadConfig(..) => Self::NoKubeconfig(error),
+            KubeconfigError::FindPath => Self::NoKubeconfig("no home folder".to_owned()),
+            KubeconfigError::ReadConfig(error, path) => {
+                Self::NoKubeconfig(format!("{}: {}", path.display(), error.kind()))
+            }
             KubeconfigError::Parse(_) => Self::Syntax,
             error => Self::Unusable(error.to_string()),
         }
@@ -153,7 +161,10 @@ impl Client {
         }
         let description = format!("{name} at {}", config.cluster_url.to_string().trim_end_matches('/'));
         let namespace = flags.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
+        let program =
+            config.auth_info.exec.as_ref().and_then(|exec| exec.command.clone()).unwrap_or_default();
         let inner = kube::Client::try_from(config).map_err(|error| match error {
+            kube::Error::Auth(AuthError::AuthExecStart(error)) => ConnectError::NoPlugin { program, error },
             kube::Error::Auth(error) => ConnectError::Login(login_failure(&error)),
             error => ConnectError::Unusable(error.to_string()),
         })?;
@@ -265,7 +276,11 @@ async fn load_config(flags: &KubernetesArgs) -> Result<(kube::Config, String), C
 
 fn login_failure(error: &AuthError) -> Failure {
     Failure::Login(match error {
-        AuthError::AuthExecRun { out, .. } => format!("the kubeconfig’s plugin ended with {}", out.status),
+        // The token would be on standard output. An interactive plugin has already shown its standard error.
+        AuthError::AuthExecRun { out, .. } => match String::from_utf8_lossy(&out.stderr).trim() {
+            "" => format!("the kubeconfig’s plugin ended ({})", out.status),
+            message => format!("the kubeconfig’s plugin says “{}”", ellipsize(&mask_line(message), 300)),
+        },
         AuthError::AuthExecStart(error) => format!("the kubeconfig’s plugin can’t be started: {error}"),
         AuthError::ReadTokenFile(..) | AuthError::MissingCommand => error.to_string(),
         _ => "the kubeconfig’s plugin or provider gave no token".to_owned(),

@@ -71,7 +71,9 @@ impl Installation {
             client.namespace.as_ref().map_or("any namespace".to_owned(), |name| format!("namespace {name}"));
         let (scope, advice) = match (&client.flags.selector, &client.namespace) {
             (Some(labels), _) => (format!("with the labels {labels} in {place}"), "Try it without -l"),
-            (None, Some(_)) => (format!("in {place}"), "Look in all namespaces with -A"),
+            (None, Some(_)) => {
+                (format!("in {place}"), "Check the namespace’s name, or look in all namespaces with -A")
+            }
             (None, None) => (format!("in {place}"), "Choose another cluster with --context"),
         };
         Err(KubernetesError::NoLoki { cluster, scope, advice })

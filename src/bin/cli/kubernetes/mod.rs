@@ -68,7 +68,7 @@ impl KubernetesArgs {
 pub(crate) enum KubernetesError {
     #[error(transparent)]
     Connect(#[from] ConnectError),
-    #[error("no pods can be listed in {cluster}: {failure}. {}", list_advice(.failure))]
+    #[error("can’t list pods ({cluster}): {failure}. {}", list_advice(.failure))]
     List { cluster: String, failure: Failure },
     #[error("no pod {scope} runs Loki ({cluster}). {advice}")]
     NoLoki { cluster: String, scope: String, advice: &'static str },
@@ -79,10 +79,10 @@ pub(crate) enum KubernetesError {
 const fn list_advice(failure: &Failure) -> &'static str {
     match failure {
         Failure::Unauthorized | Failure::Login(_) => {
-            "Log in again, and try whether `kubectl get pods` works. Loki itself wasn’t checked"
+            "Log in again, and check that `kubectl get pods` works. Loki itself wasn’t checked"
         }
         Failure::Forbidden { .. } => "`ringside check` with the same flags prints the Role that you need",
-        Failure::Api { .. } => "Try whether `kubectl get pods` works with the same flags",
+        Failure::Api { .. } => "Check that `kubectl get pods` works with the same flags",
         _ => {
             "Check the context, your VPN or tunnel, and whether `kubectl get pods` works. Loki itself wasn’t checked"
         }

@@ -8,9 +8,10 @@ use super::client::{Client, LogRange, RECENT_SECS};
 use super::objects::{Event, Pod, StatefulSet};
 use super::role::{self, Right};
 use super::server::{Product, find_container};
-use super::survey::{ConfigSource, Survey};
+use super::survey::{Config, ConfigSource, Survey};
 use crate::remote::{
-    Endpoint, Failure, Obstacle, ProcessResponses, Snapshot, check_endpoint, check_readiness, group_by_reason,
+    Endpoint, Failure, Obstacle, ProcessResponses, RING_LABEL, Snapshot, check_endpoint, check_readiness,
+    group_by_reason,
 };
 use crate::terminal::check_list::{CheckLine, CheckStatus};
 
@@ -22,15 +23,18 @@ pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
     let namespace = &survey.installation.id.namespace;
     let missing_role = (!rights.is_empty()).then(|| role::manifest(&rights, namespace, user));
     let access = survey.installation.access(client, &survey.located.pods);
+    // Without any response, the lines about other endpoints would only repeat that about the ring.
+    let has_response = survey.has_response();
+    let place = format!("{}, {}", survey.installation.name(), client.description);
     let checks = [
-        Some(CheckLine::new(CheckStatus::Passed, "Cluster", &client.description)),
+        Some(CheckLine::new(CheckStatus::Passed, "Cluster", place)),
         Some(survey.check_pods()),
         survey.check_stateful_sets(),
         Some(survey.check_events()),
-        check_endpoint("Ring", Endpoint::RING, &survey.processes),
+        check_endpoint(RING_LABEL, Endpoint::RING, &survey.processes),
         survey.check_other_rings(),
-        check_endpoint("Memberlist", Endpoint::MEMBERLIST, &survey.processes),
-        check_readiness(&survey.processes),
+        check_endpoint("Memberlist", Endpoint::MEMBERLIST, &survey.processes).filter(|_| has_response),
+        check_readiness(&survey.processes).filter(|_| has_response),
         survey.check_unasked(),
         survey.check_config(),
         survey.check_logs(),
@@ -107,7 +111,13 @@ impl Survey {
         for process in self.processes.drain(..).filter(is_evidence) {
             files.push((format!("endpoints/{}.http", process.name), secrets.mask(&process.transcript())));
         }
-        files.extend(self.config.take().map(|config| ("config.yaml".to_owned(), config.text)));
+        for Config { source, text } in self.configs.drain(..) {
+            let name = match source {
+                ConfigSource::Pod(pod) => format!("{pod}/config"),
+                ConfigSource::ConfigMap(name) => format!("configmap/{name}"),
+            };
+            files.push((name, text));
+        }
         for log in self.logs.drain(..) {
             let folder = if log.range == LogRange::Previous { "logs-before-restart" } else { "logs" };
             // As `kubectl logs --prefix` writes it, so that each line is known to be of that pod.
@@ -162,7 +172,7 @@ impl Survey {
     fn missing_rights(&self) -> (BTreeSet<Right>, Option<&str>) {
         let proxy_failures = self.processes.iter().filter_map(ProcessResponses::failure);
         let log_failures = self.logs.iter().filter_map(|log| log.result.as_ref().err());
-        let config_file = self.located.config_file.as_ref().filter(|_| self.config.is_none());
+        let config_file = self.located.config_file.as_ref().filter(|_| self.configs.is_empty());
         let failures = proxy_failures
             .map(|failure| (Right::AskPods, failure))
             .chain(log_failures.map(|failure| (Right::ReadLogs, failure)))
@@ -190,11 +200,10 @@ impl Survey {
             .collect();
         let status = passed_if(problems.is_empty());
         let text = format!(
-            "{} of {} {} pods ready, {}{}",
+            "{} of {} {} pods ready{}",
             loki_pods().filter(is_fine).count(),
             loki_pods().count(),
             self.installation.id.product.name(),
-            self.installation.name(),
             group_by_reason(problems),
         );
         CheckLine::new(status, "Pods", text)
@@ -254,7 +263,7 @@ impl Survey {
         let was_read = |ring: Endpoint| self.processes.iter().any(|process| process.has_read(ring));
         let names: Vec<_> =
             rings.into_iter().filter(|(ring, _)| was_read(*ring)).map(|(_, name)| name).collect();
-        let text = || format!("read those of the {}", format_short_list(&names, rings.len()));
+        let text = || format!("read: {}", format_short_list(&names, rings.len()));
         (!names.is_empty()).then(|| CheckLine::new(CheckStatus::Passed, "Other rings", text()))
     }
 
@@ -271,10 +280,15 @@ impl Survey {
     fn check_config(&self) -> Option<CheckLine> {
         const LABEL: &str = "Configuration";
 
-        Some(match (self.config.as_ref().map(|config| &config.source), &self.located.config_file) {
+        Some(match (self.configs.first().map(|config| &config.source), &self.located.config_file) {
             _ if self.installation.id.product != Product::Loki => return None,
-            (Some(ConfigSource::Pod(pod)), _) => {
-                CheckLine::new(CheckStatus::Passed, LABEL, format!("read from {pod}"))
+            (Some(ConfigSource::Pod(_)), _) => {
+                let pods: Vec<_> = self.configs.iter().filter_map(Config::pod).collect();
+                CheckLine::new(
+                    CheckStatus::Passed,
+                    LABEL,
+                    format!("read from {}", format_short_list(&pods, 2)),
+                )
             }
             (Some(ConfigSource::ConfigMap(name)), _) => {
                 let text =

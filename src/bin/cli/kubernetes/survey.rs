@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::future::join_all;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
+use ringside::cluster::endpoints::memberlist;
 use ringside::doctor::config::mask_config;
 
 use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
@@ -28,7 +29,8 @@ pub(super) struct Survey {
     pub(super) events: Result<Vec<Event>, Failure>,
     /// One for each running pod, in the order of `located.pods`, up to `MAX_DISCOVERED_PODS`.
     pub(super) processes: Vec<ProcessResponses>,
-    pub(super) config: Option<Config>,
+    /// That of an ingester, and that of a pod outside its memberlist, if there is one.
+    pub(super) configs: Vec<Config>,
     pub(super) logs: Vec<Log>,
 }
 
@@ -44,6 +46,15 @@ pub(crate) struct LocatedPods {
 pub(crate) struct Config {
     pub(super) source: ConfigSource,
     pub(crate) text: String,
+}
+
+impl Config {
+    pub(super) fn pod(&self) -> Option<&str> {
+        match &self.source {
+            ConfigSource::Pod(pod) => Some(pod),
+            ConfigSource::ConfigMap(_) => None,
+        }
+    }
 }
 
 pub(super) enum ConfigSource {
@@ -77,16 +88,16 @@ impl Survey {
                 let result = budget.run(client.get(Request::Log { pod: &pod, range })).await;
                 Log { pod: pod.name, range, result }
             }));
-            let config = read_config(client, budget, &mut located, |pod| responding.contains(&*pod.name));
-            let (logs, config) = tokio::join!(logs, config);
-            (located, processes, logs, config)
+            let configs = read_configs(client, budget, &mut located, &processes);
+            let (logs, configs) = tokio::join!(logs, configs);
+            (located, processes, logs, configs)
         };
-        let (stateful_sets, events, (located, processes, logs, config)) = tokio::join!(
+        let (stateful_sets, events, (located, processes, logs, configs)) = tokio::join!(
             installation.stateful_sets(client, budget),
             client.list(budget, Listing::Events, namespace, is_recent),
             read_pods,
         );
-        Self { now, installation, located, stateful_sets, events, processes, config, logs }
+        Self { now, installation, located, stateful_sets, events, processes, configs, logs }
     }
 }
 
@@ -162,6 +173,32 @@ async fn read_processes(client: &Client, budget: &Budget, pods: &[LokiPod]) -> V
         ProcessResponses::read(pod.name.clone(), None, plan, get)
     }))
     .await
+}
+
+/// In a split, a difference between the two sides is the likeliest cause.
+async fn read_configs(
+    client: &Client,
+    budget: &Budget,
+    located: &mut LocatedPods,
+    processes: &[ProcessResponses],
+) -> Vec<Config> {
+    let responding =
+        processes.iter().find(|process| process.has_usable_response()).map(|process| &process.name);
+    let Some(first) = read_config(client, budget, located, |pod| Some(&pod.name) == responding).await else {
+        return Vec::new();
+    };
+    let ip = located.pods.iter().find(|pod| Some(&*pod.name) == first.pod()).map(|pod| pod.ip.clone());
+    let lacks_first = |process: &&ProcessResponses| {
+        let response = process.result(Endpoint::MEMBERLIST).and_then(|result| result.as_ref().ok());
+        let page = response.and_then(|response| memberlist::parse(&response.text()));
+        page.zip(ip.as_ref()).is_some_and(|(page, ip)| page.members.iter().all(|member| member.addr != *ip))
+    };
+    let second = match processes.iter().filter(|process| Some(&process.name) != responding).find(lacks_first)
+    {
+        Some(other) => read_config(client, budget, located, |pod| pod.name == other.name).await,
+        None => None,
+    };
+    [first].into_iter().chain(second.filter(|config| config.pod().is_some())).collect()
 }
 
 /// Reads the running configuration of the first pod that `may_ask` allows, or else takes the file.

@@ -5,8 +5,8 @@ use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
 
 use super::{
-    Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, Response, Snapshot,
-    check_endpoint, check_readiness,
+    Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, RING_LABEL,
+    Response, Snapshot, check_endpoint, check_readiness,
 };
 use crate::input::{self, InputError};
 
@@ -48,7 +48,7 @@ impl Addresses {
             (format!("{}/{}.http", index + 1, process.name), secrets.mask(&process.transcript()))
         });
         let checks = [
-            check_endpoint("Ring", Endpoint::RING, &processes),
+            check_endpoint(RING_LABEL, Endpoint::RING, &processes),
             check_endpoint("Memberlist", Endpoint::MEMBERLIST, &processes),
             check_readiness(&processes),
             check_endpoint("Metrics", Endpoint::METRICS, &processes),

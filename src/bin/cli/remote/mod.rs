@@ -26,7 +26,7 @@ use ringside::base::go::duration;
 use ringside::cluster::endpoints::paths::EndpointPath;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 pub(crate) use secrets::Secrets;
-pub(crate) use snapshot::{Obstacle, Snapshot};
+pub(crate) use snapshot::{Obstacle, RING_LABEL, Snapshot};
 use tokio::runtime::Runtime;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;

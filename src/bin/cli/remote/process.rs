@@ -157,6 +157,9 @@ pub(crate) fn check_endpoint(
         _ if count == 0 => return None,
         0 => CheckStatus::Passed,
         failed if failed < count => CheckStatus::Warning,
+        _ if processes.iter().all(|it| matches!(it.failure(), Some(Failure::Forbidden { .. }))) => {
+            CheckStatus::Skipped
+        }
         _ => CheckStatus::Failed,
     };
     let text = format!("read from {} of {count} asked{}", count - problems.len(), group_by_reason(problems));

@@ -8,9 +8,13 @@ use std::path::Path;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use ringside::cluster::access::discovery::LiveAccess;
+use ringside::doctor::rings::Verdict;
 
 use crate::input;
-use crate::terminal::check_list::CheckLine;
+use crate::terminal::check_list::{CheckLine, CheckStatus};
+
+/// The label of the line about the ring of the ingesters.
+pub(crate) const RING_LABEL: &str = "Ring";
 
 #[derive(Default)]
 pub(crate) struct Snapshot {
@@ -36,6 +40,17 @@ pub(crate) struct Obstacle {
 }
 
 impl Snapshot {
+    /// Marks the line about the ring by what the ring shows. A tick there would be read as "the ring is fine".
+    pub(crate) fn mark_ring(&mut self, verdict: Verdict) {
+        let was_read = |check: &&mut CheckLine| {
+            check.label == RING_LABEL && matches!(check.status, CheckStatus::Passed | CheckStatus::Warning)
+        };
+        if let Some(check) = self.checks.iter_mut().find(was_read).filter(|_| verdict.needs_attention()) {
+            check.status = if verdict == Verdict::Act { CheckStatus::Failed } else { CheckStatus::Warning };
+            check.text.push_str("; see below");
+        }
+    }
+
     /// Writes the files as a .tar.gz.
     pub(crate) fn save(&self, path: &Path) -> io::Result<()> {
         let mut archive = tar::Builder::new(GzEncoder::new(File::create(path)?, Compression::fast()));

@@ -6,25 +6,23 @@ use crate::doctor::config::syntax::yaml::YamlTree;
 use crate::dskit::settings;
 
 /// The endings of keys whose values name a place on disk, a peer or a choice.
-const PLAIN_ENDINGS: [&str; 23] = [
+const PLAIN_ENDINGS: [&str; 21] = [
     "_addr",
-    "_dir",
     "_file",
     "_level",
     "_location",
     "_path",
-    "_store",
     "_type",
     "_zone",
     "address",
-    "directory",
     "dir",
+    "directory",
     "endpoints",
     "from",
     "host",
+    "instance_id",
     "interface_names",
     "mode",
-    "path_prefix",
     "prefix",
     "schema",
     "store",

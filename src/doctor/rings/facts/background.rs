@@ -74,6 +74,11 @@ impl PodCensus {
         self.listed.values()
     }
 
+    /// Whether a list shows this pod as running.
+    pub(crate) fn is_running(&self, name: &str) -> bool {
+        self.listed.get(name).is_some_and(|pod| pod.is_down.is_none())
+    }
+
     pub(crate) fn has_list(&self) -> bool {
         !self.listed.is_empty()
     }

@@ -2,6 +2,7 @@
 
 use super::reasons::{self, CauseLocation, PodReason};
 use crate::cluster::access::failure::host_of;
+use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::{Action, Command};
 use crate::cluster::pod_list::ListedPod;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
@@ -51,11 +52,27 @@ pub(super) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Comman
 
 impl ClusterEvidence<'_> {
     /// The step that replaces a finding's first step if the user has already pasted that step's output.
-    pub(crate) fn step_beyond_inputs(&self, finding: &Finding) -> Option<NextStep> {
+    pub(crate) fn step_beyond_inputs(&self, finding: &Finding, config_count: usize) -> Option<NextStep> {
         let census = &self.background.census;
+        let is_step = |command: Command| finding.first.command == Some(command.to_string());
+        // `check -n` reads the configurations of both sides, and a difference is a finding of its own.
+        if census.live.is_some() && config_count > 1 && is_step(Action::AllClusterLabels.into()) {
+            let step = "See whether a NetworkPolicy keeps the pods from each other’s port 7946";
+            return Some(NextStep::with_command(step, Action::ListNetworkPolicies));
+        }
+        let mut timed_out = self
+            .instances
+            .iter()
+            .filter(|instance| instance.connection_failure() == Some(RequestError::TimedOut));
+        if let Some(InstanceEvidence { id, .. }) =
+            timed_out.find(|it| census.is_running(&it.id) && is_step(Action::Describe.on(&it.id)))
+        {
+            let step = format!("{id} is running, but doesn’t respond. Look at its node and its events");
+            return Some(NextStep::with_command(step, Action::Describe.on(id)));
+        }
         let asks_for_rings = finding.first == fetch_all_rings_step() && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
-        let asks_for_pods = finding.first.command == Some(Command::from(Action::ListPods).to_string())
+        let asks_for_pods = is_step(Action::ListPods.into())
             && census.has_list()
             && finding.kind() != FindingKind::SharedAddress;
         if !asks_for_rings && !asks_for_pods {

@@ -421,16 +421,20 @@ impl ClusterEvidence<'_> {
             instance.connection_failure() == Some(RequestError::TimedOut) && instance.is_marked_unhealthy()
         };
         let hung: Vec<_> = lost.iter().filter(is_hung).map(|instance| &*instance.id).collect();
-        let hung_note = match &hung[..] {
-            [] => String::new(),
-            [id] => format!(
-                " If Kubernetes shows {id} as running, it’s probably hung or cut off: check the network first, then \
-                 restart only that pod."
+        let names = format_names(&hung);
+        let condition = if hung.iter().all(|id| self.background.census.is_running(id)) {
+            format!("Kubernetes shows {names} as running, so")
+        } else {
+            format!("If Kubernetes shows {names} as running,")
+        };
+        let hung_note = match hung.len() {
+            0 => String::new(),
+            1 => format!(
+                " {condition} it’s probably hung or cut off: check the network first, then restart only that pod."
             ),
             _ => format!(
-                " If Kubernetes shows {} as running, they’re probably hung or cut off: check the network first, then \
-                 restart only those pods, one at a time.",
-                format_names(&hung)
+                " {condition} they’re probably hung or cut off: check the network first, then restart only those \
+                 pods, one at a time."
             ),
         };
         format!("{evidence_text}{still_active_note}{hung_note}")
