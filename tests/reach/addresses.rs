@@ -92,6 +92,7 @@ fn check_and_ring_log_in_with_variables_files_headers_or_the_address() {
         ] {
             let (_, output) = run(&[&[command, "--json"], &arguments[..]].concat(), variables);
             assert_says(&output, "Based on the ring page of 127.0.0.1");
+            assert!(!output.contains(".http"), "{output}");
         }
     }
 }

@@ -67,9 +67,12 @@ pub(crate) fn check_all(
     let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
     let verdict_findings = own_findings.chain(differences.map(|finding| (finding, Certainty::Sure)));
     let diagnosis = ring_diagnosis.conclude(configs.len(), verdict_findings);
+    // If the configurations have different labels, so do the logs.
+    let do_labels_differ = contradictions.iter().any(|finding| finding.rule == "FILES-LABEL");
     contradictions.extend(
         comparable_configs
             .iter()
+            .filter(|_| !do_labels_differ)
             .filter_map(|config| cross_check::check_cluster_label(*config, log_facts.as_ref()?)),
     );
 

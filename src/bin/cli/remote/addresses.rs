@@ -44,8 +44,8 @@ impl Addresses {
         };
         let secrets = self.client.secrets();
         let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
-            // The folder keeps apart processes with the same name.
-            (format!("{}/{}.http", index + 1, process.name), secrets.mask(&process.transcript()))
+            // The doctor takes the name from the folder; the number keeps apart processes with the same name.
+            (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
         });
         let checks = [
             check_endpoint(RING_LABEL, Endpoint::RING, &processes),

@@ -115,6 +115,11 @@ fn check_ring_only_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    // Interfaces are only searched for an address if none is set.
+    let address_key = RINGS[0].key_path("instance_addr");
+    if context.line_of(&address_key).is_some() && context.text(&address_key) != Some("") {
+        return None;
+    }
     let is_ring_shared = context.uses_memberlist() && context.is_multi_host();
     let is_loopback = |context: &RuleContext<'_>, key: &str| {
         let names = context.list(key).unwrap_or_default();
