@@ -134,7 +134,7 @@ impl WhatifCommand {
         let total_runs = jobs.len() * runs_per_job;
         let next_index = AtomicUsize::new(0);
         let results = Mutex::new(vec![vec![Vec::new(); runs_per_job]; jobs.len()]);
-        let progress = Progress::new();
+        let (progress, finished_runs) = (Progress::new(), AtomicUsize::new(0));
         let worker = || -> Result<(), WhatifError> {
             loop {
                 let index = next_index.fetch_add(1, Ordering::Relaxed);
@@ -145,7 +145,8 @@ impl WhatifCommand {
                 let sample = job.run(query.seed, run_index..run_index + 1)?.pop().unwrap_or_default();
                 results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job]
                     [run_index as usize] = sample;
-                progress.set(&format!("{} of {total_runs} runs", index + 1));
+                let finished = finished_runs.fetch_add(1, Ordering::Relaxed) + 1;
+                progress.set(&format!("{finished} of {total_runs} runs"));
             }
         };
         let thread_count = self
