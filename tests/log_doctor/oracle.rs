@@ -110,14 +110,14 @@ impl InjectedFaults {
         let id = incident.id.as_str();
         // A process that never joined runs alone.
         let is_alone = incident.verdict == Urgency::Act && ["A01", "A09"].contains(&id);
-        let is_about_joining = JOIN_ENTRY_IDS.contains(&id) || is_alone;
+        let is_about_joining = id == "join" || JOIN_ENTRY_IDS.contains(&id) || is_alone;
         let entry = Catalogue::embedded().index_of(id).map(|entry| &Catalogue::embedded().entries[entry]);
         let is_exit = id == "exit" || entry.is_some_and(|entry| entry.mark == Some(LifecycleMark::Crashed));
         // A title that only names the pod that logged the line doesn't identify that pod as the cause.
         !incident.names_pod && self.names.iter().any(|name| incident.title.contains(name))
             || (self.has_join_list_fault || self.has_settings_fault) && is_about_joining
             || self.has_packet_loss && PACKET_LOSS_IDS.contains(&id)
-            || self.has_settings_fault && (id == "few" || is_exit)
+            || self.has_settings_fault && (["few", "time-out"].contains(&id) || is_exit)
     }
 }
 

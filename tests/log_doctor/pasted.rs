@@ -118,6 +118,17 @@ fn a_process_that_finds_its_own_heartbeat_stale_stood_still() {
 }
 
 #[test]
+fn a_process_that_forgets_itself_at_every_heartbeat_has_a_short_timeout() {
+    let line = r#"level=warn msg="auto-forgetting instance from the ring because it is unhealthy for a long time" instance=loki-0"#;
+    let every = |period: u32| {
+        let log = timed(&[0, 1, 2, 3, 4].map(|count| (count * period, line)));
+        analyze_log(&log.replace("ts=", "[pod/loki-0/loki] ts="))
+    };
+    assert_report(&every(15), Urgency::Act, "time-out", &["loki-0", "heartbeat_timeout"]);
+    assert_eq!(every(120).incidents[0].id, "stalled");
+}
+
+#[test]
 fn a_timeout_on_loopback_points_to_the_host_and_not_to_the_network() {
     let health_check = pasted("stalled-process.log").lines().next().unwrap().to_owned();
     assert_report(&analyze_log(&health_check), Urgency::Look, "G19", &["host"]);

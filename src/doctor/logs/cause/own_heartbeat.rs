@@ -9,6 +9,7 @@ use super::user_impact::UserImpact;
 use crate::doctor::finding::Verdict;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
 use crate::doctor::logs::analysis::process::{LogProcess, host_of};
 use crate::doctor::logs::catalogue::EntryRole;
@@ -17,6 +18,9 @@ use crate::doctor::logs::timestamp::{LogTime, earliest};
 /// A process that stood still sees its entry as UNHEALTHY only until its next heartbeat. With a short timeout
 /// it does so for at least this long.
 const MIN_PERSISTENT_SECS: i64 = 45;
+
+/// A process that forgets its own entry more often than this can't have stood still for a minute each time.
+const MIN_SECS_BETWEEN_STALLS: i64 = 20;
 
 /// Until this long after a start, a stale entry is that of the previous run.
 const STARTUP_SECS: i64 = 75;
@@ -37,7 +41,18 @@ fn has_address(process: &LogProcess, host: &str) -> bool {
 }
 
 fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let (name, since) =
+    let keeps_forgetting_itself = || {
+        analysis.processes.iter().zip(0_u32..).find_map(|(process, index)| {
+            let group = own_forgotten_entries(analysis, process, index).find(|group| {
+                let too_frequent =
+                    MIN_PERSISTENT_SECS..(group.event_count as i64 - 1) * MIN_SECS_BETWEEN_STALLS;
+                let times = group.first_time.zip(group.last_time);
+                times.is_some_and(|(first, last)| too_frequent.contains(&last.seconds_since(first)))
+            })?;
+            Some((subject_name(analysis, process), group.first_time))
+        })
+    };
+    let stays_unhealthy =
         analysis.observations.unhealthy_instances.iter().find_map(|((process, host), instance)| {
             let reporter = analysis.processes.get(*process as usize)?;
             let duration_secs = instance.last_time?.seconds_since(instance.first_time?);
@@ -46,7 +61,8 @@ fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
                 (MIN_PERSISTENT_SECS..instance.count as i64 * WINDOW_GAP_SECS).contains(&duration_secs);
             (is_persistent && has_address(reporter, host))
                 .then(|| (subject_name(analysis, reporter), instance.first_time))
-        })?;
+        });
+    let (name, since) = stays_unhealthy.or_else(keeps_forgetting_itself)?;
     let args: &TemplateArgs<'_> = &[("name", &name), ("since", &time_phrase("since", since))];
     let cause = Cause::new(CauseCase::ShortTimeout, args);
     Some(cause.with_pods([name]).with_times(since, None).with_evidence(analysis, None))
@@ -104,13 +120,21 @@ fn own_stale_entries<'a>(
     let unhealthy =
         analysis.observations.unhealthy_instances.range((index, String::new())..(index + 1, String::new()));
     let unhealthy = unhealthy.filter(move |((_, host), instance)| is_own(host, instance.is_whole_ring));
-    let forgotten = analysis.process_groups_with_role(index, None, EntryRole::Forgets);
-    let forgotten =
-        forgotten.filter(|group| analysis.groups.peer_name(group.key.peer) == process.display_name());
+    let forgotten = own_forgotten_entries(analysis, process, index);
     // If auto-forget keeps seeing this, the heartbeats don't arrive at all.
     let seen_by_autoforget =
         analysis.groups_of_entry(index, None, OWN_ID_UNHEALTHY).filter(|group| group.event_count == 1);
     let unhealthy_times = unhealthy.map(|(_, instance)| (instance.first_time, instance.last_time));
     unhealthy_times
         .chain(forgotten.chain(seen_by_autoforget).map(|group| (group.first_time, group.last_time)))
+}
+
+/// Returns the lines in which a process forgets its own entry.
+fn own_forgotten_entries<'a>(
+    analysis: &'a LogAnalysis<'_>,
+    process: &'a LogProcess,
+    index: u32,
+) -> impl Iterator<Item = &'a LineGroup> {
+    let forgotten = analysis.process_groups_with_role(index, None, EntryRole::Forgets);
+    forgotten.filter(|group| analysis.groups.peer_name(group.key.peer) == process.display_name())
 }
