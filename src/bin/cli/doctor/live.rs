@@ -14,20 +14,20 @@ pub(super) struct LiveCluster {
 }
 
 enum Source {
-    Kubernetes(Client),
-    Addresses(Addresses),
+    Kubernetes(Box<Client>),
+    Addresses(Box<Addresses>),
 }
 
 impl LiveCluster {
     pub(super) fn in_kubernetes(flags: &KubernetesArgs) -> Result<Self, InputError> {
         let runtime = remote::runtime().map_err(InputError::scenario)?;
         let client = runtime.block_on(Client::connect(flags)).map_err(KubernetesError::from)?;
-        Ok(Self { source: Source::Kubernetes(client), runtime })
+        Ok(Self { source: Source::Kubernetes(Box::new(client)), runtime })
     }
 
     pub(super) fn at_addresses(addresses: &[&str], options: &HttpArgs) -> Result<Self, InputError> {
         let runtime = remote::runtime().map_err(InputError::scenario)?;
-        Ok(Self { source: Source::Addresses(Addresses::new(addresses, options)?), runtime })
+        Ok(Self { source: Source::Addresses(Box::new(Addresses::new(addresses, options)?)), runtime })
     }
 
     /// Returns one snapshot for each Loki, and at least one.
