@@ -29,8 +29,8 @@ use crate::base::time::WallTime;
 const MAX_VISITS_IN_FLIGHT: usize = 5;
 /// Pods that hang leave the other connections to those that answer.
 const MAX_HANGING_VISITS: usize = 3;
-/// How long results wait for the rest of their round.
-const MAX_PUBLISH_DELAY: Duration = Duration::from_secs(2);
+/// How long results wait for pods that hang.
+const PUBLISH_DELAY: Duration = Duration::from_secs(2);
 /// A ring that is older than the newest by more than this isn't compared with it.
 const MAX_RING_AGE_GAP: Duration = Duration::from_secs(4);
 /// Pods that are down keep their history while there are fewer sources than this, which fit in a recording.
@@ -80,11 +80,19 @@ pub(crate) struct FollowedCluster {
 impl FollowedCluster {
     /// Whether to list the pods now. If so, call `on_listing` with the result.
     pub(crate) fn start_round(&mut self, now: WallTime, interval: Duration) -> bool {
-        let is_due = !self.is_listing && self.round_started_at.is_none_or(|at| elapsed(now, at) >= interval);
+        // A slow server gets more time, or the pods at the end of each round would never be asked.
+        let round_time = if self.has_prompt_visits_left() { interval * 2 } else { interval };
+        let is_due =
+            !self.is_listing && self.round_started_at.is_none_or(|at| elapsed(now, at) >= round_time);
         if is_due {
             (self.is_listing, self.round_started_at) = (true, Some(now));
         }
         is_due
+    }
+
+    /// Whether pods wait for their visit that are expected to answer at once.
+    fn has_prompt_visits_left(&self) -> bool {
+        self.queue.iter().any(|visit| !visit.may_hang)
     }
 
     /// Takes the list of pods, and plans the visits of this round in place of any that are left of the last.
@@ -95,6 +103,8 @@ impl FollowedCluster {
         interval: Duration,
     ) {
         self.is_listing = false;
+        // After a break, the cluster is only live again with the answers of a new round.
+        self.unpublished_since.take_if(|_| self.contact != Contact::Live);
         self.unpublished_since.get_or_insert(now);
         self.queue.clear();
         match listing {
@@ -197,8 +207,8 @@ impl FollowedCluster {
     /// Whether there is something new to show: the round is over or takes long, or its results have grown old.
     pub(crate) fn publish(&mut self, now: WallTime, interval: Duration) -> bool {
         let is_round_over = self.queue.is_empty() && self.in_flight.is_empty();
-        let has_results =
-            self.unpublished_since.is_some_and(|at| is_round_over || elapsed(now, at) >= MAX_PUBLISH_DELAY);
+        let delay = if self.has_prompt_visits_left() { interval.max(PUBLISH_DELAY) } else { PUBLISH_DELAY };
+        let has_results = self.unpublished_since.is_some_and(|at| is_round_over || elapsed(now, at) >= delay);
         let is_current = self.listed_at.is_some_and(|at| !is_stale(elapsed(now, at), interval));
         let contact = match &self.failure {
             Some(failure) => Contact::Lost(failure.clone()),

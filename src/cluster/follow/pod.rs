@@ -92,12 +92,6 @@ pub(crate) enum PodState {
     Running,
 }
 
-impl PodState {
-    pub(crate) const fn is_problem(&self) -> bool {
-        matches!(self, Self::Down(_) | Self::Silent)
-    }
-}
-
 impl FollowedPod {
     /// The pod's reply, unless it is an answer that is too old to count at `now`.
     pub(crate) fn reply(&self, now: WallTime) -> Option<&Reply> {

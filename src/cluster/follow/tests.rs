@@ -188,7 +188,7 @@ fn a_pod_that_the_ring_misses_is_asked_out_of_turn_and_then_for_its_ring() {
 
 #[test]
 fn pods_that_hang_leave_connections_to_the_others_and_do_not_hold_up_the_results() {
-    let mut rig = Rig::new(12);
+    let mut rig = Rig::new(10);
     (0..8).for_each(|pod| rig.break_pod(pod, Fault::Refuses));
     rig.round();
     rig.list(Ok(rig.discovery()));
@@ -197,6 +197,15 @@ fn pods_that_hang_leave_connections_to_the_others_and_do_not_hold_up_the_results
     assert_eq!(started, ["loki-0", "loki-1", "loki-2", "loki-8", "loki-9"]);
     assert!(!rig.cluster.publish(now, INTERVAL));
     assert!(rig.cluster.publish(now.add_nanos(2_000_000_000), INTERVAL));
+}
+
+#[test]
+fn a_round_that_is_still_asking_pods_gets_a_second_interval() {
+    let mut rig = Rig::new(10);
+    rig.list(Ok(rig.discovery()));
+    let start = rig.now();
+    let is_due = [5, 10].map(|secs| rig.cluster.start_round(start.add_nanos(secs * 1_000_000_000), INTERVAL));
+    assert_eq!(is_due, [false, true]);
 }
 
 #[test]
@@ -240,6 +249,9 @@ fn results_stop_being_live_when_the_list_fails_or_grows_old() {
     rig.round();
     rig.lose_contact();
     assert_eq!((rig.cluster.live_at(), rig.cluster.pods().len()), (None, 3));
+    rig.list(Ok(rig.discovery()));
+    assert!(!rig.cluster.publish(rig.now(), INTERVAL), "no pod has answered yet");
+    rig.now_secs += 5;
     rig.round();
     assert_eq!(rig.cluster.live_at(), Some(rig.now()));
     let later = rig.now().add_nanos(16_000_000_000);

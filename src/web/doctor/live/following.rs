@@ -7,9 +7,9 @@ use leptos::prelude::*;
 use crate::cluster::access::address::sibling_endpoint;
 use crate::cluster::access::discovery::DISCOVERY_PATH;
 use crate::cluster::endpoints::ring;
-use crate::cluster::follow::FollowedCluster;
 use crate::cluster::follow::answer::{Answers, Reply, parse_discovery};
 use crate::cluster::follow::round::Visit;
+use crate::cluster::follow::{Coverage, FollowedCluster};
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
@@ -103,6 +103,11 @@ impl ClusterSession {
             self.selected_source_id.set(new_id);
         }
         self.followed.notify();
+    }
+
+    /// How much of the cluster the verdict covers; `None` if it is about a time in the past.
+    pub(crate) fn coverage(self) -> Option<Coverage> {
+        self.with_followed(FollowedCluster::coverage)?.filter(|_| self.cursor.get().is_none())
     }
 
     /// Draws this pod's ring, as soon as it is there.

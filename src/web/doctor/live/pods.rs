@@ -58,6 +58,7 @@ pub(crate) fn describe_coverage(Coverage { askable, asked, rings, unasked, omitt
     let round = match askable {
         0 => "No running pod serves a ring page.".to_owned(),
         1 => "The last round asked the only pod with a ring page.".to_owned(),
+        2 if asked >= 2 => format!("The last round asked both pods with a ring page{rings}."),
         _ if asked >= askable => format!("The last round asked all {askable} pods with a ring page{rings}."),
         _ => format!("The last round asked {asked} of {askable} pods{rings}."),
     };
@@ -82,13 +83,14 @@ pub(crate) fn ClusterChip() -> impl IntoView {
             session.with_followed(|cluster| format_short_list(&Vec::from_iter(cluster.namespaces()), 2));
         namespaces.filter(|names| !names.is_empty()).unwrap_or_else(|| "Your cluster".to_owned())
     });
-    let problem_count =
-        Memo::new(move |_| rows.with(|rows| rows.iter().filter(|row| row.state.is_problem()).count()));
+    let worst_class = Memo::new(move |_| {
+        let class = rows.with(|rows| rows.first().map(|row| state_look(&row.state).0));
+        class.filter(|class| *class != "open").unwrap_or_default()
+    });
     let status = move || match contact.get() {
         Contact::Waiting => ("asking", "open"),
         Contact::Lost(_) => ("lost", "bad"),
-        Contact::Live if problem_count.get() > 0 => ("live", "bad"),
-        Contact::Live => ("live", ""),
+        Contact::Live => ("live", worst_class.get()),
     };
     let suffix = move || match contact.get() {
         Contact::Waiting => "…".to_owned(),

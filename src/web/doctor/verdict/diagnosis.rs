@@ -6,7 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
-use crate::cluster::follow::{Coverage, FollowedCluster, contemporaries};
+use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::SourceKind;
@@ -91,7 +91,7 @@ impl ClusterSession {
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (mut diagnosis, contradictions) = (result.situation, result.together);
-        if let Some(coverage) = self.with_followed(FollowedCluster::coverage).flatten() {
+        if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
         }
         Some(PageDiagnosis {

@@ -4,7 +4,6 @@
 use leptos::prelude::*;
 
 use super::diagnosis::{DiagnosisMemo, PageDiagnosis};
-use crate::cluster::follow::FollowedCluster;
 use crate::doctor::config::{ConfigFinding, Severity};
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{Finding, NextStep};
@@ -141,7 +140,7 @@ pub(crate) fn Basis() -> impl IntoView {
             view! {
                 <p class="basis">
                     <span id="verdict-basis">{inputs}</span>
-                    {move || session.with_followed(FollowedCluster::coverage).flatten().map(|coverage| {
+                    {move || session.coverage().map(|coverage| {
                         format!(" {}", describe_coverage(coverage))
                     })}
                     {(!settings.is_empty()).then(|| settings_view(settings))}
