@@ -9,7 +9,8 @@
 //!
 //! To see how a verdict is reached, read `facts::gather` (groups saved responses by process),
 //! `facts::overview` (the combined evidence), `priority` (the findings in order) and
-//! `DiagnosisBuilder::conclude` (picks the headline). Each of the other files detects one kind of problem.
+//! `DiagnosisBuilder::conclude` (picks the headline). Most other files detect one kind of `problem::Problem`,
+//! which `problem::text` words.
 
 pub mod facts;
 mod from_logs;
@@ -18,6 +19,7 @@ mod membership;
 mod other_rings;
 mod pods;
 mod priority;
+mod problem;
 mod requests;
 #[cfg(test)]
 mod tests;
@@ -214,7 +216,7 @@ impl<'w> DiagnosisBuilder<'w> {
             }
         }
         if findings.is_empty() && guesses.is_empty() {
-            findings.extend(evidence.check_waiting_without_rings());
+            findings.extend(evidence.check_waiting_without_rings().map(|problem| evidence.word(problem)));
         }
         // A cause that makes running ingesters look dead, or leaves them alone in their rings, ranks above what
         // the rings show. While requests fail, findings about a single auxiliary ring rank last.

@@ -13,34 +13,38 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
             .into_iter()
             .collect();
     }
-    let mut findings: Vec<_> = evidence.clock_findings().collect();
-    let duplicate_id = evidence.check_duplicate_id();
+    let word = |problem| evidence.word(problem);
+    let mut findings: Vec<_> = evidence.skews.iter().map(|skew| word(evidence.clock_problem(skew))).collect();
+    // A single response shows only one of the two addresses, but a watched source's history may show both.
+    let mut history = evidence.processes.iter().flat_map(|process| &process.over_time);
+    let in_history = || history.find(|finding| finding.kind() == FindingKind::DuplicateId).cloned();
+    let duplicate_id = evidence.check_duplicate_id().map(word).or_else(in_history);
     let has_duplicate_id = duplicate_id.is_some();
     findings.extend(duplicate_id);
-    findings.extend(evidence.check_duplicate_member());
-    findings.extend(evidence.check_split_brain());
-    findings.extend(evidence.check_grpc_port());
-    findings.extend(evidence.check_short_timeout());
-    findings.extend(evidence.check_replication_factor_mismatch());
+    findings.extend(evidence.check_duplicate_member().map(word));
+    findings.extend(evidence.check_split_brain().map(word));
+    findings.extend(evidence.check_grpc_port().map(word));
+    findings.extend(evidence.check_short_timeout().map(word));
+    findings.extend(evidence.check_replication_factor_mismatch().map(word));
     if findings.is_empty() {
-        findings.extend(evidence.check_missing_heartbeats());
-        findings.extend(evidence.check_wrong_address());
+        findings.extend(evidence.check_missing_heartbeats().map(word));
+        findings.extend(evidence.check_wrong_address().map(word));
     }
     // While processes disagree on which ingesters exist, an ingester that is missing from one view proves
     // nothing, so forgetting entries isn't suggested.
     let do_views_agree = findings.is_empty();
-    findings.extend(evidence.check_hung_processes());
+    findings.extend(evidence.check_hung_processes().map(word));
     findings.sort_by_key(|finding| finding.verdict);
     let availability_finding = report_requests(evidence, &mut findings);
     // Failing requests caused by dead ingesters rank above a clock skew that merely coincides with them.
     let is_failing = availability_finding.as_ref().is_some_and(|finding| finding.verdict == Verdict::Act);
     let index = if is_failing { 0 } else { findings.len() };
     findings.splice(index..index, availability_finding);
-    findings.extend(evidence.suggest_forget().filter(|_| do_views_agree));
-    findings.extend(evidence.check_readiness_blocked());
+    findings.extend(evidence.suggest_forget().filter(|_| do_views_agree).map(word));
+    findings.extend(evidence.check_readiness_blocked().map(word));
     // A process may seem to have no entry because it shares an instance ID with another process.
-    findings.extend(evidence.check_running_without_entry().filter(|_| !has_duplicate_id));
-    findings.extend(evidence.check_transient_states());
+    findings.extend(evidence.check_running_without_entry().filter(|_| !has_duplicate_id).map(word));
+    findings.extend(evidence.check_transient_states().map(word));
     findings.sort_by_key(|finding| finding.verdict);
     let names_scaled_away = |finding: &&mut Finding| {
         let mut gone = evidence.instances.iter().filter(|instance| instance.is_scaled_away());
@@ -53,7 +57,7 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     // something else is wrong. If a pod list shows that it is down, `pods` reports it in any case.
     if let Some(worst) = findings.first_mut().filter(|worst| worst.verdict.is_more_urgent_than(Verdict::Wait))
     {
-        let absent_finding = evidence.check_down_without_entry();
+        let absent_finding = evidence.check_down_without_entry().map(word);
         // The missing process may be the cause of a finding that has no command of its own.
         let next_step = absent_finding
             .as_ref()

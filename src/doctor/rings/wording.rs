@@ -1,16 +1,21 @@
 //! Text that several findings share: whether requests work, lists of names, and shell commands.
 
+use super::facts::instances::InstanceEvidence;
 use super::facts::process_outcome::RequestOutcome;
 use super::facts::role;
 use super::facts::view::is_machine_address;
 use super::{NextStep, ProcessEvidence};
-use crate::base::text::{format_short_list, format_short_percent};
+use crate::base::text::{format_short_list, format_short_percent, is_or_are};
 use crate::cluster::access::failure::host_of;
 use crate::cluster::command::{Action, Command};
 use crate::loki::service::Availability;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;
+
+pub(super) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If its \
+                                 process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod \
+                                 is back.";
 
 /// Returns text such as `fail` or `fail for 12 % of the streams`. `None` if pushes work.
 pub(super) fn push_failure_text(outcome: &RequestOutcome) -> Option<String> {
@@ -63,9 +68,14 @@ pub(super) fn requests_at_risk(outcome: &RequestOutcome, both_text: &'static str
     }
 }
 
+/// `one` if `count` is 1, and `several` otherwise.
+pub(super) const fn agree(count: usize, one: &'static str, several: &'static str) -> &'static str {
+    if count == 1 { one } else { several }
+}
+
 /// Returns `isn’t responding` or `aren’t responding`, depending on `count`.
 pub(super) const fn not_responding_text(count: usize) -> &'static str {
-    if count == 1 { "isn’t responding" } else { "aren’t responding" }
+    agree(count, "isn’t responding", "aren’t responding")
 }
 
 /// The caveat that follows a count of live instances: one that has died since would still show as ACTIVE.
@@ -109,4 +119,36 @@ pub(super) fn all_instances_subject(count: usize, singular: &str, plural: &str) 
         2 => format!("Both {plural}"),
         _ => format!("All {count} {plural}"),
     }
+}
+
+/// Returns a clause such as `loki-1 and loki-2 are LEAVING, and loki-3 is JOINING`.
+pub(super) fn describe_states(instances: &[&InstanceEvidence]) -> String {
+    join_clauses(&state_clauses(instances))
+}
+
+/// Returns the clauses of `describe_states`, followed by `extra_clause`.
+pub(super) fn describe_states_with_clause(instances: &[&InstanceEvidence], extra_clause: String) -> String {
+    let mut clauses = state_clauses(instances);
+    clauses.push(extra_clause);
+    join_clauses(&clauses)
+}
+
+/// Joins clauses as in `a, and b` or `a, b, and c`.
+fn join_clauses(clauses: &[String]) -> String {
+    match clauses {
+        [leading @ .., last] if !leading.is_empty() => format!("{}, and {last}", leading.join(", ")),
+        _ => clauses.concat(),
+    }
+}
+
+/// One clause for each state, naming the instances that are in it.
+fn state_clauses(instances: &[&InstanceEvidence]) -> Vec<String> {
+    let mut states: Vec<_> = instances.iter().map(|instance| instance.state).collect();
+    states.sort_unstable();
+    states.dedup();
+    let clauses = states.iter().map(|state| {
+        let in_state: Vec<_> = instances.iter().filter(|instance| instance.state == *state).collect();
+        format!("{} {} {state}", format_names(&in_state), is_or_are(in_state.len()))
+    });
+    clauses.collect()
 }

@@ -9,7 +9,7 @@ use crate::base::go::duration;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::command::Action;
 use crate::cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
-use crate::doctor::rings::membership::duplicates::duplicate_id_finding;
+use crate::doctor::rings::problem::text::membership::duplicate_id;
 use crate::doctor::rings::wording::{fetch_all_rings_step, format_names};
 use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::{DisplayedState, InstanceState};
@@ -99,7 +99,7 @@ fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Opti
         if let ChangeKind::Address { from, to } = &change.what {
             let previous_addrs = previous_addrs_by_id.entry(&change.id).or_default();
             if previous_addrs.contains(&**to) {
-                return Some(duplicate_id_finding(&change.id, [&**from, &**to]));
+                return Some(duplicate_id(&change.id, [&**from, &**to]));
             }
             previous_addrs.insert(from);
         }

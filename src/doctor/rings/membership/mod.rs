@@ -3,8 +3,8 @@
 mod absent;
 mod address;
 pub(super) mod counts;
-pub(super) mod duplicates;
+mod duplicates;
 pub(super) mod read_only;
 mod split;
 pub(super) mod structure;
-pub(super) mod transient;
+mod transient;

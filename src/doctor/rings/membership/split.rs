@@ -1,27 +1,18 @@
 //! Detects a split cluster: running processes that don't gossip with each other, so that each side has its
 //! own ring.
 
-use std::sync::Arc;
-
-use crate::base::text::{capitalize, format_list, is_or_are};
 use crate::cluster::access::failure::host_of;
-use crate::cluster::command::Action;
+use crate::doctor::rings::Readiness;
 use crate::doctor::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::recent_logs::{AddressSighting, GOSSIP_PORT};
 use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
-use crate::doctor::rings::wording::{MAX_NAMES, format_names};
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, Verdict};
+use crate::doctor::rings::problem::{Problem, SplitCause};
 use crate::dskit::ring::DisplayedState;
 use crate::loki::service::Availability;
 
 /// For this many seconds after an ingester registers, the other processes may not know it yet.
 pub(crate) const PROPAGATION_SECS: i64 = 60;
-
-/// Advice that covers the usual reasons why gossip fails.
-const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and that \
-                     memberlist.join_members points to running pods.";
 
 impl ClusterEvidence<'_> {
     /// The sides of a split cluster, largest first. A cluster that isn't split has one side.
@@ -100,83 +91,21 @@ impl ClusterEvidence<'_> {
         self.assumptions.ring.replication_factor > 2 && largest_side.iter().all(can_push)
     }
 
-    /// Reports a split cluster and names its sides.
-    pub(crate) fn check_split_brain(&self) -> Option<Finding> {
-        let sides = self.split_sides();
-        let (largest_side, other_sides) = sides.split_first().filter(|(_, others)| !others.is_empty())?;
-        let headline = describe_sides(&sides);
-        let all_names = sides.iter().flatten().map(|view| &view.name);
-        let consequence = "Each side only finds logs that were pushed to it.";
-        let restart_advice = self.restart_advice(largest_side, other_sides);
-        if let unjoined @ [first, ..] = &self.unjoined_pods()[..] {
-            let explanation = format!(
-                "The log shows why: the join address of {} doesn’t resolve, and the rings stay apart as long as it doesn’t. \
-                 {consequence} Fix the cause, then {restart_advice}.",
-                format_names(unjoined)
-            );
-            let next_step = NextStep::with_command(
-                format!("See whether the name in memberlist.join_members resolves on {first}"),
-                Action::ResolveJoinName.on(first),
-            );
-            let finding = Finding::new(FindingKind::Split, Verdict::Act, headline, explanation, next_step);
-            return Some(finding.with_instances(all_names));
-        }
-        let has_new_process = self.views.iter().any(registered_recently);
-        let blocked_port = self.blocked_gossip_port();
-        let reason = match self.views.iter().find_map(|view| Some((view, advertised_addr_mismatch(view)?))) {
-            Some((view, (advertised, actual))) => format!(
-                "{} advertises {advertised} but answers at {actual}. Check memberlist.advertise_addr.",
-                view.name
-            ),
-            None if let Some((id, _)) = &blocked_port => format!(
-                "The log shows that gossip can’t reach {id} on port {GOSSIP_PORT}. Check network policies, firewalls and the service \
-                 mesh."
-            ),
-            None if has_new_process => format!("If they don’t, {GOSSIP_CHECKLIST}"),
-            None => capitalize(GOSSIP_CHECKLIST),
-        };
-        let (verdict, step_text, explanation) = if has_new_process {
-            (
-                Verdict::Wait,
-                "If it lasts longer than a minute, see whether all pods have the same cluster_label",
-                format!(
-                    "They started a moment ago and may find each other within a minute. {reason} {consequence}"
-                ),
-            )
+    pub(crate) fn check_split_brain(&self) -> Option<Problem<'_>> {
+        let sides = Some(self.split_sides()).filter(|sides| sides.len() > 1)?;
+        let unjoined = self.unjoined_pods();
+        let is_new = unjoined.is_empty() && self.views.iter().any(registered_recently);
+        let cause = if unjoined.is_empty() {
+            let closed_port = || Some(SplitCause::ClosedPort(self.blocked_gossip_port()?.0));
+            self.views
+                .iter()
+                .find_map(advertised_addr_mismatch)
+                .or_else(closed_port)
+                .unwrap_or(SplitCause::Unknown)
         } else {
-            let explanation = format!(
-                "The rings can’t reach each other. {reason} {consequence} The rings don’t merge again by themselves \
-                     unless memberlist.rejoin_interval is set. Fix the cause, then {restart_advice}."
-            );
-            (Verdict::Act, "See whether all pods have the same cluster_label", explanation)
+            SplitCause::JoinAddress(unjoined)
         };
-        // If a port is known to be closed, testing it takes priority over searching for other causes.
-        let next_step = blocked_port
-            .map(|(_, next_step)| next_step)
-            .unwrap_or_else(|| NextStep::with_command(step_text, Action::AllClusterLabels));
-        Some(
-            Finding::new(FindingKind::Split, verdict, headline, explanation, next_step)
-                .with_instances(all_names),
-        )
-    }
-
-    /// Says which pods to restart so that the sides merge.
-    fn restart_advice(
-        &self,
-        largest_side: &[&ProcessView<'_>],
-        other_sides: &[Vec<&ProcessView<'_>>],
-    ) -> String {
-        let smaller_side_views: Vec<_> = other_sides.iter().flatten().copied().collect();
-        match (self.tolerates_restarts(largest_side), &smaller_side_views[..]) {
-            (true, _) if other_sides.len() == 1 => "restart the pods in the smaller ring".to_owned(),
-            (true, _) => "restart the pods in the smaller rings".to_owned(),
-            (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
-            (false, views) => {
-                // List every name, because the user has to restart each pod.
-                let pod_names: Vec<_> = views.iter().map(|view| &view.name).collect();
-                format!("restart {}, one at a time. Pushes fail while one restarts", format_list(&pod_names))
-            }
-        }
+        Some(Problem::Split { sides, cause, is_new })
     }
 
     /// The pods that a log shows to have a join address that doesn't resolve, and that are alone in their
@@ -187,22 +116,14 @@ impl ClusterEvidence<'_> {
         ids.filter(|id| self.log_failures.unjoined_pods.iter().any(|pod| pod == id)).collect()
     }
 
-    /// A running ingester whose gossip port is unreachable according to a log, and a command that tests the
-    /// port.
-    pub(crate) fn blocked_gossip_port(&self) -> Option<(Arc<str>, NextStep)> {
-        let running = || self.instances.iter().filter(|instance| instance.is_responding);
-        let find_id = |sighting: &AddressSighting<'_>| {
-            running()
-                .find(|instance| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
-                .map(|instance| &instance.id)
-        };
-        let (sighting, id) =
-            self.log_failures.gossip_failures().find_map(|sighting| Some((sighting, find_id(sighting)?)))?;
-        let next_step = NextStep::with_command(
-            format!("Try port {GOSSIP_PORT} of {id} from the node of another pod"),
-            Action::Connect.at(host_of(sighting.address)).with_port(GOSSIP_PORT.parse().ok()),
-        );
-        Some((Arc::clone(id), next_step))
+    /// The ID and the host of a running ingester whose gossip port is unreachable according to a log.
+    pub(crate) fn blocked_gossip_port(&self) -> Option<(&str, &str)> {
+        self.log_failures.gossip_failures().find_map(|sighting| {
+            let mut running = self.instances.iter().filter(|instance| instance.is_responding);
+            let instance =
+                running.find(|instance| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))?;
+            Some((&*instance.id, host_of(sighting.address)))
+        })
     }
 }
 
@@ -240,39 +161,9 @@ fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
 }
 
 /// The address that a process advertises and the address at which it responded, if they differ.
-fn advertised_addr_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &'v str)> {
+fn advertised_addr_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<SplitCause<'v>> {
     let actual = machine_ip(view.process.host.as_deref()?)?;
     let memberlist = view.process.memberlist()?;
     let advertised = machine_ip(&memberlist.member_of(view.own_id.as_ref()?, "")?.addr)?;
-    (advertised != actual).then_some((advertised, actual))
-}
-
-/// Says how many rings there are, and which processes are in each. The largest side comes first.
-fn describe_sides(sides: &[Vec<&ProcessView<'_>>]) -> String {
-    let format_side = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
-    match sides {
-        [largest_side, other] => format!(
-            "There are 2 rings: {} {} in one, {} in the other.",
-            format_side(largest_side),
-            is_or_are(largest_side.len()),
-            format_side(other)
-        ),
-        _ => {
-            let (multi_process_sides, single_process_sides) =
-                sides.iter().partition::<Vec<_>, _>(|side| side.len() > 1);
-            let mut clauses: Vec<_> = multi_process_sides
-                .iter()
-                .take(MAX_NAMES)
-                .map(|side| format!("{} share one", format_side(side)))
-                .collect();
-            if multi_process_sides.len() > MAX_NAMES {
-                clauses.push(format!("{} more are shared", multi_process_sides.len() - MAX_NAMES));
-            }
-            let verb_phrase = if single_process_sides.len() == 1 { "is" } else { "are each" };
-            let ids =
-                format_names(single_process_sides.iter().flat_map(|side| side.iter().map(|view| &view.name)));
-            clauses.extend((!single_process_sides.is_empty()).then(|| format!("{ids} {verb_phrase} alone")));
-            format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
-        }
-    }
+    (advertised != actual).then_some(SplitCause::AdvertisedAddress { name: &view.name, advertised, actual })
 }

@@ -7,6 +7,7 @@ use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests};
 use crate::doctor::rings::heartbeats::clock::Isolation;
+use crate::doctor::rings::problem::Problem;
 use crate::dskit::ring::push_quorum;
 use crate::loki::service::Availability;
 
@@ -262,6 +263,12 @@ impl ClusterEvidence<'_> {
             lost if lost.iter().all(|instance| instance.is_starting()) => Some("wal-replay-blackout"),
             _ => (assessment.worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed"),
         }
+    }
+
+    /// Only logs show a closed port; the ring doesn't.
+    pub(crate) fn check_grpc_port(&self) -> Option<Problem<'_>> {
+        let cut_off = self.instances_where(|instance| instance.is_cut_off);
+        (!cut_off.is_empty()).then_some(Problem::GrpcPortClosed(cut_off))
     }
 
     pub(crate) fn has_too_few_ingesters(&self) -> bool {

@@ -6,14 +6,14 @@ use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::wording::{MAX_NAMES, describe_requests, fetch_command, format_names};
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
-use crate::dskit::ring::{InstanceState, RingConfig};
+use crate::doctor::rings::problem::Problem;
+use crate::doctor::rings::wording::{MAX_NAMES, fetch_command, format_names};
+use crate::dskit::ring::RingConfig;
 use crate::loki::service::Availability;
 
 impl ClusterEvidence<'_> {
     /// Suggests forgetting entries whose processes are known to be down, if requests would work without them.
-    pub(crate) fn suggest_forget(&self) -> Option<Finding> {
+    pub(crate) fn suggest_forget(&self) -> Option<Problem<'_>> {
         let is_dead = |instance: &InstanceEvidence| {
             instance.connection_failure() == Some(RequestError::Refused)
                 && instance.is_down()
@@ -44,37 +44,7 @@ impl ClusterEvidence<'_> {
         let as_configured = outcome_after(self.assumptions.ring.zone_awareness_enabled)?;
         let with_zones = if self.zones_may_matter() { outcome_after(true)? } else { as_configured };
         let worse = if with_zones.worst() < as_configured.worst() { with_zones } else { as_configured };
-        if worse.worst() == Availability::Fails {
-            return None;
-        }
-        let ids = format_names(&dead);
-        let (entry_noun, pods_phrase, explanation) = match dead.len() {
-            1 => (
-                "entry",
-                "its pod is",
-                "Nothing is listening on its address, and its heartbeats have stopped. The other ingesters take over its streams. \
-                 Logs that only this ingester held are lost unless its disk comes back.",
-            ),
-            count => (
-                "entries",
-                if count == 2 { "both pods are" } else { "all of these pods are" },
-                "Nothing is listening on their addresses, and their heartbeats have stopped. The other ingesters take over their \
-                 streams. Logs that only these ingesters held are lost unless their disks come back.",
-            ),
-        };
-        let is_leaving = dead.iter().any(|instance| instance.state == InstanceState::Leaving);
-        let leaving_note = if is_leaving { " During a rollout, leave LEAVING entries alone." } else { "" };
-        let finding = Finding::new(
-            FindingKind::Forgettable,
-            Verdict::Act,
-            format!(
-                "Forget the {entry_noun} of {ids} on /ring only if {pods_phrase} gone for good. After that, {}.",
-                describe_requests(&worse)
-            ),
-            format!("{explanation}{leaving_note}"),
-            NextStep::with_command("Make sure that no pod is about to come back", Action::ListPods),
-        );
-        Some(finding.with_instances(&dead))
+        (worse.worst() != Availability::Fails).then_some(Problem::Forgettable { dead, after: worse })
     }
 
     /// How to forget the entries of pods that were scaled away. `None` if there are none, or with Kafka, where

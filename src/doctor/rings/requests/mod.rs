@@ -4,4 +4,3 @@ pub(super) mod assessment;
 mod forget;
 mod partitions;
 pub(super) mod service;
-mod unreachable;

@@ -128,8 +128,9 @@ impl ClusterEvidence<'_> {
         }
         // Owners that weren't queried may have died a moment ago.
         if !partitions_with_best_owner(OwnerHealth::Unverified).is_empty()
-            && let Some(finding) = self.check_unverified_ingesters(Availability::Works)
+            && let Some(problem) = self.check_unverified_ingesters(Availability::Works)
         {
+            let finding = self.word(problem);
             return if down.is_empty() {
                 finding
             } else {

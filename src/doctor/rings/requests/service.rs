@@ -10,14 +10,11 @@ use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
 use crate::doctor::rings::heartbeats::clock::Isolation;
-use crate::doctor::rings::membership::transient::{
-    LEAVING_EXPLANATION, describe_states, describe_states_with_clause,
-};
 use crate::doctor::rings::pods::down_reason;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
 use crate::doctor::rings::wording::{
-    MAX_NAMES, all_instances_subject, fetch_all_rings_step, format_names, not_responding_text,
-    requests_at_risk,
+    LEAVING_EXPLANATION, MAX_NAMES, all_instances_subject, describe_states, describe_states_with_clause,
+    fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
 };
 use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::InstanceState;
@@ -97,12 +94,13 @@ impl ClusterEvidence<'_> {
         let report = |finding| RequestsReport::Finding(Box::new(finding));
         // Once a log shows failing requests, unknown settings are irrelevant.
         let check_unknown_settings = || {
-            self.check_unknown_replication_factor()
-                .or_else(|| self.check_unknown_zone_awareness())
-                .filter(|_| !self.log_failures.do_requests_fail())
+            let problem =
+                self.check_unknown_replication_factor().or_else(|| self.check_unknown_zone_awareness());
+            problem.filter(|_| !self.log_failures.do_requests_fail()).map(|problem| self.word(problem))
         };
         let special_case = self
             .check_none_ready()
+            .map(|problem| self.word(problem))
             .or_else(|| self.check_partition_availability())
             .or_else(check_unknown_settings);
         if let Some(finding) = special_case {
@@ -110,9 +108,9 @@ impl ClusterEvidence<'_> {
         }
         let assessment = self.assess_requests()?;
         if !assessment.do_requests_fail()
-            && let Some(finding) = self.check_unverified_ingesters(assessment.availability)
+            && let Some(problem) = self.check_unverified_ingesters(assessment.availability)
         {
-            return Some(report(finding));
+            return Some(report(self.word(problem)));
         }
         let warnings = self.cautions_for(&assessment).into_iter().map(|caution| caution.text().to_owned());
         Some(match cause.filter(|_| assessment.has_other_cause()) {
