@@ -4,7 +4,7 @@
 use ringside::doctor::finding::Urgency;
 use ringside::doctor::logs::LogReport;
 
-use crate::{analyze_log, assert_report, summary_text as text};
+use crate::{analyze_log, assert_report, assert_wording, summary_text as text};
 
 fn ts_field(seconds: u32) -> String {
     format!("ts=2026-11-22T{:02}:{:02}:{:02}Z", 10 + seconds / 3600, seconds / 60 % 60, seconds % 60)
@@ -29,13 +29,10 @@ fn listed_unhealthy_instances_are_named_and_a_missing_list_is_inconclusive() {
         0,
         &format!("{zone_error} - unhealthy instances: 10.0.0.2:9095,10.0.0.3:9095"),
     )]);
-    assert_report(
-        &report_with_list,
-        Urgency::Act,
-        "lost",
-        &["2 ingesters", "10.0.0.2 and 10.0.0.3", "since 10:00:00"],
-    );
-    assert_report(&analyze_lines(&[failed_push_line(0, zone_error)]), Urgency::Act, "few", &["2 zones"]);
+    assert_report(&report_with_list, Urgency::Act, "lost", &["10.0.0.2", "10.0.0.3", "10:00:00"]);
+    let report_without_list = analyze_lines(&[failed_push_line(0, zone_error)]);
+    assert_report(&report_without_list, Urgency::Act, "few", &[]);
+    assert_wording("too-few-zones", &report_without_list);
     let replica_error = "at least 2 live replicas required, could only find 1";
     let report = analyze_lines(&[failed_push_line(0, replica_error)]);
     assert_report(&report, Urgency::Act, "few", &["join_members"]);
@@ -48,7 +45,7 @@ fn listed_unhealthy_instances_are_named_and_a_missing_list_is_inconclusive() {
     );
     // Quoted lines often lack the addresses.
     let truncated = analyze_lines(&[failed_push_line(0, &format!("{zone_error} - unhealthy instances"))]);
-    assert!(!truncated.fix().contains("as many zones as replicas"), "{}", truncated.fix());
+    assert_ne!(truncated.fix(), report_without_list.fix());
     let truncated_after_colon =
         analyze_lines(&[failed_push_line(0, &format!("{zone_error} - unhealthy instances:"))]);
     assert_eq!((truncated_after_colon.verdict, &truncated_after_colon.why), (Urgency::Act, &truncated.why));
@@ -111,11 +108,11 @@ fn repeated_deaths_of_one_pod_are_a_crash_loop_and_those_of_different_pods_are_n
         marked_dead_line(300, "write-hz7pj-9f3c11aa"),
         marked_dead_line(600, "write-hz7pj-77ab01cd"),
     ]);
-    assert_report(&same_pod, Urgency::Act, "lost", &["3 times", "Why does write-hz7pj exit?"]);
-    assert!(!same_pod.fix().contains("Forget"), "{}", same_pod.fix());
+    assert_report(&same_pod, Urgency::Act, "lost", &["write-hz7pj"]);
+    assert_wording("crash-loop", &same_pod);
     let different_pods =
         analyze_lines(&[marked_dead_line(0, "write-0-1a2b3c4d"), marked_dead_line(300, "write-1-9f3c11aa")]);
-    assert_report(&different_pods, Urgency::Act, "lost", &["2 instances", "write-0", "write-1"]);
+    assert_report(&different_pods, Urgency::Act, "lost", &["write-0", "write-1"]);
 }
 
 #[test]
@@ -147,7 +144,7 @@ fn cascading_module_failures_report_the_innermost_reason() {
         &analyze_lines(&[module_failed_line("store", "context canceled")]),
         Urgency::Act,
         "exit",
-        &["first error before"],
+        &[],
     );
 }
 
@@ -162,7 +159,7 @@ fn clock_skew_is_reported_as_the_cause() {
     };
     let clock_ahead_report =
         analyze_lines(&[start_line.clone(), auto_forget_line("loki-1", 15), auto_forget_line("loki-2", 15)]);
-    assert_report(&clock_ahead_report, Urgency::Act, "clock", &["Loki", "loki-1 and loki-2", "NTP"]);
+    assert_report(&clock_ahead_report, Urgency::Act, "clock", &["Loki", "loki-1", "loki-2", "NTP"]);
     // One dead entry, or several long after the start, don't indicate a wrong clock.
     assert_ne!(analyze_lines(&[start_line.clone(), auto_forget_line("loki-1", 15)]).verdict, Urgency::Act);
     assert_ne!(
@@ -204,7 +201,7 @@ fn the_verdict_depends_on_the_duration_and_on_the_ring() {
         &analyze_lines(&failed_push_lines),
         Urgency::Act,
         "few",
-        &["`recovering from WAL`", "since 10:00:00"],
+        &["`recovering from WAL`", "10:00:00"],
     );
 }
 
@@ -343,7 +340,7 @@ fn an_ended_pause_is_reported_with_its_period_and_with_what_to_avoid() {
         format!("loki-1 loki level=info {} msg=\"uploading tables\"", ts_field(400)),
     ];
     let report = analyze_lines(&lines);
-    assert_report(&report, Urgency::Look, "lost", &["loki-3", "from 10:01:40 to 10:02:40"]);
+    assert_report(&report, Urgency::Look, "lost", &["loki-3", "10:01:40", "10:02:40"]);
     let pause_incident = &report.incidents[0];
     let avoid = pause_incident.avoid.as_deref().unwrap();
     assert_eq!(pause_incident.advice(), format!("{} {avoid}", pause_incident.fix));
@@ -394,7 +391,7 @@ fn a_pod_suspected_while_still_logging_needs_a_longer_silence_to_count_as_killed
         format!("loki-{pod} loki level=info {} msg=\"{message}\"", ts_field(second))
     };
     let suspect_line = |second| line(1, second, "Suspect loki-2-aabbccdd has failed, no acks received");
-    let is_reported_killed = |end_secs| {
+    let report_until = |end_secs| {
         let started_lines = [1, 2].map(|pod| line(pod, 5, "Loki started"));
         let later_lines = [
             suspect_line(60),
@@ -403,8 +400,7 @@ fn a_pod_suspected_while_still_logging_needs_a_longer_silence_to_count_as_killed
             line(1, end_secs, "uploading tables"),
         ];
         analyze_lines(&[&started_lines[..], &later_lines].concat())
-            .headline
-            .contains("without a clean shutdown")
     };
-    assert!(!is_reported_killed(100) && is_reported_killed(200));
+    assert_wording("short-silence", &report_until(100));
+    assert_wording("long-silence", &report_until(200));
 }

@@ -64,7 +64,7 @@ fn summary_text(report: &LogReport) -> String {
 }
 
 /// Checks the verdict and the ID of the most urgent incident, and that the summary mentions all `facts`, such
-/// as names, settings and commands. The golden files check the exact wording.
+/// as names, settings and commands. A fact is never a phrase of ours: those belong in `assert_wording`.
 #[track_caller]
 fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str]) {
     let summary = summary_text(report);
@@ -73,6 +73,15 @@ fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str])
     for fact in facts {
         assert!(summary.contains(fact), "{fact:?} is not in {summary:?}");
     }
+}
+
+/// Compares a summary with its snapshot, for a case in which only the words show the difference.
+fn assert_wording(case: &str, report: &LogReport) {
+    let mut settings = insta::Settings::new();
+    settings.set_snapshot_path("../snapshots/doctor/summaries");
+    settings.set_prepend_module_to_snapshot(false);
+    settings.set_omit_expression(true);
+    settings.bind(|| insta::assert_snapshot!(case, summary_text(report)));
 }
 
 /// The ID of the catalogue entry that a single line matches.

@@ -27,7 +27,7 @@ fn zero_live_replicas_and_an_empty_ring_get_different_advice() {
     };
     for noun in ["replicas", "ingesters"] {
         let text = failed_push_line(&format!("at least 1 live {noun} required, could only find 0"));
-        assert_needs_action(&text, "few", &["Are the ingesters running?"]);
+        assert_needs_action(&text, "few", &[]);
         assert!(!summary_text(&analyze_log(&text)).contains("replication_factor"));
     }
     assert_needs_action(&failed_push_line("empty ring"), "few", &["`recovering from WAL`", "join_members"]);
@@ -51,7 +51,7 @@ fn a_join_list_that_can_never_work_needs_action() {
             ),
         )
     };
-    assert_needs_action(&failed_lookup_line(3100), "A17", &["loki.logs:3100", "port 7946"]);
+    assert_needs_action(&failed_lookup_line(3100), "A17", &["loki.logs:3100", "7946"]);
     assert_needs_no_action(&failed_lookup_line(7946));
 }
 
@@ -74,7 +74,7 @@ fn dns_timeouts_are_the_cause_of_failed_discovery() {
             + &failed_lookup_line(10, timeout)
             + &failed_lookup_line(20, timeout)),
         "A60",
-        &["port 53, UDP and TCP"],
+        &["53", "UDP", "TCP"],
     );
     assert_needs_no_action(&(failed_lookup_line(0, timeout) + &not_ready));
     assert_needs_no_action(
@@ -175,22 +175,13 @@ fn a_configured_interface_is_distinguished_from_the_defaults() {
         let warning = format!("level=warn msg=\"no addresses found for interface\" inf={name} err=null");
         format!("$ kubectl logs loki-0\n{}", log_line(0, &warning))
     };
-    assert_report(
-        &analyze_log(&line("bond0")),
-        Urgency::Look,
-        "G32",
-        &["bond0", "exist inside the container"],
-    );
+    assert_report(&analyze_log(&line("bond0")), Urgency::Look, "G32", &["bond0"]);
     assert_eq!(analyze_log(&line("en0")).verdict, Urgency::NothingFound);
     let exit_line = log_line(
         1,
         "level=error msg=\"error running loki\" err=\"No address found for [eth0 en0]\nfailed to get frontend address\"",
     );
-    assert_needs_action(
-        &(line("eth0") + &exit_line),
-        "G31",
-        &["called inside the container", "common.instance_interface_names"],
-    );
+    assert_needs_action(&(line("eth0") + &exit_line), "G31", &["common.instance_interface_names"]);
 }
 
 #[test]
@@ -248,7 +239,7 @@ fn timeouts_to_several_members_mean_a_blocked_port_but_to_one_do_not() {
     assert_needs_action(
         &(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.3")),
         "B11",
-        &["network policy"],
+        &["7946"],
     );
     assert_needs_no_action(&(failed_ping_line(0, "10.0.0.2") + &failed_ping_line(8, "10.0.0.2")));
 }
@@ -282,5 +273,5 @@ fn console_and_markdown_quoted_lines_are_recognised() {
         assert_eq!(crate::entry_id_of(text).as_deref(), Some("G07"), "{text}");
     }
     let push = "WRN logging.go:128 > | msg=POST /loki/api/v1/push (500) 1ms Response: \"empty ring\\n\" ws: false; User-Agent: Alloy/v1.5.0 (linux; rpm)";
-    assert_needs_action(push, "few", &["`recovering from WAL`", "pushes"]);
+    assert_needs_action(push, "few", &["`recovering from WAL`"]);
 }

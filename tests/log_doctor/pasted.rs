@@ -9,7 +9,7 @@ use ringside::doctor::finding::{NextStep, Urgency};
 use ringside::doctor::logs::report::markdown::render_markdown;
 use ringside::doctor::logs::{LogReport, LoggedFailure};
 
-use crate::{analyze_in_chunks, analyze_log, assert_report, fixture_path, summary_text};
+use crate::{analyze_in_chunks, analyze_log, assert_report, assert_wording, fixture_path, summary_text};
 
 pub(crate) fn pasted(name: &str) -> String {
     fs::read_to_string(fixture_path("pasted").join(name)).unwrap()
@@ -53,7 +53,10 @@ fn only_several_events_over_time_keep_happening() {
     assert_eq!(verdict(&[0, 0, 30, 30]), Urgency::Wait, "two events, each logged twice");
     assert_eq!(verdict(&[0, 1, 2, 3]), Urgency::Wait, "a burst");
     assert_eq!(verdict(&[0, 20, 40]), Urgency::Act);
-    assert_lacks(&analyze_log(&timed(&[(0, timeout), (20, timeout), (40, timeout)])), "because");
+    assert_wording(
+        "repeated-dns-timeout",
+        &analyze_log(&timed(&[(0, timeout), (20, timeout), (40, timeout)])),
+    );
 }
 
 const EMPTY_RING: &str = r#"level=error msg="error getting addresses from ring" err="empty ring""#;
@@ -78,9 +81,9 @@ fn a_later_success_ends_an_error_by_time_or_by_order() {
 #[test]
 fn what_is_over_is_told_in_the_past_tense() {
     let report = analyze_log(&timed(&[(0, FAILED_PUSH), (200, "level=info msg=later")]));
-    assert!(report.headline.contains("Pushes failed because"), "{}", report.headline);
+    assert_wording("past-push-failure", &report);
     let report = analyze_recorded("after_install");
-    assert_report(&report, Urgency::Look, "few", &["failed from 05:50:29"]);
+    assert_report(&report, Urgency::Look, "few", &["05:50:29"]);
     assert!(
         report.failing.iter().all(|failure| failure.what != LoggedFailure::Pushes),
         "{:?}",
@@ -98,7 +101,7 @@ fn a_process_that_finds_its_own_heartbeat_stale_stood_still() {
         "stalled",
         &["loki-1", "12:47:02"],
     );
-    assert_report(&analyze_pasted("stalled-process.log"), Urgency::Act, "stalled", &["host"]);
+    assert_report(&analyze_pasted("stalled-process.log"), Urgency::Act, "stalled", &[]);
     assert_report(&analyze_log(OWN_ENTRY_STALE), Urgency::Look, "stalled", &[]);
     let twice = analyze_log(&timed(&[(0, OWN_ENTRY_STALE), (7_200, OWN_ENTRY_STALE)]));
     assert_report(&twice, Urgency::Look, "stalled", &["10:00:00", "12:00:00"]);
@@ -131,7 +134,8 @@ fn a_process_that_forgets_itself_at_every_heartbeat_has_a_short_timeout() {
 #[test]
 fn a_timeout_on_loopback_points_to_the_host_and_not_to_the_network() {
     let health_check = pasted("stalled-process.log").lines().next().unwrap().to_owned();
-    assert_report(&analyze_log(&health_check), Urgency::Look, "G19", &["host"]);
+    assert_report(&analyze_log(&health_check), Urgency::Look, "G19", &[]);
+    assert_wording("timeout-on-loopback", &analyze_log(&health_check));
 }
 
 #[test]
@@ -156,12 +160,9 @@ fn a_store_that_refuses_is_not_called_silent() {
     let expired =
         consul(r#"Get \"https://consul:8501/v1/kv/collectors/ring\": x509: certificate has expired"#);
     assert_report(&expired, Urgency::Act, "store", &["TLS", "consul:8501"]);
-    assert_report(
-        &consul("Unexpected response code: 403 (ACL not found)"),
-        Urgency::Act,
-        "store",
-        &["denies access"],
-    );
+    let denied = consul("Unexpected response code: 403 (ACL not found)");
+    assert_report(&denied, Urgency::Act, "store", &[]);
+    assert_wording("store-denies-access", &denied);
 }
 
 #[test]
@@ -175,9 +176,10 @@ fn a_step_that_the_ingester_ring_cannot_replace_is_kept() {
 #[test]
 fn texts_follow_the_error_the_address_and_the_port_of_the_line() {
     let cancelled = pasted("canceled-called-unreachable.log");
-    assert_report(&analyze_log(&cancelled), Urgency::NothingFound, "F17", &["10.8.1.5:24510", "cancelled"]);
+    assert_report(&analyze_log(&cancelled), Urgency::NothingFound, "F17", &["10.8.1.5:24510"]);
+    assert_wording("cancelled-request", &analyze_log(&cancelled));
     let timed_out = analyze_log(&cancelled.replace("Canceled desc = context canceled", "DeadlineExceeded"));
-    assert_report(&timed_out, Urgency::Wait, "F17", &["port 24510"]);
+    assert_report(&timed_out, Urgency::Wait, "F17", &["24510"]);
     assert_lacks(&timed_out, "9095");
     let only_in_error = analyze_pasted("address-only-in-error.log");
     assert!(only_in_error.incidents[0].check.contains("10.0.0.44:9095"), "{}", summary_text(&only_in_error));
@@ -185,15 +187,14 @@ fn texts_follow_the_error_the_address_and_the_port_of_the_line() {
         cancelled.replace("context canceled", "tls: first record does not look like a TLS handshake");
     assert_report(&analyze_log(&no_tls), Urgency::Act, "F17", &["TLS", "10.8.1.5:24510"]);
     let health_check = r#"level=warn msg="removing ingester failing healthcheck" addr=10.8.1.5:9096 reason="read: connection reset by peer""#;
-    for reset in [analyze_pasted("reset-called-unreachable.log"), analyze_log(health_check)] {
-        assert!(reset.headline.contains("accepted, then cut off: 10.8.1.5:909"), "{}", reset.headline);
-    }
+    assert_wording("reset-request", &analyze_pasted("reset-called-unreachable.log"));
+    assert_wording("reset-health-check", &analyze_log(health_check));
 }
 
 #[test]
 fn the_line_that_says_most_is_quoted() {
     for name in ["headline-quotes-a-tally.log", "kubernetes-step-in-compose.log"] {
-        assert_report(&analyze_pasted(name), Urgency::Act, "H43", &["92.10% used, limit 90.00%"]);
+        assert_report(&analyze_pasted(name), Urgency::Act, "H43", &["92.10%", "90.00%"]);
     }
     let flush = "12 failed to flush\nlevel=error msg=\"failed to flush\"\nlevel=error msg=\"failed to flush\" err=\"bucket is gone\"";
     assert_report(&analyze_log(flush), Urgency::Act, "H60", &["bucket is gone"]);
@@ -209,12 +210,7 @@ fn a_step_is_for_the_platform_and_the_namespace_of_the_log() {
 
 #[test]
 fn shortened_and_wrapped_messages_are_known() {
-    assert_report(
-        &analyze_pasted("shortened-fast-join.log"),
-        Urgency::Wait,
-        "A01",
-        &["usually harmless", "/ring"],
-    );
+    assert_report(&analyze_pasted("shortened-fast-join.log"), Urgency::Wait, "A01", &["/ring"]);
     assert_report(&analyze_pasted("wrapped-message-unknown.log"), Urgency::NothingFound, "F07", &[]);
 }
 

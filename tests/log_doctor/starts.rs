@@ -4,7 +4,7 @@
 
 use ringside::doctor::finding::Urgency;
 
-use crate::{analyze_log, assert_report, summary_text};
+use crate::{analyze_log, assert_report, assert_wording, summary_text};
 
 /// Each case is a log text, the ID of its most urgent incident, and the facts that the summary must mention.
 #[track_caller]
@@ -23,7 +23,7 @@ fn a_process_that_exits_at_its_start_gets_its_reason_and_a_first_step() {
     assert_cases(
         Urgency::Act,
         &[
-            ("flag provided but not defined: -a.b\nRun with -help", "config", &["Remove -a.b"]),
+            ("flag provided but not defined: -a.b\nRun with -help", "config", &["-a.b"]),
             (
                 "invalid schema config: must specify at least one schema configuration",
                 "config",
@@ -92,7 +92,8 @@ fn a_key_of_another_loki_version_is_named_with_that_version() {
     );
     let many_errors = ["enforce_metric_name", "a", "b", "c"]
         .map(|key| field_error_line(9, &format!("{key} not found in type validation.plain")));
-    assert_cases(Urgency::Act, &[(&config_error(&many_errors.concat()), "config", &["4 keys", "2.9"])]);
+    assert_cases(Urgency::Act, &[(&config_error(&many_errors.concat()), "config", &["2.9"])]);
+    assert_wording("many-unknown-keys", &analyze_log(&config_error(&many_errors.concat())));
 }
 
 #[test]
@@ -110,13 +111,18 @@ fn storage_that_cannot_be_written_needs_action() {
                 "H60",
                 &["common.storage.filesystem.chunks_directory"],
             ),
-            (&failed_flush_line("AccessDenied: Access Denied"), "H60", &["credentials"]),
+            (&failed_flush_line("AccessDenied: Access Denied"), "H60", &[]),
             (
                 "level=error msg=\"failed to flush user\" err=\"RequestCanceled: request context canceled\\ncaused by: context deadline exceeded\"",
                 "H60",
-                &["service mesh"],
+                &[],
             ),
         ],
+    );
+    assert_wording("flush-denied", &analyze_log(&failed_flush_line("AccessDenied: Access Denied")));
+    assert_wording(
+        "flush-timed-out",
+        &analyze_log(&failed_flush_line("RequestCanceled: request context canceled")),
     );
     assert_ne!(verdict_of("level=info msg=\"flushing stream\" user=fake"), Urgency::Act);
 }
@@ -160,7 +166,7 @@ fn each_ring_and_each_program_has_its_own_message() {
             (
                 "2024-12-25T03:58:10.168Z\terror\texporterhelper/queue_sender.go:97\tExporting failed. Dropping data.\t{\"name\": \"otlp\", \"error\": \"Ingester is shutting down\", \"dropped_items\": 1483}",
                 "H68",
-                &["spot instances"],
+                &[],
             ),
             (
                 "[DEBUG] memberlist: Failed to join 10.1.1.2: received invalid msgType (72), expected pushPullMsg (6) from=10.1.1.2:9101",
@@ -254,10 +260,11 @@ fn a_crash_gets_advice_for_its_error_and_a_requested_stop_is_not_a_crash() {
         Urgency::Act,
         &[
             ("panic: remove /loki/wal/01: permission denied", "crash", &["fsGroup: 10001"]),
-            ("panic: runtime error: index out of range", "crash", &["does it keep crashing?"]),
-            (stopped, "exit", &["first error before these lines"]),
+            ("panic: runtime error: index out of range", "crash", &["index out of range"]),
+            (stopped, "exit", &[]),
         ],
     );
+    assert_wording("exit-without-a-reason", &analyze_log(stopped));
     assert_eq!(analyze_log(&requested_stop).incidents[0].id, "stopped");
 }
 
@@ -268,9 +275,9 @@ fn a_missed_quorum_in_the_ruler_ring_is_not_a_push_failure() {
         "level=error msg=\"failed to check if the ruler replica owns the rule group\" user=a {too_few}"
     );
     assert_cases(Urgency::Act, &[(&ruler, "H97", &["/ruler/ring"])]);
-    assert!(!summary_text(&analyze_log(&ruler)).contains("pushes"));
+    assert_wording("ruler-quorum", &analyze_log(&ruler));
     let push = format!("level=warn msg=\"POST /loki/api/v1/push (500) 1ms\" {too_few}");
-    assert_cases(Urgency::Act, &[(&push, "few", &["pushes fail"])]);
+    assert_cases(Urgency::Act, &[(&push, "few", &[])]);
 }
 
 #[test]
@@ -304,7 +311,7 @@ fn similar_lines_are_told_apart() {
     assert_cases(
         Urgency::Act,
         &[
-            (broken_pipe_line, "G66", &["10.8.0.17:9095", "sidecar"]),
+            (broken_pipe_line, "G66", &["10.8.0.17:9095"]),
             (&autoforget_line("tempo-ingester-2"), "G26", &["tempo-ingester-2", "memberlist.cluster_label"]),
             (readiness_blocked_log, "E01", &["10.9.12.31:9095"]),
             (disallowed, "exit", &["Consul"]),

@@ -137,10 +137,15 @@ mod tests {
     #[test]
     fn markdown_starts_with_the_verdict_and_includes_all_sections() {
         let text = render_report(&build_report(&[DEAD_JOIN_LIST_LOG], &[], &[FAULTY_CONFIG]));
-        assert!(text.starts_with("# Act now: "), "{text}");
-        for expected in
-            ["**First:** ", "## Configuration: config", "```diff\n", "| Key | Value | From |", "## Act now: "]
-        {
+        let label = format!("# {}: ", Verdict::Act.title());
+        assert!(text.starts_with(&label), "{text}");
+        for expected in [
+            "**First:** ",
+            "## Configuration: config",
+            "```diff\n",
+            "| Key | Value | From |",
+            &format!("#{label}"),
+        ] {
             assert!(text.contains(expected), "no {expected:?} in {text}");
         }
     }

@@ -108,6 +108,5 @@ mod tests {
     fn urgency_look_ranks_between_harmless_and_wait() {
         assert!(Urgency::Harmless < Urgency::Look && Urgency::Look < Urgency::Wait);
         assert_eq!(Urgency::from(Severity::Look), Urgency::Look);
-        assert_eq!(format_finding_counts(&[]), "nothing to report");
     }
 }

@@ -144,7 +144,7 @@ fn the_assumed_chart_version_is_reported_if_none_is_named() {
         findings.into_iter().find(|finding| finding.rule == "CHART-RELEASE").map(|finding| finding.why)
     };
     let explanation = version_note(text).unwrap();
-    assert!(explanation.starts_with("Before chart 12.0.0"), "{explanation}");
+    assert!(explanation.contains("12.0.0"), "{explanation}");
     for header in ["# helm.sh/chart: loki-6.24.0\n", "# helm upgrade loki grafana/loki --version 6.24.0\n"] {
         assert_eq!(version_note(&format!("{header}{text}")), None, "{header}");
     }

@@ -1,5 +1,6 @@
 //! Tests with inputs that aren't configurations, are malformed or oversized, or contain secrets.
 
+use crate::base::snapshots::assert_snapshot;
 use crate::doctor::config::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
 
 fn error_message(text: &str) -> String {
@@ -11,10 +12,9 @@ fn errors_describe_input_that_is_not_a_configuration() {
     assert_eq!(examine("").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("# nothing\n---\n").unwrap_err(), ConfigError::Empty);
     assert_eq!(examine("  <!DOCTYPE html>").unwrap_err(), ConfigError::Html);
-    assert!(error_message("apiVersion: v1\nkind: ConfigMap\ndata: {}\n").contains("Kubernetes ConfigMap"));
-    assert!(error_message("groups: []\nfoo: 1\n").contains("are groups and foo"));
-    assert!(error_message("just words").contains("no keys"));
-    assert!(error_message("- a\n- b\n").contains("no keys"));
+    let texts =
+        ["apiVersion: v1\nkind: ConfigMap\ndata: {}\n", "groups: []\nfoo: 1\n", "just words", "- a\n- b\n"];
+    assert_snapshot("doctor/wording", "not a configuration", &texts.map(error_message).join("\n"));
 }
 
 #[test]
@@ -27,7 +27,7 @@ fn a_syntax_error_is_reported_with_its_line() {
         error_message("common:\n  a: [1, 2\nmemberlist:\n")
     );
     assert!(error_message("common: *nowhere\n").starts_with("line 1, "));
-    assert!(error_message("common: &a\n  b: *a\n").contains("would never end"));
+    assert_snapshot("doctor/wording", "alias of itself", &error_message("common: &a\n  b: *a\n"));
 }
 
 #[test]

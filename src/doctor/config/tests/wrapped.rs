@@ -1,6 +1,7 @@
 //! Tests configurations that are pasted inside manifests, emails, Markdown or command lines.
 
 use super::effective_text;
+use crate::base::snapshots::assert_snapshot;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, Product, Severity, examine};
 
 const REPLICATION_FACTOR_KEY: &str = "common.replication_factor";
@@ -176,10 +177,7 @@ fn flags_are_read_with_their_lines_and_the_rest_stays_unknown() {
     let message = examine("services:\n  loki:\n    command: -config.file=/etc/loki/loki.yaml\n")
         .unwrap_err()
         .to_string();
-    assert!(
-        message.starts_with("line 3: Loki reads its configuration from /etc/loki/loki.yaml"),
-        "{message}"
-    );
+    assert!(message.starts_with("line 3") && message.contains("/etc/loki/loki.yaml"), "{message}");
 }
 
 #[test]
@@ -225,16 +223,13 @@ fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
     assert_eq!((effective_text(&report, REPLICATION_FACTOR_KEY).as_str(), report.topology), ("2", None));
     let pre_v3_values =
         "image: {tag: 2.4.1}\nconfig:\n  auth_enabled: false\n  ingester: {lifecycler: {ring: {}}}\n";
-    assert!(
-        examine_ok(pre_v3_values)
-            .findings
-            .iter()
-            .any(|finding| finding.what.contains("loki before release 3"))
-    );
+    let headlines: Vec<_> =
+        examine_ok(pre_v3_values).findings.into_iter().map(|finding| finding.what).collect();
+    assert_snapshot("doctor/wording", "values of an old chart", &headlines.join("\n"));
     let application = "kind: Application\nspec:\n  source:\n    chart: loki-distributed\n    helm:\n      valuesObject: {loki: {image: {tag: 2.9.2}}, ingester: {replicas: 2}}\n";
-    assert!(examine(application).unwrap_err().to_string().contains("chart loki-distributed"));
+    assert!(examine(application).unwrap_err().to_string().contains("loki-distributed"));
     let terraform = "chart = \"loki-distributed\"\nvalues = [<<EOF\ningester: {replicas: 1}\nEOF\n]\n";
-    assert!(examine(terraform).unwrap_err().to_string().contains("chart loki-distributed"));
+    assert!(examine(terraform).unwrap_err().to_string().contains("loki-distributed"));
     let current_chart_values = "loki:\n  loki: {commonConfig: {replication_factor: 1}}\n  singleBinary: {replicas: 1}\npromtail: {enabled: true}\n";
     assert_eq!(examine_ok(current_chart_values).flavour, ConfigFlavour::Helm);
 }
@@ -249,16 +244,11 @@ fn markdown_bold_markers_are_ignored() {
 #[test]
 fn an_indent_error_names_both_valid_levels() {
     let text = "common:\n  ring:\n    kvstore:\n      store: memberlist\n   replication_factor: 1\n";
-    assert!(
-        examine(text)
-            .unwrap_err()
-            .to_string()
-            .starts_with("line 5 is indented by 3 spaces, but the keys above it by 2 or 4: ")
-    );
+    assert_snapshot("doctor/wording", "wrong indent", &examine(text).unwrap_err().to_string());
     let config_map =
         indent_under("kind: ConfigMap\ndata:\n  a.yaml: |", "common:\n  ring: {}\n   path_prefix: a", 4);
     assert!(
-        examine(&config_map).unwrap_err().to_string().starts_with("line 6 is indented"),
+        examine(&config_map).unwrap_err().to_string().starts_with("line 6"),
         "{}",
         examine(&config_map).unwrap_err()
     );

@@ -1,6 +1,6 @@
 //! Tests small inputs of a few lines each, as users paste them. Each case in `tests/fixtures/inputs` starts
 //! with a line that lists what its output must contain: the verdict, the key of a finding, names or commands.
-//! Text after `never:` must not appear.
+//! Text after `never:` must not appear. Our own phrases are left to the snapshots.
 
 use std::fmt::Write as _;
 use std::fs;

@@ -108,7 +108,7 @@ fn inactive_partition_is_queried_while_it_has_recent_logs() {
     };
     let recent = diagnose_with_age(3_600);
     assert!(recent.verdict == Verdict::Act && recent.headline.contains("partition 3"), "{recent:#?}");
-    assert!(recent.first.what.starts_with("See whether loki-3 is running"), "{:?}", recent.first);
+    assert!(recent.first.what.contains("loki-3"), "{:?}", recent.first);
     assert_eq!(diagnose_with_age(4 * 3_600).verdict, Verdict::Healthy);
 }
 

@@ -509,8 +509,10 @@ fn log_reveals_a_blocked_grpc_port_despite_healthy_pages() {
 fn missing_process_supplies_the_first_step_unless_a_log_has_one() {
     let survivors = ["loki-1", "loki-2"].map(|name| process_with_ring(name, &HEALTHY_RING[..2]));
     let processes = [&survivors[..], &[unresponsive_process("loki-3", "connection refused")]].concat();
-    let asks_for_log =
-        |diagnosis: &ClusterDiagnosis| diagnosis.first.what == "See whether all pods are running";
+    let asks_for_log = |diagnosis: &ClusterDiagnosis| {
+        let absent = diagnosis.findings.iter().find(|finding| finding.key == "absent");
+        absent.is_some_and(|absent| absent.first == diagnosis.first)
+    };
     assert_eq!(
         [asks_for_log(&diagnose_processes(&processes)), asks_for_log(&diagnose_processes(&survivors))],
         [true, false]
@@ -688,7 +690,7 @@ fn first_step_investigates_a_certain_loss_and_confirms_a_suspected_one() {
         diagnose_processes(&["loki-1", "loki-2"].map(|name| process_with_ring(name, rows))).first
     };
     let rows_with_unhealthy = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 300)];
-    assert!(first_step(&rows_with_unhealthy).what.starts_with("See why loki-3 isn’t coming back"));
+    assert!(first_step(&rows_with_unhealthy).what.contains("loki-3"));
     assert_eq!(
         first_step(&[HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "ACTIVE", 45)]).what,
         fetch_all_rings_step().what

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::situations::{HEALTHY_RING, NOW, RingRow, finding_keys};
 use super::snapshots::{file_name, fixtures_path, format_finding_details, sorted_entries};
-use crate::base::snapshots::assert_snapshots;
+use crate::base::snapshots::{assert_snapshot, assert_snapshots};
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::{ClusterDiagnosis, Verdict, fetch_all_rings_step};
@@ -182,7 +182,7 @@ fn a_refusal_that_both_the_request_and_the_log_show_is_told_once() {
         check(texts).findings.into_iter().find(|finding| finding.key == "service").unwrap().why
     };
     let with_log = reason(&[&rings, &log(&[(10, &line), (5, &line), (0, &line)])]);
-    assert_eq!(with_log.matches("refuses connections").count(), 1, "{with_log}");
+    assert_snapshot("doctor/wording", "refusal in a request and a log", &with_log);
 }
 
 #[test]

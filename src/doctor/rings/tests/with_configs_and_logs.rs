@@ -7,6 +7,7 @@ use super::situations::{
     HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring,
     unresponsive_process,
 };
+use crate::base::snapshots::assert_snapshot;
 use crate::base::time::WallTime;
 use crate::doctor::config;
 use crate::doctor::rings::{
@@ -53,17 +54,17 @@ fn failed_fast_join_counts_as_resolved_once_all_are_in_one_ring() {
 #[test]
 fn a_log_from_long_before_the_pages_is_told_in_the_past_tense() {
     let processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &HEALTHY_RING));
-    for (message, past) in [
-        ("joining memberlist cluster failed", "loki-1 gave up joining the cluster and ran alone"),
+    for (message, case) in [
+        ("joining memberlist cluster failed", "past failure to join"),
         (
             "POST /loki/api/v1/push (500) 1ms Response: at least 2 live replicas required, could only find 1",
-            "pushes failed at",
+            "past push failure",
         ),
     ] {
         let line = format!("[pod/loki-1/loki] level=error ts=2020-01-01T10:00:00Z msg=\"{message}\"\n");
         let diagnosis = diagnose_with_log(&processes, "log", &line);
         let finding = diagnosis.findings.iter().find(|finding| finding.key == "log").unwrap();
-        assert!(finding.what.contains(past) && finding.brief().contains(past), "{finding:?}");
+        assert_snapshot("doctor/wording", case, &format!("{}\n{}", finding.what, finding.brief()));
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 
 use super::{assumptions_for, query_pods};
+use crate::base::snapshots::assert_snapshot;
 use crate::base::time::Instant;
 use crate::doctor::rings::tests::situations::assert_top_finding;
 use crate::doctor::rings::{Verdict, diagnose};
@@ -76,11 +77,10 @@ fn ingesters_that_are_stopping_answer_queries_until_they_have_stopped() {
         simulation.run_until(Instant::START + Duration::from_secs(second));
         diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).headline
     };
-    let stopping_headline = "2 of 3 ingesters are stopping: loki-2 and loki-3. Pushes fail; queries work, but one more loss breaks them.";
-    assert_eq!(headline_at(65), stopping_headline);
-    assert_eq!(
-        headline_at(95),
-        "There is only 1 ingester for replication factor 3. Pushes and queries fail."
+    assert_snapshot(
+        "doctor/wording",
+        "stopping, then stopped",
+        &[headline_at(65), headline_at(95)].join("\n"),
     );
 }
 
