@@ -5,7 +5,7 @@
 //! split into jobs. Each run of a job depends only on the seed and the run's index, so the result doesn't
 //! depend on how the runs are distributed over processes and cores.
 
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
+#[cfg_attr(not(feature = "web"), allow(dead_code, unused_imports))]
 pub(crate) mod breaking_points;
 mod chart;
 mod counting;
