@@ -4,6 +4,8 @@
 TRUNK := 0.21.14
 GECKODRIVER := 0.37.1
 HELM := 4.2.0
+KUBERNETES := 1.34.3
+ETCD := 3.4.16
 # The command line of wasm-bindgen must be of the same version as the crate.
 WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
 
@@ -22,7 +24,7 @@ endif
 ifeq (,$(filter beside-%,$(MAKECMDGOALS)))
 .NOTPARALLEL:
 endif
-.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint doc test-native test-web test-e2e test-package screenshots pictures soak bench bench-web toolchain chromium firefox nginx caddy clean
+.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint doc test-native test-web test-e2e test-package test-cluster screenshots pictures soak bench bench-web bench-cluster kubernetes toolchain chromium firefox nginx caddy clean
 
 # The engine alone, and the engine with the page, for the browser.
 WASM := --locked --target wasm32-unknown-unknown --no-default-features
@@ -36,7 +38,7 @@ PAGE := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml 
 
 help: ## This list
 	@sed -n 's/^\([a-z0-9-]*\):.*## \(.*\)/\1|\2/p' $(MAKEFILE_LIST) | while IFS='|' read -r target text; do \
-		printf '  make %-12s %s\n' "$$target" "$$text"; done
+		printf '  make %-13s %s\n' "$$target" "$$text"; done
 
 # Measured on 2 cores. Trunk is compiled where micromamba can't fetch it.
 FIRST_TIME = about $(if $(shell command -v micromamba),10,15) minutes
@@ -125,7 +127,7 @@ $(SITE): $(PAGE) | toolchain
 check: toolchain nginx caddy ## Format, lints and native tests: run it before a commit
 	$(call beside,fmt tests test-native lint)
 
-test: toolchain chromium firefox nginx caddy ## Everything that CI runs
+test: toolchain chromium firefox nginx caddy ## All lints and tests, except those of the npm package and against Kubernetes
 	$(call beside,fmt site page tests test-native test-e2e test-web lint doc)
 
 # Runs targets side by side, since each has stretches that keep only one core busy. Each writes a log.
@@ -159,7 +161,7 @@ fmt: toolchain ## Is the source formatted?
 lint: toolchain ## Clippy, for this machine and for the browser
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
 	# Those that are no default targets; beside --all-targets they would be passed over.
-	cargo clippy --locked --features bench --test e2e --bench arrival --bench frames --bench simulator -- --deny warnings
+	cargo clippy --locked --features bench --test e2e --test cluster --bench arrival --bench cluster --bench frames --bench simulator -- --deny warnings
 	# With the profile of the page, whose macros are compiled already.
 	cargo clippy $(WEB) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
 
@@ -190,6 +192,12 @@ test-package: package chromium ## Figures installed with npm, in pages built by 
 	@if command -v npm >/dev/null; then node tests/package/run.mjs target/release/ringside-figure.tgz; \
 	else echo 'Node is missing, so the npm package was not tested: https://nodejs.org'; fi
 
+# Compiling may need the network, so only the tests run without it.
+OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --net"'
+
+test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against a real Kubernetes API server; needs Linux
+	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
+
 screenshots: page chromium ## Pictures of every route on every screen, in target/screenshots/
 	cargo test --locked --quiet --test e2e screens -- --include-ignored
 
@@ -207,6 +215,10 @@ bench-web: page chromium ## Look-ups, clusters and the frames of the page in hea
 	cargo bench $(WASM) --bench web_clusters
 	cargo bench $(WASM) --bench web_doctor
 	cargo bench --locked --bench arrival --bench frames --bench simulator
+
+bench-cluster: toolchain kubernetes ## Time and memory of `check -n` with 3 and 100 pods, and with hung ones
+	$(call installed,/usr/bin/time,time,gnu-time)
+	cargo bench --locked $(OWN_NETWORK) --bench cluster
 
 # rustup installs what rust-toolchain.toml names, unless it was told to wait until asked.
 toolchain:
@@ -229,6 +241,18 @@ firefox: .tools/geckodriver-$(GECKODRIVER)
 
 .tools/geckodriver-$(GECKODRIVER): | toolchain
 	$(call tool,geckodriver,$(GECKODRIVER))
+
+KUBERNETES_PACKAGES := kubernetes-server=$(KUBERNETES) kubernetes-client=$(KUBERNETES) etcd=$(ETCD)
+
+kubernetes: .tools/kubernetes-$(KUBERNETES)-etcd-$(ETCD)
+	@unshare --map-root-user --net true || { echo 'This needs Linux, and the right to create user and network namespaces.' >&2; exit 1; }
+	$(call installed,ip,iproute2,iproute2mac)
+	$(call installed,openssl,openssl,openssl)
+
+.tools/kubernetes-$(KUBERNETES)-etcd-$(ETCD):
+	@command -v micromamba >/dev/null || { echo 'micromamba is missing, which installs kube-apiserver, kubectl and etcd: https://mamba.readthedocs.io' >&2; exit 1; }
+	micromamba create --yes --quiet --prefix '$(CURDIR)/.tools/kubernetes' --override-channels --channel conda-forge $(KUBERNETES_PACKAGES)
+	@mkdir -p .tools/bin; ln -sf ../kubernetes/bin/{kube-apiserver,kubectl,etcd} .tools/bin/; touch $@
 
 # The tests start them themselves, on free ports and without rights.
 nginx:

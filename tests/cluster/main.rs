@@ -1,0 +1,10 @@
+//! Tests `check -n` and `serve -n` against a real Kubernetes API server. `make test-cluster` runs them.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot run its servers has failed")]
+
+mod access;
+mod by_hand;
+mod check;
+mod cli;
+mod harness;
+mod serve;
