@@ -29,15 +29,15 @@ impl ClusterDiagnosis {
         let step = NextStep { what: step.to_owned(), command: None };
         let explanation = "Without the ring, it isn’t known whether pushes and queries work.";
         let finding = Finding::new(FindingKind::Unread, Verdict::CantTell, headline, explanation, step);
+        if self.findings.is_empty() {
+            self.rests_on = "No process of Loki was read.".to_owned();
+        }
         // That one only says that rings are needed, unless it names pods.
         self.findings.retain(|other| other.kind() != FindingKind::PodsRunning || !other.about.is_empty());
         let index = self.findings.partition_point(|other| other.verdict < Verdict::CantTell);
         if index == 0 {
             (self.verdict, self.since, self.avoid) = (Verdict::CantTell, None, None);
             (self.headline, self.first) = (finding.what.clone(), finding.first.clone());
-        }
-        if self.findings.is_empty() {
-            self.rests_on = "Nothing was read.".to_owned();
         }
         self.findings.insert(index, finding);
     }

@@ -38,6 +38,7 @@ pub(super) use rules::build_finding;
 pub(crate) use rules::misplaced::intended_path;
 pub use scenario::{ConfigScenario, build_scenario};
 pub(crate) use source::blind_spots::{BlindSpot, ChartValues};
+pub use source::flags::FLAGS_COMMENT;
 pub use source::product::Product;
 pub(super) use source::recognise::has_known_section;
 pub(crate) use source::recognise::is_loki_value;

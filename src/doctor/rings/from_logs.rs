@@ -260,7 +260,10 @@ fn merge_if_covered(
     }
     // If the log knows the ingesters only by address, it has nothing to add to what the ring shows.
     let names = PodNames::new(evidence);
+    // A log takes a hung pod for a killed one.
+    let is_running = |name: &String| evidence.background.census.is_running(name);
     if cause == Some(CauseKind::Lost)
+        && !loss_finding.about.iter().any(is_running)
         && top_incident.peers.iter().all(|peer| names.pod_at(&peer.name).is_none())
     {
         loss_finding.why = format!("{} {}", top_incident.why, loss_finding.why);

@@ -49,6 +49,8 @@ pub(crate) struct LokiPod {
     pub(super) server: HttpServer,
     /// The components in `-target`. `None` if the flag isn't there, so that the pod may run any.
     targets: Option<Vec<String>>,
+    /// The names of the flags that override settings.
+    pub(super) flag_names: Vec<String>,
     pub(crate) is_running: bool,
     pub(crate) is_ready: bool,
 }
@@ -175,6 +177,11 @@ impl LokiPod {
                 has_tls: settings.has_tls || probe.scheme == "HTTPS",
             },
             targets: flag(container, "target").map(|targets| targets.split(',').map(str::to_owned).collect()),
+            flag_names: flags(container)
+                .iter()
+                .filter(|(name, _)| name.contains('.'))
+                .map(|it| it.0.to_owned())
+                .collect(),
             is_running: !pod.status.pod_ip.is_empty()
                 && pod.status.phase == "Running"
                 && status.is_none_or(ContainerStatus::is_running),

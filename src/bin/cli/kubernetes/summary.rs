@@ -291,8 +291,7 @@ impl Survey {
                 )
             }
             (Some(ConfigSource::ConfigMap(name)), _) => {
-                let text =
-                    format!("read from ConfigMap {name}, without flags; the pods may run an earlier one");
+                let text = format!("read from ConfigMap {name}; the pods may run an earlier one");
                 CheckLine::new(CheckStatus::Passed, LABEL, text)
             }
             (None, Some((_, Err(failure)))) => not_read(LABEL, failure),

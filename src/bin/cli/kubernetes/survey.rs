@@ -6,7 +6,7 @@ use futures_util::future::join_all;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
-use ringside::doctor::config::mask_config;
+use ringside::doctor::config::{FLAGS_COMMENT, mask_config};
 
 use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
 use super::installation::Installation;
@@ -209,7 +209,7 @@ pub(crate) async fn read_config(
     may_ask: impl Fn(&LokiPod) -> bool,
 ) -> Option<Config> {
     let LocatedPods { pods, config_file, secrets } = located;
-    pods.first().filter(|pod| pod.product == Product::Loki)?;
+    let first = pods.first().filter(|pod| pod.product == Product::Loki)?;
     let pod = pods.iter().find(|pod| pod.is_running && may_ask(pod));
     if let Some(pod) = pod
         && let Ok(response) = budget.run(client.proxy(pod, Endpoint::CONFIG, "")).await
@@ -219,7 +219,8 @@ pub(crate) async fn read_config(
         return Some(Config { source: ConfigSource::Pod(pod.name.clone()), text: secrets.mask(&text) });
     }
     let (name, file) = config_file.as_ref()?;
-    let text = secrets.mask(&mask_config(file.as_ref().ok()?, "", &mut |_, _| ())?);
+    let text = mask_config(file.as_ref().ok()?, "", &mut |_, _| ())?;
+    let text = secrets.mask(&format!("{text}\n{FLAGS_COMMENT} {}\n", first.flag_names.join(" ")));
     Some(Config { source: ConfigSource::ConfigMap(name.clone()), text })
 }
 

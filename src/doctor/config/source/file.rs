@@ -27,7 +27,7 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) root: NodeId,
     pub(crate) flavour: ConfigFlavour,
     pub(crate) topology: Option<Topology>,
-    /// The names of the command-line flags in the Helm values. Each overrides the key of the same name.
+    /// The names of the command-line flags that the process gets. Each overrides the key of the same name.
     pub(crate) flags: BTreeSet<String>,
     /// Whether the Helm values supply Loki's configuration as a template of their own, which is not examined.
     pub(crate) has_config_template: bool,
@@ -161,7 +161,7 @@ impl<'a> ConfigFile<'a> {
             root,
             flavour,
             topology: None,
-            flags: BTreeSet::new(),
+            flags: super::flags::names_in_comment(text),
             has_config_template: false,
             is_partial: excerpt_section.is_some(),
             other_document_count,

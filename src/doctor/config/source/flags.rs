@@ -1,12 +1,21 @@
 //! Reads Loki's settings from a command line, on its own or in a Docker Compose file, a pod spec or a systemd
 //! unit.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::doctor::config::keys;
 use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
 
 const MAX_FLAGS: usize = 1000;
+
+/// Begins a last line that names the flags of the process whose file this is. `check -n` adds it to a file from a
+/// ConfigMap, so that a setting that a flag overrides counts as unknown.
+pub const FLAGS_COMMENT: &str = "# flags:";
+
+pub(super) fn names_in_comment(text: &str) -> BTreeSet<String> {
+    let names = text.lines().next_back().and_then(|line| line.strip_prefix(FLAGS_COMMENT));
+    names.unwrap_or_default().split_whitespace().take(MAX_FLAGS).map(str::to_owned).collect()
+}
 
 /// The settings that a text passes as flags.
 #[derive(Debug, Default)]

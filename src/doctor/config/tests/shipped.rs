@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::triggered_rules;
-use crate::doctor::config::{ConfigFlavour, ConfigValue, Severity, examine, mask_config};
+use crate::doctor::config::{ConfigFlavour, ConfigValue, FLAGS_COMMENT, Severity, examine, mask_config};
 
 /// Returns the name and the contents of each file in a fixture directory, sorted by name.
 fn read_fixtures(directory: &str) -> Vec<(String, String)> {
@@ -66,6 +66,14 @@ fn the_configuration_of_a_running_loki_is_never_called_invalid() {
     let of_a_later_release = format!("{RUNNING_CONFIG}new_section: {{}}\n")
         .replace("    gossip_nodes: 3\n", "    gossip_nodes: auto\n    gossip_node: 1\n");
     assert_eq!(sorted_triggered_rules(&of_a_later_release), ["ABORT-JOIN"]);
+}
+
+#[test]
+fn a_zone_that_a_flag_sets_is_not_missing() {
+    let config = "ingester: {lifecycler: {ring: {zone_awareness_enabled: true}}}\n";
+    let lacks_zone = |text: &str| sorted_triggered_rules(text).contains(&"ZONE-MISSING");
+    assert!(lacks_zone(config));
+    assert!(!lacks_zone(&format!("{config}{FLAGS_COMMENT} config.file ingester.availability-zone\n")));
 }
 
 #[test]
