@@ -176,7 +176,7 @@ impl<'w> DiagnosisBuilder<'w> {
     ) -> Self {
         let evidence = ClusterEvidence::new(processes, assumptions, log_report).with_background(background);
         let mut findings = ring_findings(&evidence);
-        findings.extend(pods::check_unreported(&evidence, &findings));
+        findings.extend(pods::check_unreported(&evidence, &findings).map(Finding::from));
         Self { evidence, log_report, findings }
     }
 
@@ -310,10 +310,10 @@ fn ring_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     if evidence.views.is_empty() && !auxiliary_findings.is_empty() {
         return auxiliary_findings;
     }
-    if let Some(finding) =
+    if let Some(problem) =
         membership::structure::check_empty_or_stale_ring(&evidence.views, evidence.assumptions)
     {
-        return std::iter::once(finding).chain(auxiliary_findings).collect();
+        return std::iter::once(problem.into()).chain(auxiliary_findings).collect();
     }
     let mut findings = Vec::<Finding>::new();
     for finding in evidence.processes.iter().flat_map(|process| &process.over_time) {

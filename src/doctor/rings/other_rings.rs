@@ -1,57 +1,18 @@
 //! Diagnoses the auxiliary rings, which hold no streams: those of compactors, query schedulers, index
 //! gateways, rulers and others. Each has its own rules, and its own consequences when members are lost.
 
-use std::sync::LazyLock;
-use std::time::Duration;
-
-use serde::Deserialize;
-
 use super::facts::overview::ClusterEvidence;
 use super::facts::view::instance_id_of;
 use super::membership::read_only;
-use super::wording::{all_instances_subject, format_names, staleness_caveat};
-use super::{Finding, FindingKind, NextStep, ProcessEvidence, Verdict};
-use crate::base::text::{format_short_percent, is_or_are, join_sentences, plural_without_separators};
-use crate::base::time::{DurationStyle, WallTime, format_age};
-use crate::cluster::command::Action;
+use super::problem::other_rings::{AuxiliaryRing, AuxiliaryState, Impairment};
+use super::problem::text::other_rings::may_be_unused;
+use super::{Finding, FindingKind, ProcessEvidence};
+use crate::base::time::WallTime;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::ring_kind::OtherRing;
-use crate::doctor::finding::Headline;
 use crate::dskit::lifecycle::{LifecyclerKind, RingKind};
 use crate::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
 use crate::loki::tally::RingStats;
-
-const RINGS_JSON: &str = include_str!("rings.json");
-
-/// Describes what a ring is for. The texts are in `rings.json`, so that they can be edited without touching
-/// Rust.
-#[derive(Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-struct RingPurpose {
-    /// The names of the rings that this entry describes. `unknown` is for a response that doesn't say which
-    /// ring it shows.
-    rings: Vec<String>,
-    /// The singular noun for a member.
-    one: String,
-    /// The plural noun for members.
-    many: String,
-    /// What users lose when the members are down.
-    loss: String,
-    /// What keeps working without the members.
-    spared: String,
-    /// Why the ring may be empty in a healthy cluster.
-    empty: Option<String>,
-}
-
-static PURPOSES: LazyLock<Vec<RingPurpose>> =
-    LazyLock::new(|| serde_json::from_str(RINGS_JSON).unwrap_or_default());
-
-fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
-    static FALLBACK: LazyLock<RingPurpose> = LazyLock::new(RingPurpose::default);
-
-    let name = kind.map_or("unknown", RingKind::name);
-    PURPOSES.iter().find(|purpose| purpose.rings.iter().any(|ring| ring == name)).unwrap_or(&FALLBACK)
-}
 
 /// One finding for each auxiliary ring.
 pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
@@ -65,8 +26,11 @@ pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
             let now = WallTime::from_unix_secs(now);
             let view = AuxiliaryRingView::new(process, other_ring, now, evidence);
             let read_only = read_only::check_read_only(&other_ring.page, other_ring.kind, now)
-                .map(|finding| (finding.kind(), finding));
-            Some(std::iter::once((view.finding_kind(), view.diagnose(evidence.processes))).chain(read_only))
+                .map(|problem| (FindingKind::ReadOnly, problem.into()));
+            Some(
+                std::iter::once((view.finding_kind(), Finding::from(view.diagnose(evidence.processes))))
+                    .chain(read_only),
+            )
         });
         for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
             // If several processes show the same ring, keep the most urgent finding.
@@ -87,7 +51,6 @@ struct AuxiliaryRingView<'w> {
     process_name: &'w str,
     kind: Option<RingKind>,
     page: &'w RingPage,
-    purpose: &'static RingPurpose,
     /// Whether logs show failing requests, for any reason.
     do_requests_fail: bool,
     now: WallTime,
@@ -122,7 +85,6 @@ impl<'w> AuxiliaryRingView<'w> {
             process_name: &process.name,
             kind: other_ring.kind,
             page: &other_ring.page,
-            purpose: purpose_of(other_ring.kind),
             do_requests_fail: evidence.log_failures.do_requests_fail(),
             now,
             ring,
@@ -135,122 +97,47 @@ impl<'w> AuxiliaryRingView<'w> {
         self.kind.map_or(FindingKind::UnknownRing, FindingKind::AuxiliaryRing)
     }
 
-    fn diagnose(&self, processes: &[ProcessEvidence]) -> Finding {
-        let RingPurpose {
-            one: singular,
-            many: plural,
-            loss: impact_text,
-            spared: unaffected_text,
-            empty: empty_explanation,
-            ..
-        } = self.purpose;
-        // While requests fail, don't reassure the user about what keeps working.
-        let impact_text = join_sentences([
-            impact_text.as_str(),
-            if self.do_requests_fail { "" } else { unaffected_text.as_str() },
-        ]);
-        let (healthy, unhealthy) = (self.member_ids(true), self.member_ids(false));
-        let next_step = match unhealthy.first() {
-            Some(id) => {
-                NextStep::with_command(format!("See why {id} isn’t coming back"), Action::Describe.on(id))
+    fn diagnose(&self, processes: &[ProcessEvidence]) -> AuxiliaryRing<'_> {
+        let (active, inactive) = (self.member_ids(true), self.member_ids(false));
+        let state = match (active.is_empty(), inactive.is_empty()) {
+            (true, true) if may_be_unused(self.kind) => AuxiliaryState::Unused,
+            (true, true) => AuxiliaryState::Empty,
+            (true, false) => AuxiliaryState::NoneActive,
+            _ if let Some(impairment) = self.find_impairment(inactive.len()) => {
+                AuxiliaryState::Impaired(impairment)
             }
-            None => NextStep::default(),
+            (false, false) => AuxiliaryState::Enough,
+            _ if active.iter().all(|id| self.has_responded(id, processes)) => AuxiliaryState::Healthy,
+            _ => {
+                let ages = self.stats.instances.iter().filter_map(|stats| stats.heartbeat_age);
+                AuxiliaryState::Unverified(ages.max().unwrap_or_default())
+            }
         };
-        let new_finding = |verdict, headline: Headline, explanation: String| {
-            Finding::new(self.finding_kind(), verdict, headline, explanation, next_step.clone())
-                .with_instances(&unhealthy)
-        };
-        if self.stats.instances.is_empty() {
-            return match empty_explanation {
-                Some(explanation) => {
-                    let headline = format!("No {singular} is in the ring.");
-                    Finding::new(
-                        FindingKind::UnusedRing,
-                        Verdict::Harmless,
-                        headline,
-                        explanation.as_str(),
-                        NextStep::default(),
-                    )
-                }
-                None => new_finding(
-                    Verdict::Act,
-                    format!("No {singular} is in the ring, according to {}.", self.process_name).into(),
-                    format!("None has registered, or this process hasn’t heard of any. {impact_text}"),
-                ),
-            };
-        }
         let mut states = self.stats.instances.iter().map(|stats| stats.shown_state);
-        let are_all_active_or_unhealthy =
-            states.all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy));
-        let state = if are_all_active_or_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
-        let unhealthy_text = format!("{} {} {state}", format_names(&unhealthy), is_or_are(unhealthy.len()));
-        if healthy.is_empty() {
-            return new_finding(
-                Verdict::Act,
-                format!("{unhealthy_text}, so there is no healthy {singular}.").into(),
-                impact_text,
-            );
+        AuxiliaryRing {
+            kind: self.kind,
+            process_name: self.process_name,
+            active_count: active.len(),
+            inactive,
+            are_unhealthy: states
+                .all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy)),
+            forget_after: match self.kind.unwrap_or(RingKind::Compactor).preset(false).lifecycler {
+                LifecyclerKind::Basic { forget_periods, .. } => {
+                    Some(self.ring.config().heartbeat_timeout * forget_periods)
+                }
+                LifecyclerKind::Ingester => None,
+            },
+            do_requests_fail: self.do_requests_fail,
+            state,
         }
-        match self.describe_impact(unhealthy.len()) {
-            Some((verdict, headline)) if unhealthy.is_empty() => {
-                return new_finding(verdict, headline.into(), impact_text);
-            }
-            Some((verdict, headline)) => {
-                let headline = Headline::from_sentences([format!("{unhealthy_text}."), headline]);
-                return new_finding(verdict, headline, format!("{impact_text} {}", self.recovery_note()));
-            }
-            None if !unhealthy.is_empty() => {
-                let others =
-                    if healthy.len() == 1 { format!("{singular} is") } else { format!("{plural} are") };
-                let headline = format!("{unhealthy_text}, but the other {others} enough.");
-                return new_finding(
-                    Verdict::Harmless,
-                    headline.into(),
-                    format!("{impact_text} {}", self.recovery_note()),
-                );
-            }
-            None => {}
-        }
-        self.diagnose_all_active(processes, &healthy, impact_text)
     }
 
-    /// Diagnoses a ring whose members are all ACTIVE. It is only known to be healthy if each of its instances
-    /// has responded.
-    fn diagnose_all_active(
-        &self,
-        processes: &[ProcessEvidence],
-        healthy: &[&str],
-        impact_text: String,
-    ) -> Finding {
-        let RingPurpose { one: singular, many: plural, .. } = self.purpose;
-        let total = self.stats.instances.len();
-        let subject = all_instances_subject(total, singular, plural);
-        let responds = |id: &&str| {
-            let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
-            let is_same_instance = |process: &ProcessEvidence| {
-                instance_id_of(process, entries.clone()).is_some_and(|own_id| *own_id == **id)
-            };
-            processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
+    fn has_responded(&self, id: &str, processes: &[ProcessEvidence]) -> bool {
+        let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
+        let is_same_instance = |process: &ProcessEvidence| {
+            instance_id_of(process, entries.clone()).is_some_and(|own_id| *own_id == *id)
         };
-        if healthy.iter().all(responds) {
-            return Finding::new(
-                self.finding_kind(),
-                Verdict::Healthy,
-                format!("{subject} {} ACTIVE.", is_or_are(total)),
-                impact_text,
-                NextStep::default(),
-            );
-        }
-        let ages = self.stats.instances.iter().filter_map(|stats| stats.heartbeat_age);
-        let age_text = format_age(ages.max().unwrap_or_default());
-        let verb = if total == 1 { "was" } else { "were" };
-        Finding::new(
-            FindingKind::Unverified,
-            Verdict::CantTell,
-            format!("{subject} {verb} alive {age_text} ago, according to {}.", self.process_name),
-            format!("{} {impact_text}", staleness_caveat(total, singular)),
-            NextStep::default(),
-        )
+        processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
     }
 
     /// The IDs of the ACTIVE members if `is_active` is true, otherwise of all other members.
@@ -260,29 +147,18 @@ impl<'w> AuxiliaryRingView<'w> {
         matching.map(|stats| &**self.ring.id(stats.index)).collect()
     }
 
-    /// Describes what fails, or would fail after one more loss, when some members are healthy and
-    /// `down_count` aren't.
-    fn describe_impact(&self, down_count: usize) -> Option<(Verdict, String)> {
+    /// What fails, or would fail after one more loss, when some members are healthy and `down_count` aren't.
+    fn find_impairment(&self, down_count: usize) -> Option<Impairment> {
         let health = self.ring.health_at(self.now);
         let mut buffer = LookupBuffer::default();
         // The owner of key 0 is the elected instance.
         let elected = self.ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
         let failing_percent = self.stats.writes.failing_percent();
         match self.kind? {
-            RingKind::Compactor => elected.is_err().then(|| {
-                let subject = if down_count > 1 { "One of them" } else { "It" };
-                let message =
-                    format!("{subject} was the active compactor, and no other one has taken over yet.");
-                (Verdict::Wait, message)
-            }),
+            RingKind::Compactor => elected.is_err().then_some(Impairment::NoActiveCompactor),
             RingKind::Scheduler => match elected {
-                Err(_) => Some((
-                    Verdict::Act,
-                    "That includes both query schedulers in use, so queries fail.".to_owned(),
-                )),
-                Ok(1) if down_count > 0 => {
-                    Some((Verdict::NoSpare, "Only 1 of the 2 query schedulers in use is left.".to_owned()))
-                }
+                Err(_) => Some(Impairment::NoScheduler),
+                Ok(1) if down_count > 0 => Some(Impairment::OneScheduler),
                 Ok(_) => None,
             },
             RingKind::IndexGateway => {
@@ -292,67 +168,21 @@ impl<'w> AuxiliaryRingView<'w> {
                 let subring_size = self.stats.instances.len().min(replication_factor);
                 let (remaining, needed) =
                     (subring_size.saturating_sub(down_count), query_quorum(subring_size, replication_factor));
-                let requirement = format!(
-                    "With replication_factor {replication_factor}, a tenant needs {}",
-                    plural_without_separators(needed, "index gateway")
-                );
-                // Tenants that don't use the lost gateways aren't affected.
-                let affects_some_tenants = self.stats.instances.len() > subring_size;
-                let scope = if affects_some_tenants { " for some tenants" } else { "" };
-                let too_few_clause =
-                    || format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
-                match remaining.checked_sub(needed) {
-                    None if affects_some_tenants && replication_factor == 1 => {
-                        let message = "Each tenant has only 1 index gateway. For some tenants it’s down, so their queries for \
-                                    stored logs fail.";
-                        Some((Verdict::Act, message.to_owned()))
-                    }
-                    None if affects_some_tenants => {
-                        let message = "Some tenants have fewer, so their queries for stored logs fail.";
-                        Some((Verdict::Act, format!("{requirement}. {message}")))
-                    }
-                    None if self.is_replication_factor_known || down_count > 0 => Some((
-                        Verdict::Act,
-                        format!("{}, so queries for stored logs fail.", too_few_clause()),
-                    )),
-                    None => Some((Verdict::CantTell, format!("{}.", too_few_clause()))),
-                    Some(0) if replication_factor > 1 => Some((
-                        Verdict::NoSpare,
-                        format!("{requirement}. One more loss breaks queries for stored logs{scope}."),
-                    )),
-                    Some(_) => None,
-                }
-            }
-            RingKind::Ruler if failing_percent > 0.0 => {
-                let percent_text = format_short_percent(failing_percent);
-                Some((Verdict::Wait, format!("{percent_text} of the rule groups aren’t evaluated.")))
-            }
-            RingKind::PatternIngester if failing_percent > 0.0 => Some((
-                Verdict::Act,
-                format!("Patterns are missing for {} of the streams.", format_short_percent(failing_percent)),
-            )),
-            _ => None,
-        }
-    }
-
-    /// A sentence that says when the entries of dead members are removed and others take over.
-    fn recovery_note(&self) -> String {
-        match self.kind.unwrap_or(RingKind::Compactor).preset(false).lifecycler {
-            LifecyclerKind::Basic { forget_periods, .. } => {
-                let forget_after: Duration = self.ring.config().heartbeat_timeout * forget_periods;
-                // All distributors are active at once, so none has to take over.
-                let takeover = match self.kind {
-                    Some(RingKind::Distributor) => "",
-                    _ => " Then another instance takes over.",
-                };
-                format!(
-                    "An entry is removed {} after its last heartbeat.{takeover}",
-                    DurationStyle::Exact.format(forget_after)
+                let is_sharded = self.stats.instances.len() > subring_size;
+                let is_certain = is_sharded || self.is_replication_factor_known || down_count > 0;
+                (remaining < needed || remaining == needed && replication_factor > 1).then_some(
+                    Impairment::IndexGateways {
+                        replication_factor,
+                        needed,
+                        remaining,
+                        is_sharded,
+                        is_certain,
+                    },
                 )
             }
-            LifecyclerKind::Ingester => {
-                "An entry stays until its pod is back or the entry is forgotten.".to_owned()
-            }
+            RingKind::Ruler if failing_percent > 0.0 => Some(Impairment::RuleGroups(failing_percent)),
+            RingKind::PatternIngester if failing_percent > 0.0 => Some(Impairment::Patterns(failing_percent)),
+            _ => None,
         }
     }
 }
@@ -361,19 +191,9 @@ impl<'w> AuxiliaryRingView<'w> {
 mod tests {
     use super::*;
     use crate::doctor::rings::facts::gather;
-    use crate::doctor::rings::{Finding, RingAssumptions, diagnose};
+    use crate::doctor::rings::{RingAssumptions, Verdict, diagnose};
 
     const NOW: i64 = 1_000_000;
-
-    #[test]
-    fn every_ring_kind_has_a_built_in_purpose() {
-        let purposes: Vec<RingPurpose> = serde_json::from_str(RINGS_JSON).unwrap();
-        let is_known =
-            |name: &str| purposes.iter().any(|purpose| purpose.rings.iter().any(|ring| ring == name));
-        let unknown =
-            RingKind::ALL.into_iter().map(RingKind::name).chain(["unknown"]).find(|name| !is_known(name));
-        assert_eq!(unknown, None);
-    }
 
     /// A `/ring` response as `host` serves it at `path`. Each row has an ID, a first token, and the
     /// heartbeat's age in seconds by the host's clock.

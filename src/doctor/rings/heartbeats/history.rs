@@ -5,13 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::base::time::{WallTime, format_age};
-use crate::cluster::command::Action;
+use crate::base::time::WallTime;
 use crate::cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
-use crate::doctor::rings::problem::text::membership::duplicate_id;
-use crate::doctor::rings::wording::{fetch_all_rings_step, format_names};
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::Finding;
+use crate::doctor::rings::problem::history::HistoryProblem as Problem;
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
 /// Clocks that differ by no more than this count as equal. It allows for the request's round trip.
@@ -26,42 +23,21 @@ const TWO_HEARTBEATS_SECS: i64 = 30;
 /// The minimum number of responses with the same timestamp. Fewer could be a coincidence.
 const MIN_FROZEN_RESPONSES: usize = 3;
 
-/// States that normally end by themselves. Each row has the state, the kind of the finding, the maximum normal
-/// duration in seconds, and the explanation.
-const TRANSIENT_STATES: [(InstanceState, FindingKind, u64, &str); 3] = [
-    (
-        InstanceState::Pending,
-        FindingKind::StuckPending,
-        60,
-        "An ingester is PENDING for a second or two after its start. If it stays PENDING, it found no tokens or can’t write to \
-         the ring.",
-    ),
-    (
-        InstanceState::Joining,
-        FindingKind::StuckJoining,
-        60,
-        "JOINING lasts for join_after plus observe_period, a few seconds by default.",
-    ),
-    (
-        InstanceState::Leaving,
-        FindingKind::StuckLeaving,
-        300,
-        "A leaving pod flushes and exits within its grace period. With unregister_on_shutdown off, its entry stays LEAVING until \
-         the pod is back, and keeps other ingesters from becoming ready.",
-    ),
-];
+/// States that normally end by themselves, each with the most seconds that this takes.
+const TRANSIENT_STATES: [(InstanceState, u64); 3] =
+    [(InstanceState::Pending, 60), (InstanceState::Joining, 60), (InstanceState::Leaving, 300)];
 
 /// The findings from a process's history up to `frame`, which must be part of `history`.
 pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    findings.extend(check_frozen_response(name, history, frame));
-    findings.extend(check_local_clock_skew(name, frame));
-    findings.extend(check_flapping(history, frame));
-    findings.extend(check_alternating_address(history, frame));
-    findings.extend(
+    let mut problems = Vec::new();
+    problems.extend(check_frozen_response(name, history, frame));
+    problems.extend(check_local_clock_skew(name, frame));
+    problems.extend(check_flapping(history, frame));
+    problems.extend(check_alternating_address(history, frame));
+    problems.extend(
         TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)),
     );
-    findings
+    problems.into_iter().map(Finding::from).collect()
 }
 
 /// The changes during the `window` that ends at `frame`.
@@ -93,13 +69,13 @@ pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> 
 }
 
 /// Reports an entry whose address alternates. A pod that has moved doesn't return to its old address.
-fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+fn check_alternating_address<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Problem<'a>> {
     let mut previous_addrs_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
         if let ChangeKind::Address { from, to } = &change.what {
             let previous_addrs = previous_addrs_by_id.entry(&change.id).or_default();
             if previous_addrs.contains(&**to) {
-                return Some(duplicate_id(&change.id, [&**from, &**to]));
+                return Some(Problem::AlternatingAddress(&change.id, [from, to]));
             }
             previous_addrs.insert(from);
         }
@@ -109,7 +85,11 @@ fn check_alternating_address(history: &SourceHistory, frame: &RingFrame) -> Opti
 
 /// Reports a response whose timestamp never changes. Only a cache can make a process's clock appear to stand
 /// still.
-fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+fn check_frozen_response<'a>(
+    name: &'a str,
+    history: &SourceHistory,
+    frame: &RingFrame,
+) -> Option<Problem<'a>> {
     let server_time = frame.server_now?;
     let earlier_frames = history.frames().rev().skip_while(|other| other.at > frame.at);
     let fetch_times: Vec<_> = earlier_frames
@@ -117,47 +97,23 @@ fn check_frozen_response(name: &str, history: &SourceHistory, frame: &RingFrame)
         .map(|other| other.at)
         .collect();
     let elapsed = frame.at.since(*fetch_times.last()?)?;
-    (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10)).then(|| {
-        Finding::new(
-            FindingKind::FrozenResponse,
-            Verdict::CantTell,
-            format!(
-                "{name} has returned the same page for {}, even with the same time.",
-                format_age(elapsed)
-            ),
-            "A cache or a proxy keeps returning an old page. The ring may look different now.",
-            fetch_all_rings_step(),
-        )
-        .with_instances([name])
-    })
+    (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10))
+        .then_some(Problem::FrozenResponse(name, elapsed))
 }
 
 /// Reports a clock that differs from this machine's. That alone is harmless, because a process reads the ring
 /// with its own clock. The `clock` module compares the clocks of the processes with each other.
-fn check_local_clock_skew(name: &str, frame: &RingFrame) -> Option<Finding> {
+fn check_local_clock_skew<'a>(name: &'a str, frame: &RingFrame) -> Option<Problem<'a>> {
     let nanos = frame.server_now?.unix_nanos() - frame.at.unix_nanos();
     let seconds = i64::try_from(nanos / 1_000_000_000).ok()?;
-    if seconds.unsigned_abs() <= CLOCK_TOLERANCE_SECS {
-        return None;
-    }
-    let offset_text = duration::format(Duration::from_secs(seconds.unsigned_abs()));
-    let direction = if seconds > 0 { "ahead of" } else { "behind" };
-    let finding = Finding::new(
-        FindingKind::LocalClockSkew,
-        Verdict::Healthy,
-        format!("The clock of {name} is {offset_text} {direction} this machine’s."),
-        "One of the two is wrong. If it is the process’s clock, it may see running ingesters as UNHEALTHY, or dead ones as \
-         ACTIVE.",
-        fetch_all_rings_step(),
-    );
-    Some(finding.with_instances([name]))
+    (seconds.unsigned_abs() > CLOCK_TOLERANCE_SECS).then_some(Problem::LocalClockSkew(name, seconds))
 }
 
-fn check_stuck_state(
+fn check_stuck_state<'a>(
     history: &SourceHistory,
-    frame: &RingFrame,
-    (state, kind, max_secs, explanation): (InstanceState, FindingKind, u64, &'static str),
-) -> Option<Finding> {
+    frame: &'a RingFrame,
+    (state, max_secs): (InstanceState, u64),
+) -> Option<Problem<'a>> {
     let shown_state = DisplayedState::Stated(state);
     let stuck =
         frame.roster.entries().iter().enumerate().filter(|(index, _)| frame.state(*index) == shown_state);
@@ -175,20 +131,8 @@ fn check_stuck_state(
     });
     let mut stuck: Vec<_> = stuck.into_iter().collect();
     stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
-    let (longest_duration, id) = *stuck.first()?;
-    let ids = format_names(stuck.iter().map(|(_, id)| *id));
-    let has_or_have = if stuck.len() == 1 { "has" } else { "have" };
-    let finding = Finding::new(
-        kind,
-        Verdict::Act,
-        format!("{ids} {has_or_have} been {state} for {}.", format_age(longest_duration)),
-        explanation,
-        NextStep::with_commands(
-            format!("See what {id} is doing"),
-            [Action::RecentLines.on(id), Action::Locate.on(id)],
-        ),
-    );
-    Some(finding.with_instances(stuck.iter().map(|(_, id)| id)))
+    let (longest, _) = *stuck.first()?;
+    Some(Problem::Stuck { ids: stuck.into_iter().map(|(_, id)| id).collect(), state, longest })
 }
 
 /// When an instance entered its current state, if the change was observed.
@@ -207,7 +151,7 @@ fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Optio
     })
 }
 
-fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding> {
+fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Problem<'a>> {
     let is_health_change = |kind: &ChangeKind| matches!(kind, ChangeKind::State { from, to } if [from, to].contains(&&DisplayedState::Unhealthy));
     let mut counts = BTreeMap::<&str, usize>::new();
     for change in
@@ -220,20 +164,7 @@ fn check_flapping(history: &SourceHistory, frame: &RingFrame) -> Option<Finding>
     let is_flapping =
         |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
     let ids: Vec<_> = counts.into_iter().filter(is_flapping).map(|(id, _)| id).collect();
-    let id = *ids.first()?;
-    let keeps_or_keep = if ids.len() == 1 { "keeps" } else { "keep" };
-    let finding = Finding::new(
-        FindingKind::Flapping,
-        Verdict::Act,
-        format!("{} {keeps_or_keep} turning UNHEALTHY and recovering.", format_names(&ids)),
-        "The heartbeats arrive late. Possible causes are too little CPU, long pauses, a slow ring store, or gossip that barely reaches \
-         this process. Each time, pushes and queries lose a copy.",
-        NextStep::with_commands(
-            format!("See whether {id} is short of CPU"),
-            [Action::Usage.on(id), Action::StarvationLines.on(id)],
-        ),
-    );
-    Some(finding.with_instances(ids))
+    (!ids.is_empty()).then_some(Problem::Flapping(ids))
 }
 
 #[cfg(test)]

@@ -1,53 +1,43 @@
 //! Reports read-only instances, which take no new tenants.
 
-use crate::base::text::is_or_are;
-use crate::base::time::{WallTime, format_age};
+use crate::base::time::WallTime;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
+use crate::doctor::rings::problem::structure::StructureProblem;
 use crate::dskit::lifecycle::RingKind;
 
-/// Names the read-only instances of a ring and explains the effect.
-pub(crate) fn check_read_only(page: &RingPage, kind: Option<RingKind>, now: WallTime) -> Option<Finding> {
+pub(crate) fn check_read_only(
+    page: &RingPage,
+    kind: Option<RingKind>,
+    now: WallTime,
+) -> Option<StructureProblem<'_>> {
     let read_only = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only);
     let read_only: Vec<_> = read_only.into_iter().collect();
     let oldest_update = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
     let since = (oldest_update > 0).then(|| WallTime::from_unix_secs(oldest_update));
     let age = since.and_then(|since| now.since(since));
-    let ids = format_names(read_only.iter().map(|(id, _)| id));
-    let headline = match age {
-        Some(age) if read_only.len() == 1 => format!("{ids} has been read-only for {}.", format_age(age)),
-        _ => format!("{ids} {} read-only.", is_or_are(read_only.len())),
-    };
-    let explanation = match kind {
-        Some(RingKind::Ingester) => {
-            "For ingesters that changes nothing. A read-only instance gets no new tenants where each tenant uses only some instances, \
-             but Loki’s tenants use all ingesters."
-        }
-        _ => {
-            "Where each tenant uses only some instances, no tenant uses a read-only one. Loki itself never sets this flag."
-        }
-    };
-    Some(Finding {
-        since,
-        ..Finding::new(FindingKind::ReadOnly, Verdict::Healthy, headline, explanation, NextStep::default())
-    })
+    let ids = read_only.iter().map(|(id, _)| &***id).collect();
+    Some(StructureProblem::ReadOnly { ids, ring: kind, since, age })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::cluster::endpoints::ring;
+    use crate::doctor::rings::Finding;
 
     #[test]
     fn read_only_instance_is_reported_with_its_age_and_effect() {
         let page = r#"{"shards":[{"id":"a","state":"ACTIVE","read_only":true,"read_only_updated_timestamp":1000},
             {"id":"b","state":"ACTIVE"}],"now":4600}"#;
         let page = ring::parse(page).unwrap();
-        let finding_for = |kind| check_read_only(&page, kind, WallTime::from_unix_secs(4_600)).unwrap();
+        let finding_for =
+            |kind| check_read_only(&page, kind, WallTime::from_unix_secs(4_600)).map(Finding::from).unwrap();
         assert!(finding_for(None).what.starts_with("a ") && finding_for(None).what.contains("1h0m0s"));
         assert_ne!(finding_for(Some(RingKind::Ingester)).why, finding_for(None).why);
         let without_read_only = ring::parse(r#"{"shards":[{"id":"b","state":"ACTIVE"}]}"#).unwrap();
-        assert_eq!(check_read_only(&without_read_only, None, WallTime::from_unix_secs(5)), None);
+        assert_eq!(
+            check_read_only(&without_read_only, None, WallTime::from_unix_secs(5)).map(Finding::from),
+            None
+        );
     }
 }

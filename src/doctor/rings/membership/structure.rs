@@ -6,13 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::read_only;
-use crate::base::text::{capitalize, format_short_percent, is_or_are, plural, plural_without_separators};
-use crate::base::time::{WallTime, format_age};
-use crate::cluster::command::Action;
+use crate::base::time::WallTime;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::pods::next_step::progress_step;
-use crate::doctor::rings::wording::{fetch_command, fetch_ring_command, format_names};
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Readiness, RingAssumptions, Verdict};
+use crate::doctor::rings::problem::structure::StructureProblem as Problem;
+use crate::doctor::rings::{Finding, Readiness, RingAssumptions};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, push_quorum};
 use crate::loki::tally;
@@ -25,35 +22,16 @@ const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "e
 
 /// Reports a ring that is empty, or a response that has no timestamp and only old heartbeats. This finding
 /// replaces all others about the ingester ring.
-pub(crate) fn check_empty_or_stale_ring(
-    views: &[ProcessView<'_>],
+pub(crate) fn check_empty_or_stale_ring<'a>(
+    views: &'a [ProcessView<'a>],
     assumptions: &RingAssumptions,
-) -> Option<Finding> {
+) -> Option<Problem<'a>> {
     let first_view = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
-        let name = &first_view.name;
         if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
-            let names = format_names(views.iter().map(|view| &view.name));
-            return Some(Finding::new(
-                FindingKind::NoneReady,
-                Verdict::Wait,
-                format!("{names} {} starting, and no ingester is in the ring yet.", is_or_are(views.len())),
-                "An ingester replays its write-ahead log before it registers, which can take minutes. Until then, pushes and queries \
-                 fail.",
-                progress_step(name),
-            ));
+            return Some(Problem::EmptyWhileStarting(views.iter().map(|view| &*view.name).collect()));
         }
-        return Some(Finding::new(
-            FindingKind::EmptyRing,
-            Verdict::Act,
-            format!("{name} sees an empty ring, so pushes and queries through it fail."),
-            "Either no ingester has registered yet, for example because all are replaying their write-ahead log, or this process \
-             hasn’t heard of them.",
-            NextStep::with_command(
-                "See whether it has found the others",
-                fetch_command(Some(first_view.process), Action::Memberlist),
-            ),
-        ));
+        return Some(Problem::Empty { name: &first_view.name, process: first_view.process });
     }
     let stale_age = |view: &ProcessView<'_>| {
         let heartbeats =
@@ -61,18 +39,8 @@ pub(crate) fn check_empty_or_stale_ring(
         let age = view.now.since(heartbeats.max()?)?;
         (view.page.now.is_none() && age > assumptions.ring.heartbeat_timeout).then_some(age)
     };
-    let age_text = format_age(views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?);
-    let finding = Finding::new(
-        FindingKind::StaleCopy,
-        Verdict::CantTell,
-        format!("The last heartbeat was {age_text} ago: all ingesters are down, or this page is that old."),
-        "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
-        NextStep::with_command(
-            "Get the ring together with its time",
-            fetch_ring_command(Some(first_view.process)),
-        ),
-    );
-    Some(finding.with_warning("Leave all entries in the ring."))
+    let age = views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?;
+    Some(Problem::StaleCopy { age, process: first_view.process })
 }
 
 /// The faults in the largest view of the ring: causes first, then informational findings.
@@ -81,21 +49,21 @@ pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptio
         return Vec::new();
     };
     let ring = Ring::new(&view.page.desc, assumptions.ring.clone());
-    let mut findings = Vec::new();
-    findings.extend(check_foreign_instances(view));
-    findings.extend(check_shared_address(view, assumptions));
-    findings.extend(check_missing_tokens(view).filter(|_| !view.page.lacks_tokens()));
-    findings.extend(check_contested_tokens(view, &ring));
+    let mut problems = Vec::new();
+    problems.extend(check_foreign_instances(view));
+    problems.extend(check_shared_address(view, assumptions));
+    problems.extend(check_missing_tokens(view).filter(|_| !view.page.lacks_tokens()));
+    problems.extend(check_contested_tokens(view, &ring));
     if assumptions.ring.zone_awareness_enabled {
-        findings.extend(check_zones(view, &ring));
+        problems.extend(check_zones(view, &ring));
     }
-    findings.extend(check_uneven_ownership(view, &ring));
-    findings.extend(read_only::check_read_only(view.page, Some(RingKind::Ingester), view.now));
-    findings
+    problems.extend(check_uneven_ownership(view, &ring));
+    problems.extend(read_only::check_read_only(view.page, Some(RingKind::Ingester), view.now));
+    problems.into_iter().map(Finding::from).collect()
 }
 
 /// Reports instances that are named after a different product than the majority.
-fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
+fn check_foreign_instances<'a>(view: &'a ProcessView<'a>) -> Option<Problem<'a>> {
     let ids = || view.page.desc.ingesters.keys();
     let product_of =
         |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
@@ -107,28 +75,12 @@ fn check_foreign_instances(view: &ProcessView<'_>) -> Option<Finding> {
         .filter(|product| instance_count(product) > 0)?;
     let foreign_ids = ids().filter(|id| product_of(id).is_some_and(|other| other != main_product));
     let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
-    let foreign_product = product_of(foreign_ids.first()?)?;
-    let (foreign_product, main_product) = (capitalize(foreign_product), capitalize(main_product));
-    let verb_phrase = match foreign_ids.len() {
-        1 => format!("is in {main_product}’s ring but has the name of a {foreign_product} pod"),
-        _ => format!("are in {main_product}’s ring but have the names of {foreign_product} pods"),
-    };
-    let finding = Finding::new(
-        FindingKind::ForeignInstances,
-        Verdict::Act,
-        format!("{} {verb_phrase}.", format_names(&foreign_ids)),
-        "2 clusters have merged through gossip: a pod of one got an address that the other still knew, and neither has a \
-         memberlist.cluster_label. Pushes to streams with copies on the foreign pods fail.",
-        NextStep::with_command(
-            "See which processes are in memberlist",
-            fetch_command(Some(view.process), Action::MemberNames),
-        ),
-    );
-    Some(finding.with_instances(foreign_ids))
+    let product = product_of(foreign_ids.first()?)?;
+    Some(Problem::Foreign { ids: foreign_ids, product, main_product, process: view.process })
 }
 
 /// Reports two entries with one address. The cause is a renamed pod, a reused address or a wrong setting.
-fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -> Option<Finding> {
+fn check_shared_address<'a>(view: &'a ProcessView<'a>, assumptions: &RingAssumptions) -> Option<Problem<'a>> {
     /// A process may take this long to move to another address.
     const MAX_MOVE_SECS: u64 = 600;
 
@@ -137,67 +89,31 @@ fn check_shared_address(view: &ProcessView<'_>, assumptions: &RingAssumptions) -
     entries.sort_by_key(|(_, desc)| (&desc.addr, desc.timestamp));
     let pair = entries.windows(2).find(|pair| pair[0].1.addr == pair[1].1.addr)?;
     let ((old_id, old_entry), (new_id, new_entry)) = (pair[0], pair[1]);
-    let next_step = NextStep::with_command("List the pods with their addresses", Action::ListPods);
+    let (ids, address) = ([&**old_id, &**new_id], &*old_entry.addr);
     // An instance that took over the address registered after the old instance's last heartbeat.
     let are_both_alive = old_entry.timestamp > new_entry.registered_timestamp
         && new_entry.timestamp - old_entry.timestamp <= 2 * assumptions.heartbeat_period.as_secs() as i64;
     if are_both_alive {
-        let finding = Finding::new(
-            FindingKind::SharedAddress,
-            Verdict::Act,
-            format!("{old_id} and {new_id} have the same address, {}.", old_entry.addr),
-            "Both send heartbeats, so requests for one reach the other. Give each its own address.",
-            next_step,
-        );
-        return Some(finding.with_instances([old_id, new_id]));
+        return Some(Problem::SharedAddress { ids, address });
     }
     let is_unhealthy = view.page.shown_state(old_id) == DisplayedState::Unhealthy;
-    // A process that moves to another address corrects its entry within minutes.
-    let reason = match view
-        .heartbeat_age(old_id)
-        .and_then(|age| u64::try_from(age).ok())
-        .filter(|age| *age > MAX_MOVE_SECS)
-    {
-        Some(age) => format!(
-            "{old_id} has been silent for {}, so its entry is probably a leftover: its pod came back as {new_id}.",
-            format_age(Duration::from_secs(age))
-        ),
-        None => format!(
-            "Either {old_id} is moving to another address and will correct its entry, or its pod came back as {new_id} and the old entry \
-             stays."
-        ),
-    };
-    let finding = Finding::new(
-        FindingKind::SharedAddress,
-        // A leftover entry only costs one replica, so fixing it can wait until working hours.
-        if is_unhealthy { Verdict::NoSpare } else { Verdict::Wait },
-        format!("{new_id} now has the old address of {old_id}, {}.", old_entry.addr),
-        format!("{reason} Forget the old entry only if you know that its process is gone for good."),
-        next_step,
-    );
-    Some(finding.with_instances([old_id, new_id]))
+    let age = view.heartbeat_age(old_id).and_then(|age| u64::try_from(age).ok());
+    let silent_for = age.filter(|age| *age > MAX_MOVE_SECS).map(Duration::from_secs);
+    Some(Problem::ReusedAddress { ids, address, silent_for, is_unhealthy })
 }
 
-fn check_missing_tokens(view: &ProcessView<'_>) -> Option<Finding> {
+fn check_missing_tokens<'a>(view: &'a ProcessView<'a>) -> Option<Problem<'a>> {
     let is_active_without_tokens = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
         desc.tokens.is_empty()
             && desc.state == InstanceState::Active
             && view.page.shown_state(id) != DisplayedState::Unhealthy
     };
     let (id, _) = view.page.desc.ingesters.iter().find(is_active_without_tokens)?;
-    let finding = Finding::new(
-        FindingKind::MissingTokens,
-        Verdict::NoSpare,
-        format!("{id} is ACTIVE but has no tokens."),
-        "It gets no streams, so the other ingesters have more to do. Queries ask it like any other. That happens if it starts with a \
-         copy of another ingester’s token file.",
-        NextStep::with_command("See what happened to its tokens", Action::TokenLines.on(id)),
-    );
-    Some(finding.with_instances([id]))
+    Some(Problem::MissingTokens(id))
 }
 
 /// Reports tokens that several entries claim.
-fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
     let entries = || view.page.desc.ingesters.iter();
     let claimed_count: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
     let contested_count = claimed_count - ring.topology().tokens().len();
@@ -215,127 +131,53 @@ fn check_contested_tokens(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding
     let (id, desc, owner_id) = conflict?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
     let is_settling = is_new(desc) || view.page.desc.ingesters.get(owner_id).is_some_and(is_new);
-    let finding = Finding::new(
-        FindingKind::ContestedTokens,
-        if is_settling { Verdict::Wait } else { Verdict::Harmless },
-        format!(
-            "{id} and {owner_id} claim the same {}.",
-            if contested_count == 1 { "token" } else { "tokens" }
-        ),
-        format!(
-            "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s normal for seconds \
-             after 2 ingesters start at once. If it stays, they started with copies of one token file.",
-            plural(contested_count as u64, "token"),
-            is_or_are(contested_count)
-        ),
-        NextStep::with_command("Look again in a minute", fetch_ring_command(Some(view.process))),
-    );
-    Some(finding.with_instances([&**id, &**owner_id]))
+    Some(Problem::ContestedTokens {
+        ids: [id, owner_id],
+        count: contested_count,
+        is_settling,
+        process: view.process,
+    })
 }
 
 /// Reports zones that are missing or differ in size. Only relevant with zone awareness.
-fn check_zones(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_zones<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
     let mut ids_by_zone = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
         ids_by_zone.entry(&desc.zone).or_default().push(id);
     }
     let replication_factor = ring.config().replication_factor;
-    let next_step = NextStep::with_command(
-        "See which zone each ingester has been given",
-        // Each process only knows its own zone.
-        Action::AllZones,
-    );
-    if let Some(zoneless) = ids_by_zone.get("") {
-        let finding = Finding::new(
-            FindingKind::MissingZones,
-            Verdict::Act,
-            format!(
-                "Zone awareness is on, but {} {} no zone.",
-                format_names(zoneless),
-                if zoneless.len() == 1 { "has" } else { "have" }
-            ),
-            "For queries, all ingesters without a zone are one zone, and the first loss takes it out. All copies of a stream may be in \
-             one place.",
-            next_step,
-        );
-        return Some(finding.with_instances(zoneless));
+    if let Some(zoneless) = ids_by_zone.remove("") {
+        return Some(Problem::Zoneless(zoneless));
     }
-    if ids_by_zone.len() < replication_factor {
-        let (verdict, push_outcome_text) =
-            match ids_by_zone.len().checked_sub(push_quorum(replication_factor)) {
-                None => (Verdict::Act, "fail"),
-                Some(0) => (Verdict::NoSpare, "work, but one more loss breaks them"),
-                Some(_) => (Verdict::Healthy, "work, but survive fewer losses"),
-            };
-        return Some(Finding::new(
-            FindingKind::MissingZones,
-            verdict,
-            format!(
-                "There {} only {} for replication factor {replication_factor}: pushes {push_outcome_text}.",
-                is_or_are(ids_by_zone.len()),
-                plural_without_separators(ids_by_zone.len(), "zone")
-            ),
-            "With zone awareness, a stream gets only 1 copy in each zone, so it has fewer copies than configured. Either a whole \
-             zone is down, or there should be more zones.",
-            next_step,
-        ));
+    let count = ids_by_zone.len();
+    if count < replication_factor {
+        let spare_zones = count.checked_sub(push_quorum(replication_factor));
+        return Some(Problem::TooFewZones { count, replication_factor, spare_zones });
     }
     // With more zones than replicas, the load depends on the tokens alone.
-    if ids_by_zone.len() > replication_factor {
+    if count > replication_factor {
         return None;
     }
-    let size_and_name = |(zone, ids): (&&str, &Vec<&str>)| (ids.len(), (*zone).to_owned());
-    let (smallest, largest) =
-        (ids_by_zone.iter().map(size_and_name).min()?, ids_by_zone.iter().map(size_and_name).max()?);
-    (largest.0 * 2 > smallest.0 * 3).then(|| {
-        Finding::new(
-            FindingKind::UnevenZones,
-            Verdict::Healthy,
-            format!(
-                "{} has {}, {} has {}.",
-                smallest.1,
-                plural_without_separators(smallest.0, "ingester"),
-                largest.1,
-                largest.0
-            ),
-            format!(
-                "Every zone holds a copy of all streams, so an ingester in {} has {:.1} times as much to do.",
-                smallest.1,
-                largest.0 as f64 / smallest.0 as f64
-            ),
-            NextStep::default(),
-        )
-    })
+    let sizes = ids_by_zone.iter().map(|(zone, ids)| (ids.len(), *zone));
+    let (smallest, largest) = (sizes.clone().min()?, sizes.max()?);
+    (largest.0 * 2 > smallest.0 * 3).then_some(Problem::UnevenZones([smallest, largest]))
 }
 
 /// Reports an ingester that owns far more than its fair share of the ring.
-fn check_uneven_ownership(view: &ProcessView<'_>, ring: &Ring) -> Option<Finding> {
+fn check_uneven_ownership<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
     let instance_stats = tally::instance_stats(ring, view.now);
     let ownership_ratio = |stats: &tally::InstanceStats| stats.percent / stats.expected_percent;
     let candidates = instance_stats.iter().filter(|stats| stats.expected_percent > 0.0);
     let largest = candidates.max_by(|a, b| ownership_ratio(a).total_cmp(&ownership_ratio(b)))?;
-    (ownership_ratio(largest) > 1.5).then(|| {
-        Finding::new(
-            FindingKind::UnevenOwnership,
-            Verdict::Healthy,
-            format!(
-                "{} owns {} of the ring, {:.1} times its fair share.",
-                ring.id(largest.index),
-                format_short_percent(largest.percent),
-                ownership_ratio(largest)
-            ),
-            "Tokens are random, and with few of them the shares differ more. The load depends more on how big the streams are.",
-            NextStep::default(),
-        )
-        .with_instances([ring.id(largest.index)])
-    })
+    let (id, ratio) = (ring.id(largest.index), ownership_ratio(largest));
+    (ratio > 1.5).then_some(Problem::UnevenOwnership { id, percent: largest.percent, ratio })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::rings::diagnose;
     use crate::doctor::rings::facts::{gather, view};
+    use crate::doctor::rings::{Verdict, diagnose};
 
     const NOW: i64 = 1_000_000;
 

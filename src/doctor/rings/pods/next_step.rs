@@ -46,7 +46,7 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
 }
 
 /// A command for a listed pod. The list may span several namespaces.
-pub(super) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Command {
+pub(crate) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Command {
     action.on(name).with_namespace(pod.place.namespace.as_deref().unwrap_or_default())
 }
 

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::cluster::pod_list::ListedPod;
+use crate::cluster::pod_list::{ListedPod, describe_status};
 
 const REASONS_JSON: &str = include_str!("reasons.json");
 
@@ -81,6 +81,19 @@ pub(crate) fn lookup(pod: &ListedPod) -> &'static PodReason {
     let status = status.strip_prefix(INIT_PREFIX).unwrap_or(status);
     let is_match = |reason: &&PodReason| reason.words.iter().any(|prefix| status.starts_with(prefix));
     REASONS.reasons.iter().find(is_match).unwrap_or(&REASONS.other)
+}
+
+/// The reason why a pod is down, as a short phrase.
+pub(crate) fn down_reason(pod: &ListedPod) -> String {
+    if pod.is_killed_by_probe {
+        return "killed by its liveness probe".to_owned();
+    }
+    pod.is_down.as_deref().map(describe_status).unwrap_or_default()
+}
+
+/// What the status of a pod that isn't running means.
+pub(crate) fn explain_status(pod: &ListedPod) -> String {
+    lookup(pod).explain(&pod.name)
 }
 
 #[cfg(test)]

@@ -1,7 +1,13 @@
 //! What can be wrong with the ingester ring, with the facts that show it, and how urgent that is. The checks
 //! make no text: `text` words their results.
 
+pub(super) mod history;
+pub(super) mod other_rings;
+pub(super) mod partitions;
+pub(super) mod pods;
+pub(super) mod structure;
 pub(super) mod text;
+pub(super) mod without_rings;
 
 use std::collections::BTreeSet;
 use std::time::Duration;

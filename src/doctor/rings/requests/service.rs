@@ -10,8 +10,8 @@ use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
 use crate::doctor::rings::heartbeats::clock::Isolation;
-use crate::doctor::rings::pods::down_reason;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
+use crate::doctor::rings::pods::reasons::down_reason;
 use crate::doctor::rings::wording::{
     LEAVING_EXPLANATION, MAX_NAMES, all_instances_subject, describe_states, describe_states_with_clause,
     fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,

@@ -13,11 +13,12 @@ use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::GOSSIP_PORT;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance, step_for_pod};
+use crate::doctor::rings::pods::reasons::{down_reason, explain_status};
 use crate::doctor::rings::problem::{Problem, SplitCause};
 use crate::doctor::rings::wording::{
     LEAVING_EXPLANATION, MAX_NAMES, agree, describe_states, fetch_command, format_names,
 };
-use crate::doctor::rings::{Finding, NextStep, pods};
+use crate::doctor::rings::{Finding, NextStep};
 use crate::dskit::ring::InstanceState;
 
 /// Advice that covers the usual reasons why gossip fails.
@@ -229,10 +230,10 @@ pub(super) fn running_without_entry(class: Class, names: &[&str]) -> Finding {
 }
 
 pub(super) fn down_without_entry(class: Class, names: &[String], pod: Option<&ListedPod>) -> Finding {
-    let status = pod.map(pods::explain_status).unwrap_or_default();
+    let status = pod.map(explain_status).unwrap_or_default();
     let (headline, why) = match (names, pod) {
         ([name], Some(pod)) => {
-            (format!("{name} isn’t running ({}), and isn’t in any ring.", pods::down_reason(pod)), &*status)
+            (format!("{name} isn’t running ({}), and isn’t in any ring.", down_reason(pod)), &*status)
         }
         ([name], None) => (
             format!("{name} isn’t responding and isn’t in any ring."),

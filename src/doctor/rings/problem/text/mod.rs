@@ -1,8 +1,14 @@
 //! Words a `Problem`. These files may look up details in the evidence, but decide no verdict.
 
 mod heartbeats;
-pub(crate) mod membership;
+mod history;
+mod membership;
+pub(crate) mod other_rings;
+mod partitions;
+mod pods;
 mod requests;
+mod structure;
+mod without_rings;
 
 use super::Problem;
 use crate::doctor::finding::Headline;
