@@ -226,14 +226,13 @@ impl Survey {
                 set.metadata.name, set.status.ready_replicas, set.spec.replicas
             )
         };
-        let mut sets: Vec<_> = sets.iter().collect();
-        sets.sort_by_key(|set| set.is_settled());
-        let descriptions: Vec<_> = sets.iter().map(|set| describe(set)).collect();
-        Some(CheckLine::new(
-            passed_if(sets[0].is_settled()),
-            "StatefulSets",
-            format_short_list(&descriptions, 4),
-        ))
+        let unsettled: Vec<_> = sets.iter().filter(|set| !set.is_settled()).map(describe).collect();
+        let text = match &sets[..] {
+            [set] => describe(set),
+            _ if unsettled.is_empty() => format!("all {} have their pods ready", sets.len()),
+            _ => format_short_list(&unsettled, 3),
+        };
+        Some(CheckLine::new(passed_if(unsettled.is_empty()), "StatefulSets", text))
     }
 
     fn check_events(&self) -> CheckLine {
