@@ -313,5 +313,5 @@ fn live_check_queries_readiness_and_lists_missing_pages() {
     });
     let text = stdout_text(&run_check(&[&address]));
     assert!(text.contains(&address["http://".len()..]) && text.contains("/ready"), "{text}");
-    assert!(text.contains("/memberlist (") && text.contains("/metrics ("), "{text}");
+    assert!(text.contains("× Memberlist") && text.contains("× Metrics"), "{text}");
 }

@@ -387,9 +387,11 @@ fn hostile_file_content_cannot_control_the_terminal() {
 #[test]
 fn errors_omit_the_password_in_an_address() {
     let address = "http://bob:s3cret@127.0.0.1:1/ring";
+    let unreachable = run_cli(&["ring", address]);
+    assert_eq!(unreachable.status.code(), Some(1));
+    assert!(!String::from_utf8([unreachable.stdout, unreachable.stderr].concat()).unwrap().contains("s3"));
     for arguments in [
-        &["ring", address][..],
-        &["relay", "--to", address, "--allow-origin", "*"],
+        &["relay", "--to", address, "--allow-origin", "*"][..],
         &["relay", "--to", "bob:s3cret@host", "--allow-origin", "*"],
         &["relay", "--to", "http://127.0.0.1:1", "--allow-origin", "https://bob:s3/cret@host"],
         &["relay", address],
