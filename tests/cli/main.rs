@@ -391,8 +391,8 @@ fn errors_omit_the_password_in_an_address() {
     assert_eq!(unreachable.status.code(), Some(1));
     assert!(!String::from_utf8([unreachable.stdout, unreachable.stderr].concat()).unwrap().contains("s3"));
     for arguments in [
-        &["relay", "--to", address, "--allow-origin", "*"][..],
-        &["relay", "--to", "bob:s3cret@host", "--allow-origin", "*"],
+        &["relay", "--to", "ftp://bob:s3cret@127.0.0.1:1", "--allow-origin", "*"][..],
+        &["relay", "--to", "bob:s3cret@127.0.0.1:port", "--allow-origin", "*"],
         &["relay", "--to", "http://127.0.0.1:1", "--allow-origin", "https://bob:s3/cret@host"],
         &["relay", address],
     ] {

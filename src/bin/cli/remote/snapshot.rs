@@ -4,13 +4,13 @@
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::Path;
+use std::time::UNIX_EPOCH;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use ringside::cluster::access::discovery::LiveAccess;
 use ringside::doctor::rings::Verdict;
 
-use crate::input;
 use crate::terminal::check_list::{CheckLine, CheckStatus};
 
 /// The label of the line about the ring of the ingesters.
@@ -54,7 +54,7 @@ impl Snapshot {
     /// Writes the files as a .tar.gz.
     pub(crate) fn save(&self, path: &Path) -> io::Result<()> {
         let mut archive = tar::Builder::new(GzEncoder::new(File::create(path)?, Compression::fast()));
-        let now = u64::try_from(input::system_now().unix_secs()).unwrap_or_default();
+        let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
         for (name, text) in &self.files {
             let mut header = tar::Header::new_gnu();
             header.set_size(text.len() as u64);
