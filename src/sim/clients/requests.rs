@@ -47,6 +47,9 @@ pub(crate) struct PendingQuery {
     /// The quorum group of each queried ingester, and whether its request succeeded (`None` while pending).
     /// The group is the zone with zone awareness, and otherwise the ingester itself.
     pub(crate) responses: Vec<(usize, Option<bool>)>,
+    /// The address of each queried ingester.
+    pub(crate) addresses: Vec<Arc<str>>,
+    pub(crate) deadline: Instant,
     pub(crate) group_count: usize,
     /// How many groups may fail.
     pub(crate) max_errors: usize,

@@ -70,8 +70,6 @@ impl Process {
         on_error: impl FnOnce(String) -> EventKind,
         world: &mut World,
     ) {
-        const DEADLINE_ERROR: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
-
         let host = HostPort::parse(addr).ip().and_then(|ip| world.host_at(address_with_port(ip, None)));
         let live_host = host.filter(|host| !world.hosts[*host as usize].dark);
         let route = live_host.and_then(|host| Some((host, world.network.one_way_latency(self.pod, host)?)));
@@ -313,7 +311,16 @@ impl Process {
         }
         let responses: Vec<_> = targets.iter().map(|(group, _)| (*group, None)).collect();
         let group_count = PendingQuery::count_groups(&responses, |_| true);
-        self.requests.queries.push(PendingQuery { id, responses, group_count, max_errors });
+        let (addresses, deadline) =
+            (targets.into_iter().map(|(_, addr)| addr).collect(), world.now + timeout);
+        self.requests.queries.push(PendingQuery {
+            id,
+            responses,
+            addresses,
+            deadline,
+            group_count,
+            max_errors,
+        });
     }
 
     /// Handles a query that arrives at this ingester.
@@ -348,9 +355,15 @@ impl Process {
         query.responses[target_index as usize].1.get_or_insert(is_success);
         let Some(has_quorum) = query.quorum_outcome() else { return };
         let queried_count = query.responses.len();
-        self.requests.queries.swap_remove(index);
-        let error = (!has_quorum)
-            .then(|| "rpc error: code = Unavailable desc = too many failed ingesters".to_owned());
+        let query = self.requests.queries.swap_remove(index);
+        // Loki returns the error that cost the query its quorum.
+        let error = (!has_quorum).then(|| {
+            if world.now >= query.deadline {
+                DEADLINE_ERROR.to_owned()
+            } else {
+                connection_refused(&query.addresses[target_index as usize])
+            }
+        });
         self.finish_query(error, queried_count, world);
     }
 
@@ -360,6 +373,8 @@ impl Process {
         world.record(Some(self.pod), JournalEvent::Query { error, asked: queried_count });
     }
 }
+
+const DEADLINE_ERROR: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
 
 fn connection_refused(addr: &str) -> String {
     format!(

@@ -113,10 +113,7 @@ fn writes_still_go_to_a_dead_ingester_for_a_minute_and_the_quorum_hides_it() {
     let expected_prefix = "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing: \
                 dial tcp 10.244.0.1";
     assert!(error.as_ref().unwrap().starts_with(expected_prefix), "{error:?}");
-    assert_eq!(
-        cluster.query("querier-0").unwrap(),
-        "rpc error: code = Unavailable desc = too many failed ingesters"
-    );
+    assert!(cluster.query("querier-0").unwrap().starts_with(expected_prefix));
 }
 
 #[test]
