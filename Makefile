@@ -10,6 +10,9 @@ ETCD := 3.4.16
 WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
 
 PORT ?= 8080
+# Where the site and its source are published. Pages leave out the links for which these are empty.
+export ADDRESS ?=
+export REPOSITORY ?=
 
 SHELL := bash
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
@@ -58,7 +61,7 @@ dist/index.html.br: $(PAGE) | toolchain
 	@echo 'Building the page.'
 	$(call beside,trunk program site wasm-bindgen)
 	cargo fetch --quiet --locked
-	env -u NO_COLOR RUST_BACKTRACE=0 ADDRESS='$(ADDRESS)' trunk build --release --offline
+	env -u NO_COLOR RUST_BACKTRACE=0 trunk build --release --offline
 	$(SITE) pack dist $(KEEP:%=--keep '%')
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
@@ -106,7 +109,7 @@ helm: ## Install Helm for the tests of `plan --chart`, which are skipped without
 	@touch $@
 
 # As Trunk would compile them, but without waiting for Trunk.
-PROGRAMS := --bin ringside-web --bin ringside-figure
+PROGRAMS := --bin ringside-web --bin ringside-figure --bin ringside-explainer
 program: toolchain
 	cargo build $(WEB) --profile wasm-release $(PROGRAMS)
 quick-program: toolchain

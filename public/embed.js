@@ -2,7 +2,7 @@
 // can send the element's verbs as messages. docs/embedding.md describes both.
 
 const VERSION = 1;
-const ATTRIBUTES = ["tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal"];
+const ATTRIBUTES = ["tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal", "idle"];
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none }");

@@ -2,10 +2,30 @@
 
 import { holds } from "./ringside.js";
 
+/** @typedef {{ apply(command: any): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
+/**
+ * @typedef {HTMLElement & Subject & {
+ *   currentTime: number, play(): Promise<void>, load(): Promise<void>, until(condition: string): Promise<unknown>,
+ *   trace(labels: string): Promise<void>, snapshot(): Promise<{ rings: unknown } | null>
+ * }} Figure
+ */
+/** @typedef {Record<string, string>} Scene The attributes of a figure. */
+/**
+ * @typedef {object} Plan
+ * @property {string} ask The question to the run.
+ * @property {string[]} do The commands that come before it, as JSON.
+ * @property {number} wait The seconds that pass after them.
+ * @property {{ is: string, scene?: Scene }[]} claims For each choice, the answer that makes it right.
+ */
+
 const moves = !matchMedia("(prefers-reduced-motion: reduce)").matches;
 const ATTRIBUTES = ["state", "scenario", "seed", "t", "observer", "tokens", "stream", "show", "follow", "speed"];
 
-/** Brings a figure to a state of a run. */
+/**
+ * Brings a figure to a state of a run.
+ * @param {Figure} figure
+ * @param {Scene} scene
+ */
 export const show = (figure, scene) => {
   for (const name of ATTRIBUTES) {
     if (scene[name] === undefined) figure.removeAttribute(name);
@@ -13,73 +33,83 @@ export const show = (figure, scene) => {
   }
 };
 
-/** Runs the cluster for this many of its seconds, in a few real ones. */
+/**
+ * Runs the cluster for this many of its seconds, in a few real ones.
+ * @param {Figure} figure
+ * @param {number} seconds
+ */
 const pass = async (figure, seconds) => {
   const end = figure.currentTime + seconds;
   const { top, bottom } = figure.getBoundingClientRect();
   // A figure out of sight doesn't play.
   if (!moves || bottom < 0 || top > innerHeight) return figure.until(`at:${end}s`);
-  figure.setAttribute("speed", Math.max(1, seconds / 5));
+  figure.setAttribute("speed", String(Math.max(1, seconds / 4)));
   await figure.play();
-  return new Promise((done) => {
-    const look = () => {
-      if (figure.currentTime < end) return requestAnimationFrame(look);
-      figure.setAttribute("speed", 1);
-      done();
-    };
-    look();
-  });
+  while (figure.currentTime < end) await new Promise(requestAnimationFrame);
+  figure.setAttribute("speed", "1");
 };
 
 /**
- * Lets a form ask its question. The plan has the question to the run (`ask`), what happens before it (`do` and `wait`),
- * and for each choice the answer that makes it right (`claims`).
+ * The run's answer for each choice. Either each choice is about its own cluster, or all are about this one.
+ * @param {Plan} plan
+ * @param {Subject} subject
  */
-export const predict = (form, plan, figure) => {
-  const button = form.querySelector("button");
+const run = async (plan, subject) => {
+  // Only a figure has time and scenes, so only its plans use them.
+  const figure = /** @type {Figure} */ (subject);
+  /** @type {string[]} */
+  const answers = [];
+  for (const { scene } of plan.claims) {
+    if (scene) show(figure, scene);
+    else if (answers.length > 0) {
+      answers.push(answers[0]);
+      continue;
+    } else {
+      for (const command of plan.do) await subject.apply(JSON.parse(command));
+      if (plan.wait > 0) await pass(figure, plan.wait);
+    }
+    answers.push((await subject.ask(plan.ask)) ?? "nothing");
+  }
+  return answers;
+};
+
+/**
+ * Lets a form ask its question. The form gets the event `answered` when it shows the result.
+ * @param {HTMLFormElement} form
+ * @param {Plan} plan
+ * @param {Subject} subject
+ */
+export const predict = (form, plan, subject) => {
+  const [button] = form.querySelectorAll("button");
   const labels = [...form.querySelectorAll("label")];
-  const status = form.querySelector("[role=status]");
+  const status = /** @type {HTMLElement} */ (form.querySelector("[role=status]"));
   form.addEventListener("change", () => (button.disabled = false));
   const answer = async () => {
-    const chosen = labels.findIndex((label) => label.querySelector("input").checked);
-    form.querySelector("fieldset").disabled = button.disabled = true;
+    const chosen = labels.findIndex((label) => label.querySelector("input")?.checked);
+    // The focus would be lost with the controls that are disabled.
     status.textContent = "Watch the figure\u2026";
-    const answers = [];
-    /** If each choice is about its own cluster, each shows its result: `pushes fail`. */
-    const tell = (label, answer) => {
-      const said = document.createElement("span");
-      said.className = "said";
-      said.textContent = `${plan.ask} ${answer.replace(/^(work|fail)s/, "$1")}`;
-      label.append(said);
-    };
-    for (const claim of plan.claims) {
-      // Either each choice is about its own cluster, or all are about this one.
-      if (claim.scene) show(figure, claim.scene);
-      else if (answers.length > 0) {
-        answers.push(answers[0]);
-        continue;
-      } else {
-        for (const command of plan.do) await figure.apply(JSON.parse(command));
-        if (plan.wait > 0) await pass(figure, plan.wait);
-      }
-      answers.push((await figure.ask(plan.ask)) ?? "nothing");
-      if (claim.scene) tell(labels[answers.length - 1], answers.at(-1));
-    }
+    status.tabIndex = -1;
+    status.focus({ preventScroll: true });
+    form.querySelectorAll("fieldset, button").forEach((control) => control.setAttribute("disabled", ""));
+    const answers = await run(plan, subject);
     const right = plan.claims.findIndex((claim, place) => holds(claim.is, answers[place]));
     labels[chosen].classList.add("chosen");
     // Readers may have changed the cluster before they answered.
-    if (right < 0) {
-      status.textContent = `In this run, none of these is right. It says: ${plan.ask} ${answers[0]}.`;
-      return;
-    }
+    if (right < 0) return `In this run, none of these is right. It says: ${plan.ask} ${answers[0]}.`;
     labels[right].classList.add("right");
-    for (const place of new Set([chosen, right])) labels[place].nextElementSibling.hidden = false;
-    // Show the cluster of the right choice.
-    if (plan.claims[right].scene) show(figure, plan.claims[right].scene);
-    status.textContent = chosen === right ? "You were right." : "That isn\u2019t what happened.";
+    for (const place of [chosen, right]) labels[place].nextElementSibling?.removeAttribute("hidden");
+    plan.claims.forEach(({ scene }, place) => {
+      if (!scene) return;
+      const textContent = `${plan.ask} ${answers[place].replace(/^(work|fail)s/, "$1")}`;
+      labels[place].append(Object.assign(document.createElement("span"), { className: "said", textContent }));
+      if (place === right) show(/** @type {Figure} */ (subject), scene);
+    });
+    status.dataset.result = chosen === right ? "right" : "wrong";
+    return chosen === right ? "You were right." : "That isn\u2019t what happened.";
   };
-  form.addEventListener("submit", (event) => {
+  form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    answer().catch((error) => (status.textContent = `The run can't answer this. ${error.message ?? error}`));
+    status.textContent = await answer().catch((error) => `The run can\u2019t answer this. ${error.message ?? error}`);
+    form.dispatchEvent(new Event("answered"));
   });
 };

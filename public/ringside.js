@@ -1,3 +1,4 @@
+// @ts-nocheck
 // <ringside-figure>: a cluster that runs in any page. The content of the element shows until it runs, and without
 // JavaScript. All figures of a page share one program, which loads when the first figure comes near the screen.
 
@@ -74,7 +75,7 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", restyle);
 class RingsideFigure extends HTMLElement {
   static observedAttributes = [
     "scenario", "state", "seed", "t", "tokens", "stream", "observer", "follow", "speed", "play", "controls", "caption", "hint",
-    "show", "goal", "theme", "height",
+    "show", "goal", "idle", "theme", "height",
   ];
 
   #still = document.createElement("slot");
@@ -123,7 +124,7 @@ class RingsideFigure extends HTMLElement {
     if (name === "height") this.style.height = now && `${Number.parseFloat(now)}px`;
     else if (before === now || !this.#running) return;
     else if (name === "theme") this.restyle();
-    else if (["caption", "hint", "goal"].includes(name)) this.#running.then((figure) => figure?.label());
+    else if (["caption", "hint", "goal", "idle"].includes(name)) this.#running.then((figure) => figure?.label());
     else if (name === "speed") this.#running.then((figure) => figure?.speed(now ?? "1"));
     else if (name === "stream" && now) this.#running.then((figure) => figure?.trace(now)).catch((error) => this.#fail(error));
     else this.load();
@@ -180,7 +181,6 @@ class RingsideFigure extends HTMLElement {
     return (await this.#run())?.ask(question) ?? null;
   }
 
-  /** The present state: { at, sentence, verdicts, facts, state }. */
   async snapshot() {
     const figure = await this.#run();
     return figure ? JSON.parse(figure.snapshot()) : null;

@@ -1,69 +1,99 @@
-// The list of lessons: a search through all reference pages, and marks for the lessons that were read.
+// The search in the site's header. `/` moves the focus there, and the event `site-search` searches for its detail.
 
-const field = document.getElementById("search");
-const list = document.getElementById("found");
-const MOST = 12;
-// What is found has at least this share of the best match.
-const CLOSE = 0.6;
-// Words that say nothing about what is looked for.
-const FILLERS = new Set("a an and are at be but by can do does for from has have how if in into is it its my no not of on or so that the their then there this to up was what when which who why will with".split(" "));
+import { all, create, one } from "./dom.js";
+import { rank, toEntry } from "./ranking.js";
 
-const split = (text) => {
-  const words = text.toLowerCase().split(/[^\p{L}\p{N}_]+/u);
-  return words.flatMap((word) => (word.includes("_") ? [word, ...word.split("_")] : word)).filter((word) => word !== "");
-};
-const is = (wanted, word) => word.startsWith(wanted) || (word.length > 3 && wanted.startsWith(word));
+const LEARN = new URL("learn/", import.meta.url);
+const form = one(document, ".site-search", HTMLFormElement);
+const field = one(form, "input", HTMLInputElement);
+const [panel, list, nothing, status] = ["#search-panel", "#found", "#nothing-found", "#search-status"].map((id) => one(form, id, HTMLElement));
 
-// An entry has a title, an address, what stands beside it, and further words. What is found in the title counts most.
-const read = ([title, address, beside, further = ""]) => ({ title, address, beside, parts: [title, beside, further].map(split) });
+/** @type {Promise<import("./ranking.js").Entry[]> | undefined} */
 let entries;
-const load = () => (entries ??= fetch("search.json").then(async (answer) => (await answer.json()).map(read)));
+const loadEntries = () => (entries ??= fetch(new URL("search.json", LEARN)).then(async (response) => (await response.json()).map(toEntry)));
 
-const find = (all, text) => {
-  const given = [...new Set(split(text))].filter((word) => word.length > 1 && !/^\d{1,3}$/.test(word));
-  const words = given.some((word) => !FILLERS.has(word)) ? given.filter((word) => !FILLERS.has(word)) : given;
-  const found = all.map((entry) => ({ entry, hits: 0, title: 0, rest: 0 }));
-  for (const wanted of words) {
-    const places = all.map(({ parts }) => parts.findIndex((part) => part.some((word) => is(wanted, word))));
-    // A word that few entries have tells most.
-    const weight = Math.log(1 + all.length / places.filter((place) => place >= 0).length);
-    places.forEach((place, number) => {
-      if (place === 0) (found[number].title += weight), found[number].hits++;
-      if (place > 0) found[number].rest += weight / 2 ** place;
-    });
-  }
-  // Of a pasted line, a message has all its words; a longer one that shares a few is another one.
-  const score = ({ entry, hits, title, rest }) => (title * hits) / Math.min(entry.parts[0].length, words.length) + rest;
-  const rated = found.map((one) => ({ entry: one.entry, score: score(one) })).filter((one) => one.score > 0);
-  const best = Math.max(...rated.map((one) => one.score));
-  const order = (a, b) => b.score - a.score || a.entry.title.length - b.entry.title.length;
-  return rated.filter((one) => one.score >= best * CLOSE).sort(order).slice(0, MOST).map(({ entry }) => entry);
+const options = () => all(list, "a", HTMLAnchorElement);
+const activeIndex = () => options().findIndex((option) => option.ariaSelected === "true");
+
+/** @param {number} index */
+const activate = (index) => {
+  options().forEach((option, place) => (option.ariaSelected = String(place === index)));
+  field.setAttribute("aria-activedescendant", options()[index]?.id ?? "");
+  options()[index]?.scrollIntoView({ block: "nearest" });
 };
 
-field.addEventListener("focus", load, { once: true });
-field.addEventListener("input", async () => {
-  const found = find(await load(), field.value);
-  list.replaceChildren(
-    ...found.map(({ title, address, beside }) => {
-      const item = document.createElement("li");
-      const link = document.createElement("a");
-      const note = document.createElement("span");
-      [link.href, link.textContent] = [address, title];
-      [note.className, note.textContent] = ["note", beside];
-      item.append(link, " ", note);
-      return item;
-    }),
+/** @param {boolean} isOpen */
+const setOpen = (isOpen) => {
+  panel.hidden = !isOpen;
+  field.ariaExpanded = String(isOpen && !list.hidden);
+  if (!isOpen) field.removeAttribute("aria-activedescendant");
+};
+
+/**
+ * @param {import("./ranking.js").Entry} entry
+ * @param {number} index
+ */
+const renderOption = ({ title, address, subtitle, kind }, index) =>
+  create(
+    "a",
+    { id: `found-${index}`, href: new URL(address, LEARN).href, role: "option", tabIndex: -1 },
+    create(["Error", "Message"].includes(kind) ? "code" : "span", { className: "found-title" }, title),
+    create("span", { className: "found-kind" }, kind),
+    create("span", { className: "note" }, subtitle),
   );
+
+const search = async () => {
+  if (!field.value.trim()) return setOpen(false);
+  try {
+    const loaded = await loadEntries();
+    list.replaceChildren(...rank(loaded, field.value).map(renderOption));
+  } catch {
+    entries = undefined;
+    list.replaceChildren();
+  }
+  const count = options().length;
+  [list.hidden, nothing.hidden] = [count === 0, count > 0];
+  nothing.firstChild?.replaceWith(entries ? "Nothing found. Try fewer words, browse " : "The search didn’t load. Try again, browse ");
+  status.textContent = count > 0 ? `Results: ${count}` : nothing.textContent;
+  setOpen(Boolean(field.value.trim()) && form.matches(":focus-within"));
+  if (!panel.hidden) activate(0);
+};
+
+field.addEventListener("input", search);
+field.addEventListener("focus", () => {
+  loadEntries().catch(() => (entries = undefined));
+  search();
 });
-document.querySelector(".search").addEventListener("submit", (event) => {
+field.addEventListener("keydown", (event) => {
+  const count = options().length;
+  if (event.key === "Escape") panel.hidden ? field.blur() : setOpen(false);
+  else if (event.key === "ArrowDown" && count > 0) activate((activeIndex() + 1) % count);
+  else if (event.key === "ArrowUp" && count > 0) activate((activeIndex() + count - 1) % count);
+  else return;
   event.preventDefault();
-  list.querySelector("a")?.click();
+});
+form.addEventListener("submit", async (event) => {
+  event.preventDefault();
+  // Enter may come before the index has loaded.
+  if (panel.hidden) await search();
+  options()[activeIndex()]?.click();
+});
+// Safari gives no focus to a link that is clicked, so the panel would close before the click.
+panel.addEventListener("mousedown", (event) => event.preventDefault());
+panel.addEventListener("click", () => field.blur());
+form.addEventListener("focusout", ({ relatedTarget }) => {
+  if (!(relatedTarget instanceof Node && form.contains(relatedTarget))) setOpen(false);
 });
 
-try {
-  for (const name of JSON.parse(localStorage.getItem("ringside-read") ?? "[]")) {
-    for (const link of document.querySelectorAll(`[data-lesson="${CSS.escape(name)}"]`)) link.classList.add("read");
-  }
-} catch {
-  // Without storage, no lesson is marked.
-}
+addEventListener("keydown", (event) => {
+  const [target] = event.composedPath();
+  const isTyping = target instanceof HTMLElement && (target.isContentEditable || target.matches("textarea, select, input:not([type=range], [type=radio], [type=checkbox])"));
+  if (event.key !== "/" || isTyping || event.ctrlKey || event.metaKey || event.defaultPrevented) return;
+  event.preventDefault();
+  field.focus();
+  field.select();
+});
+addEventListener("site-search", (event) => {
+  if (event instanceof CustomEvent) field.value = event.detail;
+  field.focus();
+});

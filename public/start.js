@@ -21,6 +21,7 @@
   const isHome = () => /^#?\/?$/.test(route());
   const show = () => {
     root.dataset.page = isHome() ? "home" : "application";
+    root.toggleAttribute("data-fills-screen", route() === "#/simulate");
     // Only one main part exists at a time, and a hidden figure does not run.
     if (home && isHome()) element("application").before(home);
     else home?.remove();
@@ -60,6 +61,21 @@
     stopped();
   });
 
+  // A selector such as {app="api"}. JSON has a quote after its brace.
+  const LABELS = /^\{\s*[a-z_]\w*\s*=[^\n]*$/i;
+  // What only a log, a configuration, a ring or an address has. Anything else is words to search for.
+  const EVIDENCE = /\n|\w=\S|[{}]|\d:\d\d:\d\d|^[\w.]+: \S+$|^\S*(:\d|:\/\/|\w\.\w|localhost|\/ring)\S*$/;
+  const trace = async (labels, status) => {
+    const figure = home.querySelector("ringside-figure");
+    try {
+      await figure.trace(labels);
+      status.textContent = `In this simulated cluster, that stream goes to ${await figure.ask("copies")}.`;
+      figure.scrollIntoView({ block: "nearest" });
+    } catch (error) {
+      element("home-refused").textContent = error.message ?? error;
+    }
+  };
+
   if (/[?&]embed=1(&|$)/.test(`${location.search}&${location.hash}`)) root.dataset.embedded = "";
   show();
 
@@ -75,9 +91,18 @@
       event.preventDefault();
       element(isHome() ? "home" : "main")?.focus();
     });
+    element("home-paste").addEventListener("keydown", (event) => {
+      if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+      event.preventDefault();
+      event.target.form.requestSubmit();
+    });
     home.querySelector("form").addEventListener("submit", async (event) => {
       event.preventDefault();
       const status = element("home-status");
+      const text = element("home-paste").value.trim();
+      status.textContent = element("home-refused").textContent = "";
+      if (LABELS.test(text)) return trace(text, status);
+      if (text && !EVIDENCE.test(text)) return dispatchEvent(new CustomEvent("site-search", { detail: text }));
       status.textContent = "Loading\u2026";
       await start().catch((error) => {
         status.textContent = `The page could not load: ${error.message}. Reload it.`;

@@ -1,5 +1,4 @@
-//! The actions that a user can take in a drill. Every drill offers the same kinds of action, so that the list
-//! doesn't hint at the incident.
+//! The actions that a user can take in a drill.
 
 use super::Drill;
 use crate::sim::{Command, CommandError, Simulation};
@@ -80,7 +79,7 @@ impl Action {
 }
 
 impl Drill {
-    /// All available actions, least invasive first.
+    /// All possible actions, least invasive first. Bookmarks hold an index into this list.
     pub fn actions(&mut self) -> Vec<Action> {
         let pod_names: Vec<_> = self.pods().into_iter().map(|pod| pod.name).collect();
         // Each ring entry as `(instance ID, pod that shows it, whether that pod shows it as UNHEALTHY)`.

@@ -83,14 +83,7 @@ impl Drill {
     }
 
     pub fn alert(&self) -> Alert {
-        let recent_totals = self.simulation.world.ledger.tally.since(self.window_start_totals);
-        let failure_fraction = |failed: u64, ok: u64| match failed + ok {
-            // Clients never pause, so if no request was counted, no pod accepted any.
-            0 => 1.0,
-            total => failed as f64 / total as f64,
-        };
-        let failed_push_fraction = failure_fraction(recent_totals.pushes_failed, recent_totals.pushes_ok);
-        let failed_query_fraction = failure_fraction(recent_totals.queries_failed, recent_totals.queries_ok);
+        let [failed_push_fraction, failed_query_fraction] = self.failed_fractions();
         let describe = |fraction: f64, requests: &str| match fraction {
             1.0 => format!("all {requests} fail"),
             fraction => {
@@ -127,6 +120,17 @@ impl Drill {
             }
         };
         Alert { name: "LokiRequestErrors", text: capitalize_ascii(&text) }
+    }
+
+    /// The fractions of pushes and of queries that failed shortly before the alert.
+    pub(super) fn failed_fractions(&self) -> [f64; 2] {
+        let totals = self.simulation.world.ledger.tally.since(self.window_start_totals);
+        let fraction = |failed: u64, ok: u64| match failed + ok {
+            // Clients never pause, so if no request was counted, no pod accepted any.
+            0 => 1.0,
+            total => failed as f64 / total as f64,
+        };
+        [fraction(totals.pushes_failed, totals.pushes_ok), fraction(totals.queries_failed, totals.queries_ok)]
     }
 
     /// The pods, as Kubernetes lists them.

@@ -1,5 +1,6 @@
 //! A builder for the scenario of an incident.
 
+use super::lesson::LessonLink;
 use super::link::Difficulty;
 use crate::base::prng::Prng;
 use crate::sim::{Command, GoDuration, Options, PodGroup, TimedCommand};
@@ -14,6 +15,7 @@ pub(super) struct IncidentBuilder {
     pub(super) title: String,
     /// The explanation of how to recognize the incident.
     pub(super) description: String,
+    pub(super) lesson: LessonLink,
     /// When the alert fires, in seconds from the start of the run.
     pub(super) alert_secs: u64,
 }
@@ -44,6 +46,7 @@ impl IncidentBuilder {
             steps: Vec::new(),
             title: String::new(),
             description: String::new(),
+            lesson: LessonLink::HEALTH,
             alert_secs: 0,
         }
     }

@@ -2,6 +2,7 @@
 //! stored here; it is determined by simulating every action.
 
 use super::incident_builder::{INCIDENT_START_SECS, IncidentBuilder};
+use super::lesson::LessonLink;
 use super::link::Difficulty;
 use crate::base::text::format_list;
 use crate::sim::{Command, GoDuration};
@@ -103,6 +104,7 @@ fn cold_start(builder: &mut IncidentBuilder) {
     builder.options.memberlist.join_members = vec!["gossip-ring".into()];
     builder.options.dns.publish_not_ready_addresses = false;
     builder.alert_secs = builder.random_between(150, 200);
+    builder.lesson = LessonLink::FAST_JOIN;
     builder.title = "The pods had just been started".into();
     builder.description = "None was ready yet, so none found another one to join, and each said so at level error. They tried again: \
                 the errors are over, and `/ring` lists all ingesters as ACTIVE."
@@ -118,12 +120,13 @@ fn rollout(builder: &mut IncidentBuilder) {
     builder.schedule(
         INCIDENT_START_SECS,
         Command::Rollout { group: "loki".into() },
-        "A rollout began: 1 pod after the other.",
+        "A rollout began: one pod after the other.",
     );
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(35, 150);
+    builder.lesson = LessonLink::ROLLOUT;
     builder.title = "A rollout was under way".into();
     builder.description =
-        "Only 1 pod is away at a time, and the youngest pod is the one that isn’t ready. Another restart \
+        "Only one pod is away at a time, and the youngest pod is the one that isn’t ready. Another restart \
                 now would take away a second ingester."
             .into();
 }
@@ -139,6 +142,7 @@ fn wal_replay(builder: &mut IncidentBuilder) {
         builder.schedule(kill_at, Command::Kill { pod: pod.clone(), dark: false }, &note);
     }
     builder.alert_secs = second_kill_at + builder.random_between(30, 50);
+    builder.lesson = LessonLink::WAL_REPLAY;
     builder.title = format!("{} replayed their write-ahead logs", format_list(&killed_pods));
     builder.description =
         "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
@@ -154,14 +158,15 @@ fn hung_pods(builder: &mut IncidentBuilder) {
         builder.schedule(
             INCIDENT_START_SECS,
             Command::Pause { pod: pod.clone() },
-            &format!("{pod} hung: it got no CPU time."),
+            &format!("{pod} hung, and never ran again."),
         );
     }
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(75, 120);
+    builder.lesson = LessonLink::FROZEN_POD;
     builder.title = format!("{} hung", format_list(&hung_pod_names));
     builder.description =
-        "Both are Running but not ready, their logs have ended, and their pages don’t answer. With 1 of \
-                them back, 2 of 3 ingesters respond, and that is enough."
+        "Both are Running but not ready, their logs have ended, and `/ring` doesn’t answer. A pod that is only short of \
+                CPU keeps logging, and needs no restart. These do: with one of them back, 2 of 3 ingesters respond."
             .into();
 }
 
@@ -169,6 +174,7 @@ fn hung_pods(builder: &mut IncidentBuilder) {
 fn stale_entries(builder: &mut IncidentBuilder) {
     builder.scale_down(2);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(85, 150);
+    builder.lesson = LessonLink::STALE_ENTRIES;
     builder.title = "2 pods were removed, and their entries stayed in the ring".into();
     builder.description = "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them. With 1 \
                 entry forgotten, the ring tolerates the other. Forget both."
@@ -180,6 +186,7 @@ fn cpu_starvation(builder: &mut IncidentBuilder) {
     let count = builder.random_pod_count();
     builder.set_pod_count(count);
     builder.starve_one_pod(count);
+    builder.lesson = LessonLink::FROZEN_POD;
     builder.title = "An ingester got too little CPU time, and nothing failed".into();
     builder.description = "The others suspect it, and it refutes that each time. Its heartbeats come often enough, and 1 slow ingester \
                 stops no request. Raise its CPU limit in the morning."
@@ -191,7 +198,8 @@ fn network_partition(builder: &mut IncidentBuilder) {
     builder.options.memberlist.rejoin_interval = GoDuration::secs(30);
     builder.split_in_half(INCIDENT_START_SECS);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
-    builder.title = "The network was cut in 2".into();
+    builder.lesson = LessonLink::NETWORK;
+    builder.title = "The network was cut in two".into();
     builder.description = "Every pod is running, but each half has the other one as UNHEALTHY on `/ring`. Connections between them \
                 time out, so the cut goes on. Restarts don’t repair a network."
         .into();
@@ -226,6 +234,7 @@ fn wrong_bind_address(builder: &mut IncidentBuilder) {
         "They were started again.",
     );
     builder.alert_secs = INCIDENT_START_SECS + 45 + builder.random_between(50, 90);
+    builder.lesson = LessonLink::BIND_ADDRESS;
     builder.title = "The new configuration had a wrong address".into();
     builder.description = "Every pod logs `cannot assign requested address` and exits. Only the setting can change that, not another \
                 restart."
@@ -251,6 +260,7 @@ fn failed_join(builder: &mut IncidentBuilder) {
     );
     builder.schedule(INCIDENT_START_SECS + 200, Command::Dns { down: false }, "DNS worked again.");
     builder.alert_secs = INCIDENT_START_SECS + 205 + builder.random_between(0, 40);
+    builder.lesson = LessonLink::FAST_JOIN;
     builder.title = format!("{pod} was alone in a ring of its own");
     builder.description = format!(
         "Every pod is ready, but `/ring` on {pod} lists only {pod}. Its log says `joining memberlist cluster failed`: it \
@@ -264,6 +274,7 @@ fn split_brain(builder: &mut IncidentBuilder) {
     let healed_at = INCIDENT_START_SECS + builder.random_between(150, 180);
     builder.schedule(healed_at, Command::Heal {}, "The network worked again. Neither half noticed.");
     builder.alert_secs = healed_at + builder.random_between(75, 110);
+    builder.lesson = LessonLink::REJOIN;
     builder.title = "The network worked again, but there were still 2 rings".into();
     builder.description = "Each half has the other one as UNHEALTHY on `/ring`, but port 7946 is open between them. Each half had given \
                 the other one up, and stopped trying. A pod that restarts joins both; `memberlist.rejoin_interval` does that \
@@ -278,6 +289,7 @@ fn healed_partition(builder: &mut IncidentBuilder) {
     let healed_at = INCIDENT_START_SECS + builder.random_between(100, 130);
     builder.schedule(healed_at, Command::Heal {}, "The network worked again, and the pods rejoined.");
     builder.alert_secs = healed_at + builder.random_between(75, 110);
+    builder.lesson = LessonLink::REJOIN;
     builder.title = "The network had been cut, and all was well again".into();
     builder.description = "The errors are more than a minute old, and `/ring` is the same on every pod: all ingesters are ACTIVE. \
                 `memberlist.rejoin_interval` brought them together."
@@ -291,6 +303,7 @@ fn isolated_pod(builder: &mut IncidentBuilder) {
     builder.set_pod_count(count);
     let pod = builder.isolate_pods(INCIDENT_START_SECS, 1, count).remove(0);
     builder.alert_secs = INCIDENT_START_SECS + builder.random_between(70, 95);
+    builder.lesson = LessonLink::NETWORK;
     builder.title = format!("{pod} was cut off from all others");
     builder.description = format!(
         "{pod} is ready and still takes requests, but its `/ring` has all others as UNHEALTHY. Its log still says `i/o \
@@ -302,6 +315,7 @@ fn isolated_pod(builder: &mut IncidentBuilder) {
 fn stale_entry_with_starvation(builder: &mut IncidentBuilder) {
     let remaining_count = builder.scale_down(1);
     builder.starve_one_pod(remaining_count);
+    builder.lesson = LessonLink::STALE_ENTRIES;
     builder.title = "1 pod was removed, and its entry stayed in the ring".into();
     builder.description = "`/ring` lists an ingester that has no pod. A ring tolerates 1 such entry, but another ingester is slow at \
                 times, and then queries fail. Forget the entry now, and raise the CPU limit in the morning."

@@ -10,7 +10,10 @@ pub mod evidence;
 mod incident;
 mod incident_builder;
 mod incident_kinds;
+mod lesson;
 pub mod link;
+mod offer;
+pub mod result;
 pub mod review;
 pub mod score;
 pub mod trial;
@@ -20,6 +23,7 @@ use std::time::Duration;
 pub use action::Action;
 pub use bookmark::Bookmark;
 use incident::DrillIncident;
+pub use lesson::LessonLink;
 pub use link::{Difficulty, DrillLinkError, DrillSet};
 pub use review::{Assessment, DrillReview};
 pub use trial::{Trial, TrialOutcome};
@@ -44,6 +48,7 @@ pub struct Drill {
     pub scenario: Scenario,
     /// The simulation, paused at the alert. Requests to its HTTP endpoints don't change it.
     pub simulation: Simulation,
+    pub lesson: LessonLink,
     /// The request counts at the start of the alert window.
     window_start_totals: RequestTotals,
     /// The age of the pods at the start of the run.
@@ -57,13 +62,13 @@ impl Drill {
     }
 
     fn from_incident(level: Difficulty, seed: u64, incident: DrillIncident) -> Result<Self, SimulationError> {
-        let DrillIncident { scenario, alert_after, pod_age } = incident;
+        let DrillIncident { scenario, alert_after, pod_age, lesson } = incident;
         let mut simulation = Simulation::from_scenario(&scenario)?;
         let alert_at = Instant::START + alert_after;
         simulation.run_until(alert_at.saturating_sub(ALERT_WINDOW));
         let window_start_totals = simulation.world.ledger.tally;
         simulation.run_until(alert_at);
-        Ok(Self { level, seed, scenario, simulation, window_start_totals, pod_age })
+        Ok(Self { level, seed, scenario, simulation, lesson, window_start_totals, pod_age })
     }
 
     /// The events that led to the alert, each as a time of day and a sentence.

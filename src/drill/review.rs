@@ -43,6 +43,10 @@ impl DrillReview {
         Self { outcomes, was_healthy_at_alert }
     }
 
+    pub(super) fn outcomes(&self) -> &[TrialOutcome] {
+        &self.outcomes
+    }
+
     pub fn outcome_of(&self, action: &Action) -> Option<&TrialOutcome> {
         self.outcomes.iter().find(|outcome| outcome.deed == *action)
     }
@@ -95,6 +99,14 @@ impl DrillReview {
         let min_seconds = self.outcomes.iter().map(TrialOutcome::failed_seconds).min().unwrap_or_default();
         self.outcome_of(action)
             .is_some_and(|outcome| outcome.failed_seconds() <= min_seconds + TOLERANCE_SECS)
+    }
+}
+
+impl TrialOutcome {
+    /// Whether the same kind of action had about the same effect.
+    pub(super) fn resembles(&self, other: &Self) -> bool {
+        std::mem::discriminant(&self.deed) == std::mem::discriminant(&other.deed)
+            && self.failed_seconds().abs_diff(other.failed_seconds()) <= TOLERANCE_SECS
     }
 }
 

@@ -73,8 +73,8 @@ impl DrillScore {
     pub fn explanation(self) -> &'static str {
         match self.of - self.well {
             0 => "No other answer would have been better in any of them.",
-            1 => "In one of them, another answer would have been better.",
-            _ => "In the others, another answer would have been better.",
+            1 => "Open the drill with a cross to try another answer.",
+            _ => "Open a drill with a cross to try another answer.",
         }
     }
 }

@@ -18,7 +18,12 @@ fn drill_with(alert_secs: u64, steps: &str) -> Drill {
     Drill::from_incident(
         Difficulty::One,
         1,
-        DrillIncident { scenario: Scenario::parse(&scenario).unwrap(), alert_after, pod_age },
+        DrillIncident {
+            scenario: Scenario::parse(&scenario).unwrap(),
+            alert_after,
+            pod_age,
+            lesson: LessonLink::HEALTH,
+        },
     )
     .unwrap()
 }
@@ -139,6 +144,10 @@ fn investigating_first_beats_restarting_everything() {
         let level = Difficulty::ALL[(seed % 3) as usize];
         let mut drill = Drill::generate(level, seed).unwrap();
         let action = choose_from_symptoms(&mut drill);
+        assert!(
+            drill.offered_actions().contains(&action),
+            "level {level}, seed {seed}: {action:?} isn’t offered"
+        );
         let run = |action: &Action| Trial::new(&drill, action.clone()).unwrap().run();
         let (chosen, restart_all, do_nothing) = (run(&action), run(&Action::RestartAll), run(&Action::Leave));
         investigate_secs += chosen.failed_seconds();
@@ -149,6 +158,7 @@ fn investigating_first_beats_restarting_everything() {
             let actions = drill.clone().actions();
             let review = DrillReview::new(actions.iter().map(run).collect(), drill.is_healthy());
             let best = review.best_outcome().unwrap();
+            assert!(drill.offered_assessments().into_iter().any(|assessment| review.is_correct(assessment)));
             best_secs += best.failed_seconds();
             if !review.is_as_good_as_best(&action) {
                 unsolved.push(format!(
@@ -169,6 +179,23 @@ fn investigating_first_beats_restarting_everything() {
     assert!(
         investigate_secs * 3 < restart_secs && investigate_secs * 3 < do_nothing_secs,
         "{investigate_secs}, {restart_secs}, {do_nothing_secs}"
+    );
+}
+
+#[test]
+fn only_answers_that_fit_the_evidence_are_offered() {
+    let mut healthy = drill_with(90, "");
+    assert_eq!(healthy.offered_assessments(), [Assessment::Harmless, Assessment::Act]);
+    let restarts_or_waits =
+        |action: &Action| matches!(action, Action::Leave | Action::Restart(_) | Action::RestartAll);
+    assert!(healthy.offered_actions().iter().all(restarts_or_waits));
+    let mut cut = drill_with(
+        140,
+        r#"{"at": "60s", "do": {"partition": {"parts": [["loki-0"], ["loki-1", "loki-2"]]}}}"#,
+    );
+    assert_eq!(cut.offered_assessments(), [Assessment::Wait, Assessment::Act]);
+    assert!(
+        cut.offered_actions().contains(&Action::Heal) && !cut.offered_actions().contains(&Action::Configure)
     );
 }
 

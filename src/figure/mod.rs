@@ -3,6 +3,8 @@
 //! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
 //! draw.
 
+mod entries;
+pub mod explainer;
 mod goal;
 mod options;
 mod probe;
@@ -14,6 +16,7 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
@@ -28,7 +31,7 @@ use crate::draw::{Hover, Interaction};
 use crate::loki::Labels;
 use crate::loki::service::Availability;
 use crate::sim::{Command, Pod, Simulation};
-use crate::simulator::narration::narrate;
+use crate::simulator::narration::{describe_activity, narrate};
 use crate::simulator::playback::run_until::StopCondition;
 use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
@@ -361,6 +364,12 @@ impl Figure {
     /// Describes the current state in a few sentences.
     pub fn narration(&self) -> String {
         narrate(self.branch(), &self.diagram, &status::legend(self))
+    }
+
+    /// Like `narration`, but says `idle_text` while nothing is happening.
+    pub fn narration_or(&self, idle_text: &str) -> String {
+        describe_activity(self.branch(), &self.diagram)
+            .map_or_else(|| idle_text.to_owned(), |text| text.to_string())
     }
 
     /// The status badges, which say whether pushes and queries work.

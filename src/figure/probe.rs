@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::Figure;
 use crate::base::text::format_list;
 use crate::base::time::Instant;
-use crate::draw::ring::IngesterView;
+use crate::draw::ring::RingEntry;
 use crate::dskit::ring::DisplayedState;
 use crate::loki::service::Availability;
 use crate::sim::JournalEvent;
@@ -124,7 +124,9 @@ impl Figure {
                 )
             }
             FigureProbe::Key => ProbeValue::Text(view.stream.as_ref()?.key.to_string()),
-            FigureProbe::State(name) => ProbeValue::State(ring_state(&view.ingesters[index_of(name)?])),
+            FigureProbe::State(name) => {
+                ProbeValue::State(view.ingesters[index_of(name)?].entry.map(RingEntry::displayed_state))
+            }
             FigureProbe::Owns(name) => {
                 ProbeValue::Text(format!("{:.1}", view.ownership_fractions()[index_of(name)?] * 100.0))
             }
@@ -162,9 +164,4 @@ impl Figure {
             _ => None,
         }))
     }
-}
-
-fn ring_state(ingester: &IngesterView) -> Option<DisplayedState> {
-    let entry = ingester.entry?;
-    Some(if entry.is_unhealthy() { DisplayedState::Unhealthy } else { DisplayedState::Stated(entry.state) })
 }

@@ -2,6 +2,7 @@
 
 use crate::page::{Page, Screen};
 use crate::server::Site;
+use crate::site::accessibility::assert_no_violation;
 
 #[test]
 fn user_investigates_acts_and_sees_the_result() {
@@ -15,19 +16,21 @@ fn user_investigates_acts_and_sees_the_result() {
     page.wait_for_text("#drill-ring", "UNHEALTHY");
     page.click("[data-call=Act]");
     page.click(".drill-deeds label:nth-of-type(2)");
-    page.select_option(".drill-deeds select", "3");
+    page.select_option(".drill-deeds select", "0");
     page.click(".drill-deeds .primary");
-    page.wait_for_text("#drill-title", "Your step saved");
-    page.wait_for_text(".drill-told", "No other first step would have been better");
+    page.wait_for_text("#drill-title.drill-right", "Right");
+    page.wait_for_text(".drill-strips", "Restart all pods");
+    assert_eq!((page.count(".drill-ring svg"), page.count("#drill-lesson[href$='#scaling-down']")), (1, 1));
+    assert_no_violation(&page, "the result of a drill");
     // After a visit to the simulator, the drill keeps its state.
     page.click(".drill-onward a[href^='#/simulate']");
     page.wait_for_text("[data-testid=now]", ":");
     page.eval("history.back()", &[]);
-    page.wait_for_text("#drill-title", "Your step saved");
+    page.wait_for_text("#drill-title.drill-right", "Right");
     // The next drill opens at once, and this one is still marked as done when the user returns.
     page.click("#drill-next");
     page.wait_until("the second drill", |page| page.text(".drill-top [aria-current=step]") == "2");
-    page.click("[data-call=Harmless]");
+    page.click("[data-call]:not([data-call=Act])");
     page.wait_for_text("#drill-score", " of 2 well");
     page.navigate("");
     page.navigate("#/drill?v=1&level=1&seed=3,2");

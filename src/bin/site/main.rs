@@ -23,18 +23,18 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Parser;
+use learn::page_layout::SiteAddresses;
 
 /// Finish the page that Trunk built.
 #[derive(Parser)]
 #[command(name = "ringside-site", version)]
 enum Command {
-    /// Write the lessons of `content/`, the pages of "What if" and a picture of every scenario into the folder
+    /// Write the lessons and error pages of `content/`, the pages of "What if" and a picture of every scenario into the folder
     Learn {
         /// The folder that Trunk writes
         dist: PathBuf,
-        /// The address of the site, such as https://ringside.example/, for link previews and search engines
-        #[arg(long)]
-        address: Option<String>,
+        #[command(flatten)]
+        addresses: SiteAddresses,
     },
     /// Put still pictures into the figures, similar functions side by side and hashes into file names, then write a
     /// Brotli and a gzip copy of every file that gets smaller
@@ -83,10 +83,10 @@ fn main() -> ExitCode {
 
 fn run(command: Command) -> Result<(), Box<dyn Error>> {
     match command {
-        Command::Learn { dist, address } => {
-            let previews = learn::write(&dist, Path::new("content"), address.as_deref())?;
+        Command::Learn { dist, addresses } => {
+            let previews = learn::write(&dist, Path::new("content"), &addresses)?;
             pictures::write(&dist, &previews)?;
-            whatif::write(&dist, address.as_deref())?;
+            whatif::write(&dist, &addresses)?;
         }
         Command::Pack { dist, keep } => {
             stills::prerender_all(&dist)?;

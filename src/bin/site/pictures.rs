@@ -17,10 +17,10 @@ use crate::pack;
 use crate::stills::PrerenderError;
 
 const IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
-pub(crate) const THUMBNAIL_SIZE: Size = Size { width: 300.0, height: 280.0 };
+const THUMBNAIL_SIZE: Size = Size { width: 300.0, height: 280.0 };
 
 /// The file names of an image in the light and the dark theme.
-pub(crate) fn themed_file_names(name: &str) -> [String; 2] {
+fn themed_file_names(name: &str) -> [String; 2] {
     [format!("{name}.svg"), format!("{name}-dark.svg")]
 }
 
@@ -30,7 +30,7 @@ pub(crate) fn thumbnail_path(scenario: &str) -> String {
 }
 
 /// Draws a cluster as SVG in the light and the dark theme.
-pub(crate) fn draw_themed(figure: &mut Figure, size: Size) -> [String; 2] {
+fn draw_themed(figure: &mut Figure, size: Size) -> [String; 2] {
     let mut scene = Scene::default();
     figure.paint(size, &mut scene);
     render_both_themes(&scene, size, &figure.narration())
@@ -83,7 +83,7 @@ fn wrap(text: &str, max_chars: usize) -> Vec<String> {
 
 /// Returns the latest message that contains `search_text`. Errors returned to clients are searched first,
 /// then log lines, then milestones.
-fn find_quote(figure: &Figure, search_text: &str) -> Option<String> {
+pub(crate) fn find_quote(figure: &Figure, search_text: &str) -> Option<String> {
     let journal_entries = figure.simulation().world.journal.entries().rev();
     let client_errors = journal_entries.filter_map(|entry| match &entry.what {
         JournalEvent::Push { error, .. } | JournalEvent::Query { error, .. } => error.clone(),

@@ -26,6 +26,17 @@ pub(crate) fn title(name: &str) -> &'static str {
     QUESTIONS.iter().find(|question| question.name == name).map_or(plan::TITLE, |question| question.title)
 }
 
+/// Words by which people look for the question called `name`, besides those of its title.
+pub(crate) fn search_words(name: &str) -> &'static str {
+    match name {
+        plan::NAME => "before you merge helm values upgrade plan diff manifests",
+        "restart" => "rolling rollout upgrade",
+        "add-ingesters" => "scale scaling grow",
+        "lose-a-zone" => "availability outage awareness",
+        _ => "",
+    }
+}
+
 /// Renders the sidebar's links to all questions. `current` is the name of the question to highlight.
 pub(crate) fn render_sidebar_links(current: &str) -> Markup {
     html! {
@@ -77,7 +88,7 @@ pub(crate) fn render_index_page(layout: &PageLayout, headlines: &BTreeMap<&str, 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::learn::page_layout::Section;
+    use crate::learn::page_layout::{Section, SiteAddresses};
 
     #[test]
     fn every_question_is_in_one_group() {
@@ -90,7 +101,7 @@ mod tests {
 
     #[test]
     fn the_index_has_an_answer_for_each_question() {
-        let layout = PageLayout::from_index("", None, Section::WhatIf);
+        let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::WhatIf);
         let headlines = BTreeMap::from([("size", "In <1 s.".to_owned())]);
         let page = render_index_page(&layout, &headlines);
         assert!(page.contains("<a href=\"size.html\">") && page.contains("<p>In &lt;1 s.</p>"), "{page}");

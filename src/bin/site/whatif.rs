@@ -12,7 +12,7 @@ use ringside::whatif::{
     SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 
-use crate::learn::page_layout::{PageHead, PageLayout, Section, WasmPaths};
+use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses, WasmPaths};
 use crate::pack::{self, PackError};
 use crate::{plan, questions};
 
@@ -35,9 +35,9 @@ const NARROW_CHART_WIDTH: f64 = 350.0;
 const DOWNLOAD_FORMATS: [&str; 3] = ["CSV", "JSON", "SVG"];
 
 /// Writes `whatif/` into `dist`, the folder of the built web UI.
-pub(crate) fn write(dist: &Path, base_url: Option<&str>) -> Result<(), WhatIfPageError> {
+pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIfPageError> {
     let index_html = pack::read(&dist.join("index.html"))?;
-    let layout = PageLayout::from_index(&index_html, base_url, Section::WhatIf);
+    let layout = PageLayout::from_index(&index_html, addresses, Section::WhatIf);
     let wasm = WasmPaths::from_index(&index_html);
     let save =
         |name: &str, page: String| pack::write(&dist.join("whatif").join(format!("{name}.html")), page);
@@ -263,7 +263,7 @@ fn number_field(parameter: &Parameter, min: usize, max: usize, value: &str) -> M
                             button type="button" value=(preset) aria-pressed=(preset == value) { (choice_label(parameter, preset)) }
                         }
                     }
-                    span class="note" { "or" }
+                    span class="note" { "other" }
                 }
                 input type="number" name=(name) min=(min) max=(max) value=(value) aria-label=(label) title={ (min) " to " (max) };
             }
@@ -323,7 +323,7 @@ mod tests {
     fn a_page_contains_its_answer_and_the_wasm_path() {
         let index_html =
             "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
-        let layout = PageLayout::from_index(index_html, None, Section::WhatIf);
+        let layout = PageLayout::from_index(index_html, &SiteAddresses::default(), Section::WhatIf);
         let (page, _) = render_page(QUESTIONS[0], &layout, &WasmPaths::from_index(index_html)).unwrap();
         assert!(page.contains("1 stream in 15") && page.contains("data-wasm=\"../a-1_bg.wasm\""), "{page}");
         assert!(page.contains("<svg") && page.contains("aria-current=\"page\">I lose ingesters?"), "{page}");

@@ -92,6 +92,8 @@ impl RingInteraction {
 /// On a narrower canvas, pings aren't drawn.
 const MIN_WIDTH_FOR_PINGS: f64 = 560.0;
 
+const BARE_BAND_FACTOR: f64 = 1.4;
+
 /// What a diagram shows in addition to its [`RingView`].
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Overlays {
@@ -103,6 +105,8 @@ pub(crate) struct Overlays {
     pub cloud: Option<StreamCloud>,
     /// Set for a ring beside others. The stream’s labels and its walk would distract from how they differ.
     pub is_compact: bool,
+    /// Set for a ring that explains one idea. Its band and tokens are larger, and it has fewer labels.
+    pub is_bare: bool,
 }
 
 /// Everything that one frame of the diagram is drawn from.
@@ -179,7 +183,11 @@ impl<'a> RingPainter<'a> {
 
     /// The layout that shows the whole ring in `viewport`.
     pub(crate) fn layout(&self, viewport: Rect) -> RingLayout {
-        RingLayout::new(self.view, self.regions(viewport).ring)
+        let mut layout = RingLayout::new(self.view, self.regions(viewport).ring);
+        if self.overlays.is_bare {
+            layout.band *= BARE_BAND_FACTOR;
+        }
+        layout
     }
 
     /// Draws the diagram into `viewport`. If a `camera` is given, `viewport` must be the whole canvas.
@@ -251,15 +259,23 @@ impl<'a> RingPainter<'a> {
         let is_compact = overlays.is_compact;
         let scope =
             labels::LabelScope { selected: selected.or(hovered_ingester), names_replicas, is_compact };
-        labels::paint(view, &layout, scope, occupancy, scene);
-        let stream_label =
-            stream.filter(|_| !is_compact).and_then(|stream| stream.label(&layout, occupancy, scene));
+        if !overlays.is_bare {
+            labels::paint(view, &layout, scope, occupancy, scene);
+        }
+        let stream_label = stream
+            .filter(|_| !is_compact)
+            .and_then(|stream| stream.label(&layout, overlays.is_bare, occupancy, scene));
         annotations::label_slices(view, &layout, occupancy, scene);
         PaintedRing { layout, stream_label, store, free_area: regions.around_ring }
     }
 }
 
 impl RingLayout {
+    /// The centre of the handle of a stream with this key.
+    pub(crate) fn stream_handle(&self, key: u32) -> Point {
+        self.point_at_key(key, self.lane_radius())
+    }
+
     /// The element under `point`. A target also counts as hit within `tolerance` of its edge.
     pub fn hit_test(&self, view: &RingView, point: Point, tolerance: f64) -> Option<RingTarget> {
         let distances = self.discs.iter().map(|disc| disc.distance(point)).enumerate();
@@ -270,8 +286,7 @@ impl RingLayout {
             return Some(RingTarget::Ingester(index as u32));
         }
         if let Some(stream) = &view.stream
-            && self.point_at_key(stream.key, self.lane_radius()).distance(point)
-                <= self.stop_radius() + 3.0 + tolerance
+            && self.stream_handle(stream.key).distance(point) <= self.stop_radius() + 3.0 + tolerance
         {
             return Some(RingTarget::Stream);
         }

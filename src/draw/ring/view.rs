@@ -9,7 +9,7 @@ use crate::base::text::{common_prefix, format_count, format_list};
 use crate::base::time::WallTime;
 use crate::draw::snapshot::ProcessState;
 use crate::draw::table::natural_cmp;
-use crate::dskit::ring::{InstanceState, Ring, Topology};
+use crate::dskit::ring::{DisplayedState, InstanceState, Ring, Topology};
 
 /// The data shown in the ring diagram: one observer's view, or the true state. Ingesters are identified by
 /// their index in `ingesters`.
@@ -179,6 +179,11 @@ impl RingEntry {
     /// Whether ring clients see the instance as UNHEALTHY.
     pub fn is_unhealthy(&self) -> bool {
         self.left <= 0.0
+    }
+
+    /// The state as `/ring` shows it.
+    pub(crate) fn displayed_state(self) -> DisplayedState {
+        if self.is_unhealthy() { DisplayedState::Unhealthy } else { DisplayedState::Stated(self.state) }
     }
 }
 

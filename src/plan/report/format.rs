@@ -25,14 +25,14 @@ pub(crate) fn describe_share(share: f64, noun: &str) -> String {
     }
 }
 
-/// The requests that fail, as the object of a sentence: `all queries and pushes of half of the streams`.
+/// The requests that fail, as the object of a sentence: `all queries and pushes to half of the streams`.
 pub(crate) fn describe_failing_requests(LossImpact { unwritable_share, queries_fail }: LossImpact) -> String {
     match (queries_fail, unwritable_share) {
         (true, 0.99..) => "all pushes and queries".to_owned(),
         (true, 0.0) => "all queries".to_owned(),
-        (true, share) => format!("all queries and pushes of {}", describe_share(share, "streams")),
+        (true, share) => format!("all queries and pushes to {}", describe_share(share, "streams")),
         (false, 0.99..) => "all pushes".to_owned(),
-        (false, share) => format!("pushes of {}", describe_share(share, "streams")),
+        (false, share) => format!("pushes to {}", describe_share(share, "streams")),
     }
 }
 

@@ -314,7 +314,7 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         (comparison.rings_before.busiest_ingester_share(), comparison.rings_after.busiest_ingester_share());
     let format_load = |share: f64| match comparison.settings.number("megabytes") {
         Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
-        None => format!("{} of all logs", format_whole_percent(share * 100.0)),
+        None => format!("copies of {} of logs", format_whole_percent(share * 100.0)),
     };
     let moved_share = comparison.rings_after.moved_share(&comparison.rings_before);
     let cause = comparison.first_changed_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);

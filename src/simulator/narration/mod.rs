@@ -80,11 +80,16 @@ const fn cloud_legend(cloud: &StreamCloud) -> &'static str {
 /// Describes the current instant of a run, as shown in `diagram`. While nothing is happening, returns a short
 /// description of the cluster followed by `hint`.
 pub fn caption(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> Sentences {
-    Narrator::new(run, diagram).describe_activity().unwrap_or_else(|| {
+    describe_activity(run, diagram).unwrap_or_else(|| {
         let hint = diagram.cloud().map_or(hint, |cloud| cloud_legend(cloud));
         let ingesters = format_ingester_count(diagram.view().ingesters.len());
         Sentences::new(format!("{ingesters}, simulated on this page.")).then(hint)
     })
+}
+
+/// Describes what is happening; `None` while the cluster is healthy and nothing is about to happen.
+pub(crate) fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> Option<Sentences> {
+    Narrator::new(run, diagram).describe_activity()
 }
 
 /// The [`caption`] as plain text.
@@ -143,7 +148,6 @@ impl<'r> Narrator<'r> {
         Self { run, diagram, view: diagram.view(), status }
     }
 
-    /// Describes what is happening; `None` while the cluster is healthy and nothing is about to happen.
     fn describe_activity(&self) -> Option<Sentences> {
         if let Some(text) = self.describe_split().or_else(|| self.diagram.heartbeat_caption()) {
             return Some(text);

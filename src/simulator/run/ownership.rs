@@ -16,6 +16,8 @@ const APPS: [&str; 12] =
     ["api", "auth", "billing", "blog", "cart", "checkout", "db", "mail", "nginx", "queue", "search", "web"];
 const ENVIRONMENTS: [&str; 5] = ["dev", "test", "staging", "canary", "prod"];
 
+pub(crate) const STREAM_COUNT: usize = APPS.len() * ENVIRONMENTS.len();
+
 /// Joins or leaves this close together are one scaling step.
 const STEP_GAP: Duration = Duration::from_secs(5);
 /// So are those this close together, unless a command came between them: pods may wait for each other.
@@ -146,8 +148,8 @@ impl OwnershipHistory {
 }
 
 /// The ring keys of the streams, as a distributor computes them.
-fn stream_keys() -> impl Iterator<Item = u32> {
-    (0..APPS.len() * ENVIRONMENTS.len()).map(|index| {
+pub(crate) fn stream_keys() -> impl Iterator<Item = u32> {
+    (0..STREAM_COUNT).map(|index| {
         let pairs = [("app", APPS[index % APPS.len()]), ("env", ENVIRONMENTS[index / APPS.len()])];
         token_for("fake", with_service_name(&Labels::from_pairs(pairs)).to_string())
     })

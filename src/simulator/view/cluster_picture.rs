@@ -244,6 +244,13 @@ impl ClusterDiagram {
         }
     }
 
+    /// Leaves the traced stream out, until the next update.
+    pub(crate) fn hide_stream(&mut self) {
+        for partition in &mut self.partitions {
+            (Arc::make_mut(&mut partition.view).stream, partition.overlays.walk) = (None, None);
+        }
+    }
+
     pub(crate) fn cloud(&self) -> Option<&StreamCloud> {
         self.partitions[0].overlays.cloud.as_ref()
     }
@@ -276,6 +283,11 @@ impl ClusterDiagram {
     /// The view of the first partition.
     pub fn view(&self) -> &RingView {
         &self.partitions[0].view
+    }
+
+    /// Each partition's observer and view.
+    pub(crate) fn views(&self) -> impl Iterator<Item = (Option<u32>, &RingView)> {
+        self.partitions.iter().map(|partition| (partition.observer, &*partition.view))
     }
 
     /// A sentence about the progress of the followed heartbeat.
@@ -526,7 +538,7 @@ fn partition_caption(pods: &[u32], view: &RingView) -> String {
     indices.sort_unstable();
     match indices.len() {
         0 => "as the others see it".into(),
-        1 => format!("as {} sees it", format_short_names(&indices, view)),
+        1 => format!("as {} sees it", view.ingesters[indices[0] as usize].name),
         2..=MAX_NAMES => format!("as {} see it", format_short_names(&indices, view)),
         count => format!("as these {count} see it"),
     }

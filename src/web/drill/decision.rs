@@ -8,7 +8,12 @@ use crate::drill::{Action, Assessment};
 #[component]
 pub(super) fn DecisionPanel() -> impl IntoView {
     let session = expect_context::<DrillSession>();
-    let assessment_button = move |assessment: Assessment, explanation: &'static str| {
+    let assessment_button = move |assessment: Assessment| {
+        let explanation = match assessment {
+            Assessment::Harmless => "nothing is wrong",
+            Assessment::Wait => "it needs no help now",
+            Assessment::Act => "choose a first step",
+        };
         let on_click = move |_| match assessment {
             // A second click closes the action form, which covers the evidence on a phone.
             Assessment::Act => session.stage.update(|stage| {
@@ -30,6 +35,8 @@ pub(super) fn DecisionPanel() -> impl IntoView {
             </button>
         }
     };
+    let assessments =
+        Memo::new(move |_| session.snapshot.with(|snapshot| Some(snapshot.as_ref()?.assessments)));
     let is_deciding = move || {
         session.stage.with(|stage| matches!(stage, DrillStage::Deciding | DrillStage::ChoosingAction))
     };
@@ -38,9 +45,7 @@ pub(super) fn DecisionPanel() -> impl IntoView {
             <section class="drill-decision" aria-label="Your decision">
                 <h2>"What do you do?"</h2>
                 <div class="drill-calls">
-                    {assessment_button(Assessment::Harmless, "nothing fails")}
-                    {assessment_button(Assessment::Wait, "it needs no help now")}
-                    {assessment_button(Assessment::Act, "it needs you")}
+                    {move || assessments.get().map(|offered| offered.map(assessment_button))}
                 </div>
                 <Show when=move || session.stage.with(|stage| *stage == DrillStage::ChoosingAction)><ActionForm /></Show>
             </section>
@@ -63,21 +68,19 @@ enum ActionKind {
     Heal,
     Configure,
     RestartAll,
-    Leave,
 }
 
 impl ActionKind {
-    const ALL: [Self; 6] =
-        [Self::Restart, Self::Forget, Self::Heal, Self::Configure, Self::RestartAll, Self::Leave];
+    const ALL: [Self; 5] = [Self::Restart, Self::Forget, Self::Heal, Self::Configure, Self::RestartAll];
 
-    const fn from_action(action: &Action) -> Self {
+    const fn from_action(action: &Action) -> Option<Self> {
         match action {
-            Action::Leave => Self::Leave,
-            Action::Restart(_) => Self::Restart,
-            Action::Forget { .. } => Self::Forget,
-            Action::Heal => Self::Heal,
-            Action::Configure => Self::Configure,
-            Action::RestartAll => Self::RestartAll,
+            Action::Leave => None,
+            Action::Restart(_) => Some(Self::Restart),
+            Action::Forget { .. } => Some(Self::Forget),
+            Action::Heal => Some(Self::Heal),
+            Action::Configure => Some(Self::Configure),
+            Action::RestartAll => Some(Self::RestartAll),
         }
     }
 
@@ -88,7 +91,6 @@ impl ActionKind {
             Self::Heal => ("Heal the network", "routes, firewalls, network policies"),
             Self::Configure => ("Change a setting", "memberlist.bind_addr: back to its default"),
             Self::RestartAll => ("Restart all pods", "kubectl delete pod --all"),
-            Self::Leave => ("Leave it alone", "after all"),
         }
     }
 }
@@ -103,7 +105,11 @@ fn ActionForm() -> impl IntoView {
         snapshot.as_ref().map(|snapshot| snapshot.actions.clone()).unwrap_or_default()
     });
     let collect_actions = move |kind: ActionKind| {
-        actions.iter().filter(|action| ActionKind::from_action(action) == kind).cloned().collect::<Vec<_>>()
+        actions
+            .iter()
+            .filter(|action| ActionKind::from_action(action) == Some(kind))
+            .cloned()
+            .collect::<Vec<_>>()
     };
     let actions_by_kind = StoredValue::new(ActionKind::ALL.map(collect_actions));
     let actions_of = move |kind: ActionKind| actions_by_kind.with_value(|lists| lists[kind as usize].clone());

@@ -34,7 +34,7 @@ fn render_log_groups(groups: Vec<LogGroup>) -> AnyView {
     }
     let render_group = |group: LogGroup| {
         let (time, level) = (group.time_of_day(), group.level.name());
-        let repeat_note = (group.times > 1).then(|| format!(" · the last of {}", group.times));
+        let repeat_note = (group.times > 1).then(|| format!(" · logged {} times", group.times));
         view! {
             <li>
                 <p class="soft">
@@ -88,7 +88,7 @@ fn PodDetails() -> impl IntoView {
         }
     };
     view! {
-        <h2 id="drill-closer">"Look closer: ring page, connections and log of a pod"</h2>
+        <h2 id="drill-closer">"Look closer: the ring, the connections and the log of a pod"</h2>
         <div class="chips" role="group" aria-labelledby="drill-closer">
             {move || pod_choices.get().into_iter().map(pod_button).collect_view()}
         </div>

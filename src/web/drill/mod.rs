@@ -9,7 +9,7 @@ use decision::DecisionPanel;
 use evidence::EvidencePanel;
 use leptos::ev;
 use leptos::prelude::*;
-use outcome::OutcomePanel;
+use outcome::{IncidentPanel, OutcomePanel};
 use session::{DrillSession, DrillStage};
 
 use super::browser;
@@ -36,6 +36,7 @@ pub(super) fn DrillPage() -> impl IntoView {
                     <AlertBanner />
                     <OutcomePanel />
                 </section>
+                <IncidentPanel />
                 <EvidencePanel />
                 <DecisionPanel />
             </Show>
@@ -62,15 +63,15 @@ fn DrillHeader() -> impl IntoView {
         });
         let aria_label = move || {
             let suffix = match was_handled_well.get() {
-                Some(true) => ", handled well",
-                Some(false) => ", done",
+                Some(true) => ", right",
+                Some(false) => ", wrong",
                 None => "",
             };
             format!("Drill {}{suffix}", index + 1)
         };
         view! {
             <li><button type="button" aria-label=aria_label aria-current=move || is_current().then_some("step")
-                class:well=move || was_handled_well.get() == Some(true) class:done=move || was_handled_well.get().is_some()
+                class:well=move || was_handled_well.get() == Some(true) class:wrong=move || was_handled_well.get() == Some(false)
                 on:click=move |_| session.open_at(index)>{index + 1}</button></li>
         }
     };

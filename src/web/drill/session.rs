@@ -67,8 +67,11 @@ pub(super) struct DrillSnapshot {
     pub(super) alert: Alert,
     pub(super) pods: Vec<PodRow>,
     pub(super) errors: Vec<LogGroup>,
+    pub(super) assessments: [Assessment; 2],
     /// The actions that the user can choose from.
     pub(super) actions: Vec<Action>,
+    /// All possible actions, of which a bookmark names one by its index.
+    all_actions: Vec<Action>,
 }
 
 /// The drill that is on screen, and the state of its trials.
@@ -143,12 +146,20 @@ impl DrillSession {
                 self.drill_set.set(drill_set);
                 self.open_at(bookmark.map_or(first_unfinished, |bookmark| bookmark.place));
                 let action_at = |index| {
-                    self.snapshot.with_untracked(|snapshot| snapshot.as_ref()?.actions.get(index).cloned())
+                    self.snapshot
+                        .with_untracked(|snapshot| snapshot.as_ref()?.all_actions.get(index).cloned())
                 };
                 if let Some((assessment, action)) = bookmark
                     .and_then(|bookmark| bookmark.answer)
                     .and_then(|(assessment, index)| Some((assessment, action_at(index)?)))
                 {
+                    // A bookmark of an earlier release may name an action that isn't offered.
+                    self.open_drill.update_value(|open_drill| {
+                        let lacks_trial = |open: &&mut OpenDrill| !open.untried_actions.contains(&action);
+                        if let Some(open_drill) = open_drill.as_mut().filter(lacks_trial) {
+                            open_drill.untried_actions.insert(0, action.clone());
+                        }
+                    });
                     self.decide(assessment, action);
                 }
             }
@@ -171,13 +182,15 @@ impl DrillSession {
             Ok(drill) => drill,
             Err(error) => return self.show_error(error.to_string()),
         };
-        let actions = drill.actions();
+        let actions = drill.offered_actions();
         let snapshot = DrillSnapshot {
             time: drill.wall_time().format_time_of_day(),
             alert: drill.alert(),
             pods: drill.pods(),
             errors: drill.recent_errors(),
+            assessments: drill.offered_assessments(),
             actions: actions.clone(),
+            all_actions: drill.actions(),
         };
         let generation = self
             .open_drill
@@ -237,7 +250,7 @@ impl DrillSession {
         let action_index = self.snapshot.with_untracked(|snapshot| {
             snapshot
                 .as_ref()
-                .and_then(|snapshot| snapshot.actions.iter().position(|candidate| *candidate == action))
+                .and_then(|snapshot| snapshot.all_actions.iter().position(|candidate| *candidate == action))
         });
         let bookmark = Bookmark {
             place: self.drill_index.get_untracked(),

@@ -10,6 +10,7 @@ use super::dom::{create_element, set_text_or_hide};
 use super::label_editor::LabelEditor;
 use super::zone_menu::ZoneMenu;
 use crate::draw::palette;
+use crate::draw::snapshot::ProcessState;
 use crate::figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
 use crate::loki::service::Availability;
 use crate::sim::Pod;
@@ -45,6 +46,8 @@ pub(super) struct FigureElements {
 /// the document.
 pub(super) struct Buttons {
     pub(super) kill: Element,
+    /// Takes the place of `follow` while one ingester is down, because the second loss is the surprising one.
+    pub(super) kill_second: Element,
     pub(super) pause: Element,
     pub(super) partition: Element,
     pub(super) follow: Element,
@@ -90,6 +93,7 @@ impl FigureElements {
         }
         let buttons = Buttons {
             kill: create_button("kill", &[FigureControls::Few, FigureControls::Full])?,
+            kill_second: create_button("kill-second", &[FigureControls::Few])?,
             pause: create_button("freeze", &[FigureControls::Full])?,
             partition: create_button("cut", &[FigureControls::Few, FigureControls::Full])?,
             follow: create_button("follow", &[FigureControls::Few, FigureControls::Full])?,
@@ -99,6 +103,7 @@ impl FigureElements {
             restart: create_button("again", &[])?,
         };
         buttons.restart.set_text_content(Some("Start again"));
+        buttons.kill_second.set_text_content(Some("Kill a second one"));
         buttons.replay.set_text_content(Some("Replay"));
         let clock = create("span", "figure-clock")?;
         let has_time_slider = [FigureControls::Time, FigureControls::Full].contains(&controls);
@@ -224,8 +229,13 @@ impl FigureElements {
                 let _ = self.text_alternative.append_child(&item);
             }
         }
-        let Buttons { kill, pause, partition, follow, play, replay: _, time_slider: _, restart: _ } =
-            &self.buttons;
+        let Buttons { kill, kill_second, pause, partition, follow, play, .. } = &self.buttons;
+        let ingesters = &model.ring_view().ingesters;
+        let down_count = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Down).count();
+        let offers_second =
+            kill_second.is_connected() && down_count == 1 && ingesters.len() > 1 && !model.is_following();
+        let _ = kill_second.toggle_attribute_with_force("hidden", !offers_second);
+        let _ = follow.toggle_attribute_with_force("hidden", offers_second);
         let set_text = |button: &Element, text: &str| button.set_text_content(Some(text));
         match button_target(model, |pod| !pod.is_up()) {
             ButtonTarget::Applied(name) => set_text(kill, &format!("Start {name}")),

@@ -59,6 +59,13 @@ pub(super) fn attach_listeners(state: &SharedState) -> Vec<Box<dyn Any>> {
 fn attach_to_controls(elements: &FigureElements, add_listener: &mut impl FnMut(&Element, &str, Handler)) {
     let buttons = &elements.buttons;
     add_listener(&buttons.kill, "click", |state, _| state.on_kill_button());
+    add_listener(&buttons.kill_second, "click", |state, _| {
+        if let Some(name) = state.model.pod_to_kill() {
+            state.kill_or_start(&name);
+        }
+        // This button is about to go.
+        let _ = state.elements.buttons.kill.unchecked_ref::<web_sys::HtmlElement>().focus();
+    });
     add_listener(&buttons.pause, "click", |state, _| state.on_pause_button());
     add_listener(&buttons.partition, "click", |state, _| {
         let _ = state.model.toggle_partition();

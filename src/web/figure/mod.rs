@@ -27,7 +27,8 @@ use crate::base::time::Instant;
 use crate::draw::geometry::Point;
 use crate::draw::palette;
 use crate::figure::{
-    Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached, StatusBadge,
+    Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached,
+    ListedEntry, RingListing, StatusBadge,
 };
 use crate::loki::Labels;
 use crate::sim::Command;
@@ -232,7 +233,7 @@ impl Figure {
         self.state.borrow().model.evaluate(probe)
     }
 
-    /// The figure's current time, narration, badges, text alternative and permalink, as JSON.
+    /// The figure's current time, narration, badges, text alternative, permalink and ring entries, as JSON.
     pub fn snapshot(&self) -> Value {
         let model = &self.state.borrow().model;
         json!({
@@ -241,6 +242,7 @@ impl Figure {
             "verdicts": badges_json(model),
             "facts": model.text_alternative(),
             "state": model.permalink_query(),
+            "rings": rings_json(model),
         })
     }
 
@@ -273,6 +275,12 @@ fn seconds_since_start(at: Instant) -> f64 {
 fn badges_json(model: &FigureModel) -> Value {
     let to_json = |badge: &StatusBadge| json!({ "service": badge.service.to_string(), "text": badge.text });
     model.badges().iter().map(to_json).collect()
+}
+
+fn rings_json(model: &FigureModel) -> Value {
+    let entry_json = |entry: &ListedEntry| json!({ "id": &*entry.id, "state": entry.state.name(), "heartbeatAge": entry.heartbeat_age_secs, "tokens": entry.token_count });
+    let ring_json = |ring: &RingListing| json!({ "pod": ring.pod.as_deref(), "entries": ring.entries.iter().map(entry_json).collect::<Value>() });
+    model.ring_listings().iter().map(ring_json).collect()
 }
 
 /// Draws a frame, then dispatches its events. The state isn't borrowed by then, because a listener may call
@@ -423,7 +431,8 @@ impl FigureState {
     /// Updates the narration, badges and buttons if they have changed.
     fn update_text(&mut self) {
         let model = &self.model;
-        let narration = model.narration();
+        let idle_text = self.host.get_attribute("idle");
+        let narration = idle_text.map_or_else(|| model.narration(), |text| model.narration_or(&text));
         let badges = model.badges();
         let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
         let key = format!("{narration}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());

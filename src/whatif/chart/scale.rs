@@ -13,7 +13,7 @@ pub(crate) struct AxisScale {
 }
 
 /// On a linear scale, a bar below this fraction of the tallest bar is unreadable.
-const MIN_READABLE_RATIO: f64 = 1.0 / 30.0;
+const MIN_READABLE_RATIO: f64 = 1.0 / 50.0;
 /// Limits the number of decades, so that tiny values don't compress the range of the large ones.
 const MAX_LOG_TICKS: usize = 7;
 /// Round durations, in seconds, for the ticks of a log scale.

@@ -245,7 +245,11 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
                 format!("“{setting}” makes no difference: {}.", describe_result(best))
             }
         }
-        Some(best) => format!("{} is best: {}.", describe_settings(best_index), describe_result(best)),
+        Some(best) => format!(
+            "{} does best in this scenario: {}.",
+            describe_settings(best_index),
+            describe_result(best)
+        ),
     };
     let fallback_secs = permalink.map_or(0, |permalink| permalink.at.since(Instant::START).as_secs());
     let scenario = point_scenarios(query).ok().and_then(|scenarios| scenarios.into_iter().nth(best_index));

@@ -55,8 +55,11 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         1 => " and one more pod".to_owned(),
         count => format!(" and {count} more pods"),
     };
-    let mut headline =
-        describe_cases(&format!("Lose a zone{extra_clause}"), selected_cases, extra_lost_pods, stream_count);
+    let opening = format!(
+        "{} zone awareness: lose a zone{extra_clause}",
+        if is_zone_aware { "With" } else { "Without" }
+    );
+    let mut headline = describe_cases(&opening, selected_cases, extra_lost_pods, stream_count);
     let breaks_queries = |cases: &[LossCase]| cases.iter().any(|case| case.queries_fail);
     if !breaks_queries(selected_cases)
         && outcomes.get(extra_lost_pods + 1).is_some_and(|(next, _)| breaks_queries(next))

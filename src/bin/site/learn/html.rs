@@ -17,24 +17,31 @@ pub(super) fn render_plain(markdown: &str) -> Markup {
     render(markdown, &Glossary::new(), &mut ExplainedTerms::default())
 }
 
+/// Renders one line of Markdown without a paragraph around it.
+pub(super) fn render_inline(markdown: &str) -> Markup {
+    let html = render_plain(markdown).into_string();
+    let inner = html.trim_end().strip_prefix("<p>").and_then(|rest| rest.strip_suffix("</p>"));
+    PreEscaped(inner.map_or_else(|| html.clone(), str::to_owned))
+}
+
 /// Renders Markdown. The first occurrence of each glossary term on a page becomes a button that opens its
 /// definition.
 pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> Markup {
     // Terms inside links, code blocks and headings are left alone.
     let mut skip_depth = 0_u32;
-    let events = Parser::new_ext(markdown, Options::ENABLE_TABLES).flat_map(|event| {
-        match &event {
-            Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
-            Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
-            Event::Text(text) if skip_depth == 0 => return explained.insert_term_buttons(text, glossary),
-            _ => {}
-        }
-        vec![event]
-    });
+    let events = Parser::new_ext(markdown, Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION)
+        .flat_map(|event| {
+            match &event {
+                Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
+                Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
+                Event::Text(text) if skip_depth == 0 => return explained.insert_term_buttons(text, glossary),
+                _ => {}
+            }
+            vec![event]
+        });
     let mut out = String::new();
     pulldown_cmark::html::push_html(&mut out, events);
-    // `tabindex` lets keyboard users focus and scroll wide code blocks.
-    PreEscaped(out.replace("<pre>", "<pre tabindex=\"0\">"))
+    PreEscaped(out)
 }
 
 impl ExplainedTerms {

@@ -1,5 +1,5 @@
-//! The HTML layout that all generated pages share: the `<head>` and the site header. The home page uses the
-//! same header.
+//! The HTML layout that all generated pages share: the `<head>`, the header and the footer. The home page has
+//! the same header and footer.
 
 use maud::{DOCTYPE, Markup, html};
 
@@ -9,23 +9,57 @@ pub(crate) struct PageLayout {
     /// The paths of the icon and the shared style sheets.
     assets: Vec<String>,
     section: Section,
-    /// The base URL of the site, with a trailing slash.
-    base_url: Option<String>,
+    addresses: SiteAddresses,
+}
+
+/// Where the site and its source are published. Pages leave out what needs an address that isn't known.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(crate) struct SiteAddresses {
+    /// The address of the site, such as https://ringside.example/, for link previews and search engines
+    #[arg(long = "address")]
+    pub(crate) site: Option<String>,
+    /// The address of the repository, for the link to the source
+    #[arg(long)]
+    pub(crate) repository: Option<String>,
+}
+
+impl SiteAddresses {
+    /// The site's address, with a trailing slash.
+    pub(crate) fn site_root(&self) -> Option<String> {
+        self.site.as_ref().map(|site| format!("{}/", site.trim_end_matches('/')))
+    }
 }
 
 /// A folder of generated pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Section {
     Learn,
+    Errors,
     WhatIf,
 }
 
 impl Section {
-    /// The name of the section's folder, which is also the name of its style sheet.
-    const fn folder(self) -> &'static str {
+    pub(crate) const fn folder(self) -> &'static str {
         match self {
             Self::Learn => "learn",
+            Self::Errors => "errors",
             Self::WhatIf => "whatif",
+        }
+    }
+
+    const fn style_sheets(self) -> &'static [&'static str] {
+        match self {
+            Self::Learn => &["learn.css", "lists.css"],
+            Self::Errors => &["learn.css"],
+            Self::WhatIf => &["whatif.css"],
+        }
+    }
+
+    /// The section whose tab is marked on its pages.
+    const fn tab(self) -> Self {
+        match self {
+            Self::Learn | Self::Errors => Self::Learn,
+            Self::WhatIf => Self::WhatIf,
         }
     }
 }
@@ -37,19 +71,20 @@ pub(crate) struct PageHead<'p> {
     /// The title, worded the way that users search for it.
     pub(crate) title: &'p str,
     pub(crate) description: &'p str,
-    /// The scripts that the page loads in addition to `theme.js`.
+    /// The scripts that the page loads in addition to those of the header.
     pub(crate) scripts: &'p [&'p str],
 }
 
 /// The style sheets that the static pages share with the web UI.
-const SHARED_STYLE_SHEETS: [&str; 2] = ["tokens", "main"];
-/// The empty element in `index.html` that is replaced with the site header.
+const SHARED_STYLE_SHEETS: [&str; 3] = ["tokens", "main", "site"];
+/// The empty elements in `index.html` that are replaced with the header and the footer.
 const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
+const FOOTER_PLACEHOLDER: &str = "<footer class=\"bottom\"></footer>";
 
 impl PageLayout {
     /// Creates the layout from the `index.html` that Trunk built, which is the only place that has the hashed
     /// file names of the icon and the style sheets.
-    pub(crate) fn from_index(index_html: &str, base_url: Option<&str>, section: Section) -> Self {
+    pub(crate) fn from_index(index_html: &str, addresses: &SiteAddresses, section: Section) -> Self {
         let hrefs = index_html.split("<link").skip(1).filter_map(|link| {
             let (_, href) = link.split('>').next()?.split_once("href=\"")?;
             Some(href.split_once('"')?.0.trim_start_matches("./"))
@@ -62,8 +97,12 @@ impl PageLayout {
         Self {
             assets: hrefs.filter(is_shared).map(str::to_owned).collect(),
             section,
-            base_url: base_url.map(|base_url| format!("{}/", base_url.trim_end_matches('/'))),
+            addresses: addresses.clone(),
         }
+    }
+
+    pub(crate) fn addresses(&self) -> &SiteAddresses {
+        &self.addresses
     }
 
     /// Renders a complete page around `main_html`.
@@ -87,11 +126,11 @@ impl PageLayout {
                             link rel="stylesheet" href={ "../" (asset) };
                         }
                     }
-                    link rel="stylesheet" href={ "../" (folder) ".css" };
+                    @for sheet in self.section.style_sheets() { link rel="stylesheet" href={ "../" (sheet) }; }
                     script src="../theme.js" {}
-                    @for script in scripts { script type="module" src={ "../" (script) } {} }
+                    @for script in ["search.js"].iter().chain(scripts) { script type="module" src={ "../" (script) } {} }
                 }
-                body { (site_header(Some(self.section))) (main_html) }
+                body { (site_header(Some(self.section.tab()))) (main_html) (self.site_footer("../")) }
             }
         };
         page.into_string() + "\n"
@@ -103,7 +142,7 @@ impl PageLayout {
             meta property="og:title" content=(title);
             meta property="og:description" content=(description);
             meta property="og:type" content="article";
-            @if let Some(base_url) = &self.base_url {
+            @if let Some(base_url) = self.addresses.site_root() {
                 link rel="canonical" href={ (base_url) (path) };
                 meta property="og:url" content={ (base_url) (path) };
                 meta property="og:image" content={ (base_url) "preview.png" };
@@ -112,11 +151,12 @@ impl PageLayout {
         }
     }
 
-    /// Adds the header to the home page, and the link preview tags if the site’s URL is known. A second call
+    /// Adds the header and the footer to the home page, and the link preview tags if the site’s URL is known. A second call
     /// changes nothing.
     pub(crate) fn complete_home_page(&self, index_html: &str) -> String {
         let index_html = index_html.replacen(HEADER_PLACEHOLDER, &site_header(None).0, 1);
-        if self.base_url.is_none() || index_html.contains("og:title") {
+        let index_html = index_html.replacen(FOOTER_PLACEHOLDER, &self.site_footer("").0, 1);
+        if self.addresses.site.is_none() || index_html.contains("og:title") {
             return index_html;
         }
         let title = "Is my Loki ring broken?";
@@ -124,6 +164,25 @@ impl PageLayout {
             "See, break and understand the hash ring of Grafana Loki, and the gossip that keeps it in sync.";
         let tags = self.preview_tags("", title, description).into_string();
         index_html.replacen("</head>", &format!("{tags}</head>"), 1)
+    }
+
+    /// `root` leads from the page to the root of the site.
+    fn site_footer(&self, root: &str) -> Markup {
+        let about = |anchor: &str| format!("{root}learn/about.html#{anchor}");
+        html! {
+            footer class="bottom" {
+                p {
+                    strong { "Ringside" } " shows the hash ring of Grafana Loki. It runs in your browser, and what you "
+                    "paste stays there. It isn’t a Grafana Labs project."
+                }
+                nav aria-label="About Ringside" {
+                    a href=(about("checked-against-loki")) { "Checked against Loki" }
+                    a href=(about("in-your-docs")) { "Embed a figure" }
+                    a href=(about("on-the-command-line")) { "Command line" }
+                    a href=(self.addresses.repository.clone().unwrap_or_else(|| about("source"))) { "Source" }
+                }
+            }
+        }
     }
 }
 
@@ -147,7 +206,22 @@ fn site_header(section: Option<Section>) -> Markup {
                 a href={ (root) "learn/index.html" } id="nav-learn" aria-current=[aria_current(Section::Learn)] { "Learn" }
                 a href={ (root) "#/simulate" } id="nav-simulate" { "Simulate" }
                 a href={ (root) "whatif/index.html" } id="nav-whatif" aria-current=[aria_current(Section::WhatIf)] { "What if" }
+                a href={ (root) "#/drill" } id="nav-drill" { "Drills" }
                 a href={ (root) "#/cluster" } id="nav-cluster" { "My cluster" }
+            }
+            form class="site-search" role="search" {
+                input id="search" type="search" role="combobox" aria-label="Search errors, lessons and scenarios"
+                    placeholder="Search errors and lessons" aria-expanded="false" aria-controls="found" aria-keyshortcuts="/"
+                    autocomplete="off" autocapitalize="off" spellcheck="false";
+                kbd aria-hidden="true" { "/" }
+                div id="search-panel" hidden {
+                    div id="found" role="listbox" aria-label="Results" {}
+                    p id="nothing-found" {
+                        "Nothing found. Try fewer words, browse " a href={ (root) "learn/messages.html" } { "all errors" }
+                        ", or paste your log into " a href={ (root) "#/cluster" } { "My cluster" } "."
+                    }
+                }
+                p id="search-status" class="unseen" role="status" {}
             }
             button id="theme-switch" class="quiet" type="button" {
                 span id="theme-word" { "Dark" }
@@ -179,26 +253,34 @@ impl WasmPaths {
 mod tests {
     use super::*;
 
+    fn addresses() -> SiteAddresses {
+        SiteAddresses {
+            site: Some("https://x.example/ring".into()),
+            repository: Some("https://git.example/ringside".into()),
+        }
+    }
+
     #[test]
     fn pages_share_the_sites_header_and_styles_at_any_base_url() {
         let index =
             "<link rel=\"stylesheet\" href=\"./main-1.css\"/><link rel=\"stylesheet\" href=\"./lab-1.css\">";
         let head = PageHead { file: "a.html", title: "A <b>", description: "c", scripts: &["lesson.js"] };
-        let page = PageLayout::from_index(index, None, Section::Learn).render_page(&head, &html! {});
+        let page = PageLayout::from_index(index, &SiteAddresses::default(), Section::Learn)
+            .render_page(&head, &html! {});
         assert!(page.contains("href=\"../main-1.css\"") && !page.contains("lab-1"), "{page}");
         assert!(page.contains("href=\"#main\">Skip") && page.contains("href=\"../learn.css\""), "{page}");
         assert!(page.contains("href=\"../#/simulate\"") && page.contains("A &lt;b&gt;"), "{page}");
         assert!(page.contains("aria-current=\"page\">Learn"), "{page}");
         assert!(!page.contains("og:image"), "no address, no picture");
-        let page = PageLayout::from_index(index, Some("https://x.example/ring"), Section::Learn)
-            .render_page(&head, &html! {});
+        let page = PageLayout::from_index(index, &addresses(), Section::Learn).render_page(&head, &html! {});
         assert!(page.contains("https://x.example/ring/learn/a.html"), "{page}");
+        assert!(page.contains("<a href=\"https://git.example/ringside\">Source"), "{page}");
     }
 
     #[test]
     fn the_home_page_gets_its_header_and_preview_once() {
         let index = include_str!("../../../../index.html");
-        let layout = PageLayout::from_index(index, Some("https://x.example/"), Section::Learn);
+        let layout = PageLayout::from_index(index, &addresses(), Section::Learn);
         let home = layout.complete_home_page(index);
         assert!(
             home.contains("<a href=\"#/simulate\" id=\"nav-simulate\">") && home.contains("og:image"),

@@ -2,8 +2,37 @@
 
 use std::collections::BTreeMap;
 
-/// The fence info strings that mark a block for the simulator. All other blocks are shown as code.
-const BLOCK_KINDS: [&str; 5] = ["figure", "predict", "log", "stream", "losses"];
+/// A fenced block that the generator interprets. All other blocks are shown as code.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum BlockKind {
+    Figure,
+    Explainer,
+    Predict,
+    Log,
+    Entries,
+    Output,
+    Stream,
+    Losses,
+    /// The head of an error page.
+    Error,
+}
+
+impl BlockKind {
+    fn from_fence(info: &str) -> Option<Self> {
+        Some(match info {
+            "figure" => Self::Figure,
+            "explainer" => Self::Explainer,
+            "predict" => Self::Predict,
+            "log" => Self::Log,
+            "entries" => Self::Entries,
+            "output" => Self::Output,
+            "stream" => Self::Stream,
+            "losses" => Self::Losses,
+            "error" => Self::Error,
+            _ => return None,
+        })
+    }
+}
 
 /// A parsed Markdown file from `content/`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -29,8 +58,7 @@ pub(super) enum ContentPart {
     Text(String),
     /// A fenced block whose lines are for the simulator.
     Block {
-        /// One of `BLOCK_KINDS`.
-        kind: &'static str,
+        kind: BlockKind,
         lines: Vec<String>,
     },
 }
@@ -41,6 +69,22 @@ pub(super) fn texts(parts: &[ContentPart]) -> impl Iterator<Item = &str> {
         ContentPart::Text(text) => Some(text.as_str()),
         ContentPart::Block { .. } => None,
     })
+}
+
+/// Splits `key: value`.
+pub(super) fn split_key_value(line: &str) -> Result<(&str, &str), String> {
+    let (key, value) = line.split_once(':').ok_or_else(|| format!("`{line}` is not a `key: value` line"))?;
+    Ok((key.trim(), value.trim()))
+}
+
+impl LessonStep {
+    /// The lines of the step's first block of a kind.
+    pub(super) fn block(&self, wanted: BlockKind) -> Option<&[String]> {
+        self.parts.iter().find_map(|part| match part {
+            ContentPart::Block { kind, lines } if *kind == wanted => Some(lines.as_slice()),
+            _ => None,
+        })
+    }
 }
 
 impl LessonSource {
@@ -55,19 +99,15 @@ impl LessonSource {
                 if line == "---" {
                     break;
                 }
-                let (key, value) = line
-                    .split_once(':')
-                    .ok_or_else(|| format!("line {line_number}: `{line}` is not a `key: value` line"))?;
-                source.front_matter.insert(key.trim().to_owned(), value.trim().to_owned());
+                let (key, value) =
+                    split_key_value(line).map_err(|error| format!("line {line_number}: {error}"))?;
+                source.front_matter.insert(key.to_owned(), value.to_owned());
             }
         }
         let mut in_code_block = false;
         while let Some((line_number, line)) = lines.next() {
             let fence = line.strip_prefix("```");
-            if let Some(kind) = fence
-                .filter(|_| !in_code_block)
-                .and_then(|info| BLOCK_KINDS.iter().find(|kind| **kind == info))
-            {
+            if let Some(kind) = fence.filter(|_| !in_code_block).and_then(BlockKind::from_fence) {
                 let mut block = Vec::new();
                 loop {
                     let (_, line) =
@@ -124,7 +164,7 @@ mod tests {
         assert_eq!(source.required_field("title"), Ok("A: b"));
         assert!(source.required_field("minutes").unwrap_err().contains("minutes"));
         assert_eq!(source.steps.len(), 2);
-        let block = ContentPart::Block { kind: "figure", lines: vec!["scenario: x".into()] };
+        let block = ContentPart::Block { kind: BlockKind::Figure, lines: vec!["scenario: x".into()] };
         assert_eq!(source.steps[0].parts[1], block);
         assert_eq!(source.steps[0].parts[2], ContentPart::Text("```sh\n## no heading\n```\n".into()));
     }

@@ -51,6 +51,7 @@ pub struct Catalogue {
     first_rules: Vec<ListedRule>,
     last_rules: Vec<ListedRule>,
     own_step_ids: Vec<String>,
+    ids_by_page: BTreeMap<String, Vec<String>>,
 }
 
 /// The texts of an entry that follow its lines, with their placeholders.
@@ -90,6 +91,9 @@ struct CatalogueFile {
     /// Rules that apply if no other does.
     #[serde(default)]
     last_rules: Vec<ListedRule>,
+    /// The entries that each of the site's error pages explains, by the page's name.
+    #[serde(default)]
+    pages: BTreeMap<String, Vec<String>>,
     /// Titles in the past tense, by entry ID.
     #[serde(default)]
     past: BTreeMap<String, String>,
@@ -499,6 +503,7 @@ impl Catalogue {
             configs: explained_by_config_rule,
             first_rules,
             last_rules,
+            pages: ids_by_page,
             mut past,
             own_step: own_step_ids,
             mut entries,
@@ -532,6 +537,7 @@ impl Catalogue {
             return Err(CatalogueError::Entry { id: id.clone(), what: "roles name it".to_owned() });
         }
         let rule_ids = first_rules.iter().chain(&last_rules).flat_map(|listed| &listed.entries);
+        let rule_ids = rule_ids.chain(ids_by_page.values().flatten());
         if let Some(id) =
             rule_ids.chain(past.keys()).chain(&own_step_ids).find(|id| !index_by_id.contains_key(*id))
         {
@@ -558,6 +564,7 @@ impl Catalogue {
             texts,
             first_rules,
             last_rules,
+            ids_by_page,
             own_step_ids,
         };
         catalogue.validate()?;
@@ -626,6 +633,17 @@ impl Catalogue {
 
     pub(crate) fn texts(&self, entry: usize) -> &EntryTexts {
         &self.texts[entry]
+    }
+
+    /// The name of each of the site's error pages, with the IDs of the entries that it explains. The page is
+    /// mainly about the first.
+    pub fn pages(&self) -> impl Iterator<Item = (&str, &[String])> {
+        self.ids_by_page.iter().map(|(name, ids)| (name.as_str(), ids.as_slice()))
+    }
+
+    /// The name of the error page that explains an entry.
+    pub fn page_of(&self, id: &str) -> Option<&str> {
+        self.pages().find(|(_, ids)| ids.iter().any(|listed| listed == id)).map(|(name, _)| name)
     }
 
     /// Whether the responses of `/ring` can't take the place of the entry's own check.

@@ -131,7 +131,7 @@ impl<'a> StreamPainter<'a> {
         if let Some(strip) = &self.strip {
             strip.paint(self.view, shades, scene);
         }
-        let handle = layout.point_at_key(self.stream.key, layout.lane_radius());
+        let handle = layout.stream_handle(self.stream.key);
         let radius = layout.stop_radius() * 0.8;
         if self.interaction.is_held {
             scene.add_layer(Role::Ink, Style::Fill).with_opacity(0.14).disc(handle, radius + 7.0);
@@ -180,10 +180,13 @@ impl<'a> StreamPainter<'a> {
     pub(super) fn label(
         &self,
         layout: &RingLayout,
+        is_bare: bool,
         occupancy: &mut Occupancy,
         scene: &mut Scene,
     ) -> Option<Rect> {
         let label_box = match self.header {
+            // An empty box is only there to be typed into.
+            _ if is_bare && self.stream.labels.is_empty() => None,
             None if occupancy.viewport.width() < regions::MIN_WIDTH => None,
             Some(row) => Some(card::paint_in_row(self.stream, row, scene)),
             None => card::paint_beside(self.stream, layout, occupancy, scene),

@@ -13,7 +13,7 @@ use timeline::LogTimeline;
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::{DiagnosisMemo, PageDiagnosis};
-use super::widgets::findings::{FindingItem, scenario_link};
+use super::widgets::findings::{FindingItem, error_page_link, error_page_of, scenario_link};
 use super::widgets::fold::Fold;
 use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
 use crate::base::text;
@@ -35,6 +35,7 @@ struct Coverage {
     /// The verdict in the light of all inputs. Rings may show that the incident is over.
     verdict: Option<Verdict>,
     has_scenario: bool,
+    is_headline: bool,
     /// Whether a finding from the rings stands for the incident. Its steps know more than the log's.
     is_superseded: bool,
 }
@@ -48,6 +49,7 @@ impl Coverage {
             sections: findings.iter().flat_map(|finding| finding.repeats.iter().copied()).collect(),
             verdict: log_finding.map(|finding| finding.verdict),
             has_scenario: log_finding.is_some_and(|finding| finding.scenario.is_some()),
+            is_headline: result.has_headline_from(FindingKind::Log),
             is_superseded: log_finding.is_none()
                 && matches!(result.diagnosis.verdict, Verdict::Act | Verdict::NoSpare),
         }
@@ -163,6 +165,7 @@ fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> im
             </ul>
         })}
         {incident.scenario.as_deref().filter(|_| !coverage.has_scenario).map(scenario_link)}
+        {error_page_of(incident).filter(|_| !coverage.is_headline).map(error_page_link)}
         {incident_background(incident, folded_advice)}
     }
     .into_any();

@@ -11,7 +11,9 @@ use crate::web::browser;
 use crate::web::doctor::live::pods::describe_coverage;
 use crate::web::doctor::ring::settings_form::open_settings;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, scenario_link};
+use crate::web::doctor::widgets::findings::{
+    FindingItem, config_verdict, error_page_link, error_page_of, scenario_link,
+};
 use crate::web::doctor::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::web::text::render_prose;
 
@@ -23,6 +25,14 @@ pub(crate) fn Reason() -> impl IntoView {
         top_finding.map(|finding| result.diagnosis.explanation_for(finding)).unwrap_or_default()
     });
     let scenario = diagnosis.select(|result| result.diagnosis.findings.first()?.scenario.clone());
+    let (session, is_from_log) = (
+        expect_context::<ClusterSession>(),
+        diagnosis.select(|result| result.has_headline_from(FindingKind::Log)),
+    );
+    let error_page = Memo::new(move |_| {
+        let report = session.log_report.get().filter(|_| is_from_log.get() == Some(true))?;
+        error_page_of(report.incidents.first()?)
+    });
     let has_content = move || {
         reason.with(|reason| reason.as_ref().is_some_and(|reason| !reason.is_empty()))
             || scenario.get().flatten().is_some()
@@ -33,6 +43,7 @@ pub(crate) fn Reason() -> impl IntoView {
                 <h2>"Why"</h2>
                 <p id="verdict-why">{move || reason.with(|text| text.as_deref().map(render_prose))}</p>
                 {move || scenario.get().flatten().as_deref().map(scenario_link)}
+                {move || error_page.get().map(error_page_link)}
             </section>
         </Show>
     }

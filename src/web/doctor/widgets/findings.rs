@@ -7,6 +7,8 @@ use super::prose::render_text;
 use crate::base::query;
 use crate::doctor::config::Severity;
 use crate::doctor::finding::Verdict;
+use crate::doctor::logs::Incident;
+use crate::doctor::logs::catalogue::Catalogue;
 use crate::sim::experiment::catalog;
 
 /// The CSS classes of a verdict's badge.
@@ -52,4 +54,20 @@ pub(crate) fn scenario_link(scenario: &str) -> impl IntoView + use<> {
     let title = catalog::find(scenario).map(|scenario| scenario.title);
     let url = format!("#/simulate?{}", query::encode([("scenario", scenario)]));
     view! { <a class="show-me" data-testid="show-me" href=url title=title>"Show me in the simulator"</a> }
+}
+
+/// The error page about an incident's message. An inferred cause has none of its own, so it takes that of a
+/// line from which it was inferred.
+pub(crate) fn error_page_of(incident: &Incident) -> Option<&'static str> {
+    let related = incident.symptoms.iter().chain(&incident.reasons).map(|lines| &lines.id);
+    std::iter::once(&incident.id).chain(related).find_map(|id| Catalogue::embedded().page_of(id))
+}
+
+pub(crate) fn error_page_link(page: &str) -> impl IntoView + use<> {
+    // A new tab, because leaving this page would drop what the user has pasted.
+    view! {
+        <a class="show-me" data-testid="error-page" href=format!("errors/{page}.html") target="_blank">
+            "More about this error"
+        </a>
+    }
 }

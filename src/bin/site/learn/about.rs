@@ -1,0 +1,34 @@
+//! Renders `content/about.md`: what Ringside is, how it is checked, and where to get it.
+
+use maud::html;
+
+use super::html::{anchor_id, heading_text, render_plain};
+use super::page_layout::{PageHead, PageLayout};
+use super::source::{LessonSource, texts};
+
+pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<String, String> {
+    let addresses = layout.addresses();
+    let source_text = match &addresses.repository {
+        Some(repository) => format!("The source and the manual are at <{repository}>."),
+        None => "This copy of the site doesn’t name its repository; the people who host it can tell you where it is.".to_owned(),
+    };
+    let render = |text: &str| {
+        let text = text.replace("{=source}", &source_text);
+        let text = text.replace("{=repository}", addresses.repository.as_deref().unwrap_or("REPOSITORY"));
+        render_plain(&text.replace("{=site}", addresses.site_root().as_deref().unwrap_or("SITE/")))
+    };
+    let main_html = html! {
+        main class="lesson essay" id="main" tabindex="-1" {
+            header { h1 { (source.required_field("heading")?) } @for text in texts(&source.intro) { (render(text)) } }
+            @for step in &source.steps {
+                section class="lesson-step" id=(anchor_id(&step.heading)) {
+                    h2 { (heading_text(&step.heading)) }
+                    @for text in texts(&step.parts) { (render(text)) }
+                }
+            }
+        }
+    };
+    let (title, description) = (source.required_field("title")?, source.required_field("description")?);
+    Ok(layout
+        .render_page(&PageHead { file: "about.html", title, description, scripts: &["copy.js"] }, &main_html))
+}

@@ -1,0 +1,113 @@
+//! Renders the index of errors and log messages: those with a page of their own, and then the whole catalogue.
+
+use maud::{Markup, html};
+use ringside::base::text::join_sentences;
+use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use serde_json::json;
+
+use super::ErrorPage;
+use super::prose::{inline, message_text, paragraphs, rating_badge};
+use crate::learn::page_layout::{PageHead, PageLayout};
+
+pub(in crate::learn) const MESSAGES_FILE: &str = "messages.html";
+
+/// The sections of the catalogue, by the first letter of their IDs.
+const SECTIONS: [(char, &str); 8] = [
+    ('A', "Joining the cluster"),
+    ('B', "Members and failure detection"),
+    ('C', "The gossip transport"),
+    ('D', "The ring’s store"),
+    ('E', "Ingesters’ entries"),
+    ('F', "Other rings"),
+    ('G', "Requests and readiness"),
+    ('H', "The process, Helm and Kubernetes"),
+];
+
+pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) -> String {
+    let entries = &Catalogue::embedded().entries;
+    let main_html = html! {
+        main class="wide messages" id="main" tabindex="-1" {
+            h1 { "Errors and log messages" }
+            p class="lead" {
+                "One message rarely tells the whole story. " a href="../#/cluster" { "Paste your log" }
+                " to have all of it read."
+            }
+            label class="filter" { "Filter this list" input id="message-filter" type="search" autocomplete="off" spellcheck="false"; }
+            p id="filter-status" class="note" role="status" {}
+            div class="error-groups" {
+                @for group in pages.chunk_by(|a, b| a.group == b.group) {
+                    section class="filtered-group" {
+                        h2 { (group[0].group) }
+                        ul {
+                            @for page in group {
+                                li class="filtered" { a href={ "../errors/" (page.file_name()) } { code { (page.message) } } }
+                            }
+                        }
+                    }
+                }
+            }
+            section class="filtered-group" {
+                h2 { "All " (entries.len()) " messages" }
+                @for (letter, title) in SECTIONS {
+                    @let entries: Vec<_> = entries.iter().filter(|entry| entry.id.starts_with(letter)).collect();
+                    details class="filtered-group" {
+                        summary { (title) span class="note" { (entries.len()) } }
+                        @for entry in entries { (entry_details(entry)) }
+                    }
+                }
+            }
+        }
+    };
+    let head = PageHead {
+        file: MESSAGES_FILE,
+        title: "Loki's ring and memberlist messages: what each one means",
+        description: "Harmless, wait or act? The log messages of Loki's ring and memberlist, each with the check that settles it.",
+        scripts: &["messages.js", "copy.js"],
+    };
+    layout.render_page(&head, &main_html)
+}
+
+fn entry_details(entry: &CatalogueEntry) -> Markup {
+    let fix = join_sentences([entry.fix.as_str()].into_iter().chain(entry.avoid.as_deref()));
+    html! {
+        details class="filtered" {
+            summary { code { (message_text(entry)) } (rating_badge(entry.verdict)) }
+            // With the anchor inside, browsers open the entry when a link leads to it.
+            div id=(entry.id.to_lowercase()) {
+                p { strong { (inline(entry.title.trim_end_matches('.'))) ". " } (inline(&entry.why)) }
+                @for (heading, text) in [("Check", &entry.check), ("Fix", &fix)] {
+                    @if !text.is_empty() { h3 { (heading) } (paragraphs(text)) }
+                }
+                @if let Some(page) = Catalogue::embedded().page_of(&entry.id) {
+                    p { a href={ "../errors/" (page) ".html" } { "More about this error" } }
+                } @else if let Some(scenario) = &entry.scenario {
+                    p { a href={ "../#/simulate?scenario=" (scenario) } { "See it happen" } }
+                }
+            }
+        }
+    }
+}
+
+/// The catalogue as JSON, for explaining log lines on other sites. Each item has a pattern, a title, and the
+/// fields that a matching line must have.
+pub(in crate::learn) fn messages_json() -> String {
+    let entries = Catalogue::embedded().entries.iter();
+    let patterns_of = |entry: &'static CatalogueEntry| {
+        entry.patterns.iter().map(move |pattern| (pattern, &entry.title, &entry.needs))
+    };
+    json!(entries.flat_map(patterns_of).collect::<Vec<_>>()).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::learn::page_layout::{Section, SiteAddresses};
+
+    #[test]
+    fn every_entry_of_the_catalogue_has_its_anchor() {
+        let page = render_page(&PageLayout::from_index("", &SiteAddresses::default(), Section::Learn), &[]);
+        for entry in &Catalogue::embedded().entries {
+            assert!(page.contains(&format!(" id=\"{}\"", entry.id.to_lowercase())), "{}", entry.id);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! The glossary, and the legend of the figures.
+
+use maud::{Markup, PreEscaped, html};
+
+use super::html::{Glossary, anchor_id, render_plain};
+use super::page_layout::{PageHead, PageLayout};
+use super::source::{LessonSource, texts};
+
+pub(super) const GLOSSARY_FILE: &str = "words.html";
+
+/// The terms of `content/words.md`, each with its definition.
+pub(super) fn parse(source: &LessonSource) -> Glossary {
+    let definition = |parts| {
+        let html: String = texts(parts).map(|text| render_plain(text).into_string()).collect();
+        PreEscaped(html.trim().to_owned())
+    };
+    source.steps.iter().map(|step| (step.heading.clone(), definition(&step.parts))).collect()
+}
+
+pub(super) fn render_page(layout: &PageLayout, glossary: &Glossary) -> String {
+    let mut terms: Vec<_> = glossary.iter().collect();
+    terms.sort_by_key(|(term, _)| anchor_id(term));
+    let main_html = html! {
+        main class="wide glossary" id="main" tabindex="-1" {
+            h1 { "Glossary" }
+            dl {
+                @for (term, definition) in terms { div id=(anchor_id(term)) { dt { (term) } dd { (definition) } } }
+            }
+            section id="the-picture" { h2 { "How to read a figure" } (legend()) }
+        }
+    };
+    let head = PageHead {
+        file: GLOSSARY_FILE,
+        title: "Glossary of Loki's hash ring",
+        description: "Ring, token, heartbeat, gossip, ACTIVE, UNHEALTHY and the other words around Loki's hash ring, in a sentence or two each.",
+        scripts: &[],
+    };
+    layout.render_page(&head, &main_html)
+}
+
+/// A button that opens the legend without leaving the page.
+pub(super) fn legend_popover() -> Markup {
+    html! {
+        button type="button" class="legend-button" popovertarget="legend" { "How to read the figure" }
+        div popover id="legend" class="meaning" { (legend()) }
+    }
+}
+
+fn legend() -> Markup {
+    let circle = |x: u8, radius: f32, fill: &str, stroke: &str| {
+        html! { circle cx=(x) cy="16" r=(radius) fill={ "var(--" (fill) ")" } stroke={ "var(--" (stroke) ")" } {} }
+    };
+    let line = |path: &str, stroke: &str, width: u8| html! { path d=(path) stroke={ "var(--" (stroke) ")" } stroke-width=(width) {} };
+    let number = |text: &str, fill: &str| {
+        html! { text x="20" y="20.5" font-size="12" font-weight="600" text-anchor="middle" fill={ "var(--" (fill) ")" } { (text) } }
+    };
+    let rows = [
+        (
+            html! { (line("M2 16h18", "owner-3", 10)) (line("M20 16h18", "owner-4", 10)) (circle(20, 4.5, "owner-3", "ground")) },
+            "The band is the ring. A dot is a token, and its ingester owns the stretch before it.",
+        ),
+        (
+            html! { (circle(20, 9.0, "owner-3", "owner-3")) (line("M20 2a14 14 0 1 1-12 7", "owner-3", 2)) },
+            "A running ingester. Its dial empties until the next heartbeat.",
+        ),
+        (
+            html! { (circle(20, 10.0, "ground", "owner-3")) circle cx="20" cy="16" r="14" stroke="var(--bad)" {} (line("M16 12l8 8m0-8l-8 8", "bad", 2)) },
+            "A cross: it is dead. A red rim: the ring shows it as UNHEALTHY.",
+        ),
+        (
+            html! { (circle(20, 10.0, "ground", "owner-3")) (number("?", "ink-soft")) },
+            "It doesn’t answer, and this side can’t tell why.",
+        ),
+        (
+            html! { (line("M6 16h18", "ink", 2)) (circle(28, 6.0, "ground", "ink")) },
+            "A log stream, at its hash. You can drag it.",
+        ),
+        (
+            html! { (circle(20, 9.0, "ink", "ink")) (number("1", "ground")) },
+            "A copy of that stream. Red means that the ingester can’t take it.",
+        ),
+        (
+            html! { (line("M6 16h22", "mute", 1)) (circle(28, 2.0, "traffic", "traffic")) },
+            "A gossip message.",
+        ),
+    ];
+    html! {
+        ul class="legend" {
+            @for (symbol, text) in rows {
+                li { svg viewBox="0 0 40 32" width="40" height="32" fill="none" stroke-width="2" aria-hidden="true" { (symbol) } (text) }
+            }
+        }
+    }
+}

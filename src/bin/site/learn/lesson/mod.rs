@@ -1,0 +1,133 @@
+//! Builds one lesson: a text divided into steps, with a figure for each.
+
+mod explainer;
+mod losses;
+mod output;
+mod page;
+mod prediction;
+pub(super) mod scene;
+mod steps;
+
+use maud::Markup;
+use scene::FigureAttributes;
+use steps::StepRenderer;
+
+use super::html::Glossary;
+use super::source::{LessonSource, texts};
+
+/// The sequence of lessons that a lesson belongs to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Path {
+    /// For on-call engineers during an incident.
+    Urgent,
+    Course,
+}
+
+impl Path {
+    pub(super) const fn title(self) -> &'static str {
+        match self {
+            Self::Urgent => "Loki reports errors",
+            Self::Course => "The course",
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Layout {
+    /// One figure stands beside the text, and changes with each step.
+    Beside,
+    /// One column, in which each step has its own figure.
+    Essay,
+}
+
+/// What stands for a lesson in the list of lessons.
+#[derive(Debug)]
+pub(super) enum Cover {
+    /// A figure, as SVG in the colours of the page.
+    Picture(String),
+    /// Lines as Loki or a command prints them.
+    Text(Vec<String>),
+}
+
+/// A lesson whose simulations have been run.
+#[derive(Debug)]
+pub(super) struct Lesson {
+    /// The file name without its leading number.
+    pub(super) name: String,
+    /// The page's `<title>`, worded the way that users search for the topic.
+    pub(super) title: String,
+    pub(super) heading: String,
+    pub(super) description: String,
+    pub(super) reading_minutes: String,
+    pub(super) path: Path,
+    pub(super) cover: Cover,
+    /// The heading and the Markdown text of each step.
+    pub(super) step_texts: Vec<(String, String)>,
+    /// The file name and SVG of each step's static image, for print and for browsers without JavaScript.
+    pub(super) static_images: Vec<(String, String)>,
+    /// For each question, the index of the right choice and the number of choices.
+    #[cfg(test)]
+    pub(super) right_choices: Vec<(usize, usize)>,
+    layout: Layout,
+    /// The Loki versions that the lesson applies to.
+    loki_versions: String,
+    takeaway: String,
+    intro_html: Markup,
+    steps_html: Markup,
+    /// The initial state of the figure beside the text.
+    initial_state: FigureAttributes,
+}
+
+impl Lesson {
+    /// Builds a lesson, running every simulation in it. `file_stem` is a name such as
+    /// `1-failed-to-fast-join`.
+    pub(super) fn build(file_stem: &str, source: &LessonSource, glossary: &Glossary) -> Result<Self, String> {
+        let name = file_stem.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
+        let metadata = |key| source.required_field(key).map(str::to_owned);
+        let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
+        let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
+        let layout = if source.front_matter.contains_key("essay") { Layout::Essay } else { Layout::Beside };
+        if layout == Layout::Beside && !(4..=7).contains(&source.steps.len()) {
+            return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
+        }
+        let mut renderer = StepRenderer::new(name, layout, glossary, cover_step);
+        let intro_html = renderer.render_intro(&source.intro);
+        let steps_html = renderer.render_steps(&source.steps)?;
+        if renderer.right_choices.is_empty() {
+            return Err("the lesson has no prediction".into());
+        }
+        let cover = match source.front_matter.get("cover") {
+            Some(text) => Cover::Text(text.split(" | ").map(str::to_owned).collect()),
+            None => Cover::Picture(
+                renderer.cover.ok_or("the head needs `cover`, or `picture` with a step that has a figure")?,
+            ),
+        };
+        Ok(Self {
+            name: name.to_owned(),
+            title: metadata("title")?,
+            heading: metadata("heading")?,
+            description: metadata("description")?,
+            reading_minutes: metadata("minutes")?,
+            path: if source.front_matter.contains_key("urgent") { Path::Urgent } else { Path::Course },
+            cover,
+            step_texts: source
+                .steps
+                .iter()
+                .map(|step| (step.heading.clone(), texts(&step.parts).collect()))
+                .collect(),
+            static_images: renderer.static_images,
+            #[cfg(test)]
+            right_choices: renderer.right_choices,
+            layout,
+            loki_versions: metadata("loki")?,
+            takeaway: metadata("take home")?,
+            intro_html,
+            steps_html,
+            initial_state: renderer.initial_state.unwrap_or_default(),
+        })
+    }
+
+    pub(super) fn file_name(&self) -> String {
+        format!("{}.html", self.name)
+    }
+}

@@ -1,0 +1,69 @@
+//! Renders the page around a lesson's steps: its place on the reader's path, and the way onward.
+
+use maud::{Markup, html};
+
+use super::scene::figure_element;
+use super::{Layout, Lesson, Path};
+use crate::learn::glossary::legend_popover;
+use crate::learn::html::render_inline;
+use crate::learn::page_layout::{PageHead, PageLayout};
+
+impl Lesson {
+    /// Renders the lesson's page. `lessons` are all lessons, in order.
+    pub(in crate::learn) fn render_page(&self, layout: &PageLayout, lessons: &[Self]) -> String {
+        let path: Vec<_> = lessons.iter().filter(|lesson| lesson.path == self.path).collect();
+        let index = path.iter().position(|lesson| lesson.name == self.name).unwrap_or_default();
+        let (class, script) = match self.layout {
+            Layout::Beside => ("lesson", "lesson.js"),
+            Layout::Essay => ("lesson essay", "essay.js"),
+        };
+        let main_html = html! {
+            main class=(class) id="main" tabindex="-1" data-lesson=(self.name) {
+                header {
+                    p class="note" {
+                        a href="index.html" { (self.path.title()) }
+                        " · lesson " (index + 1) " of " (path.len()) " · " (self.reading_minutes) " minutes"
+                    }
+                    h1 { (render_inline(&self.heading)) }
+                    (self.intro_html)
+                }
+                @if self.layout == Layout::Beside {
+                    div class="beside" { (figure_element(&self.initial_state)) (legend_popover()) }
+                }
+                (self.steps_html)
+                footer {
+                    p class="take-home" { (render_inline(&self.takeaway)) }
+                    p class="note" { "Applies to " (render_inline(&self.loki_versions)) "." }
+                    (self.path_links(&path, index))
+                }
+            }
+        };
+        let head = PageHead {
+            file: &self.file_name(),
+            title: &self.title,
+            description: &self.description,
+            scripts: &["ringside.js", script, "copy.js"],
+        };
+        layout.render_page(&head, &main_html)
+    }
+
+    fn path_links(&self, path: &[&Self], index: usize) -> Markup {
+        let link_to = |lesson: &&Self| (lesson.file_name(), lesson.heading.clone());
+        let previous = index.checked_sub(1).and_then(|index| path.get(index)).map(link_to);
+        let (next_address, next_title) = path.get(index + 1).map_or_else(
+            || match self.path {
+                Path::Urgent => ("messages.html".into(), "Look up your error".into()),
+                Path::Course => ("../#/drill".into(), "Try a drill".into()),
+            },
+            link_to,
+        );
+        let (previous_address, previous_title) =
+            previous.unwrap_or(("index.html".into(), "All lessons".into()));
+        html! {
+            nav class="onward" aria-label="Lessons" {
+                a rel="prev" href=(previous_address) { span class="note" { "Previous" } " " (render_inline(&previous_title)) }
+                a rel="next" href=(next_address) { span class="note" { "Next" } " " (render_inline(&next_title)) }
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! Tests the generated pages as a whole.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use ringside::drill::LessonLink;
+use ringside::sim::experiment::catalog;
+
+use super::*;
+
+const HOME_HTML: &str = include_str!("../../../../index.html");
+
+static SITE: LazyLock<(Content, Vec<OutputFile>)> = LazyLock::new(|| {
+    let layouts = [Section::Learn, Section::Errors]
+        .map(|section| PageLayout::from_index("", &SiteAddresses::default(), section));
+    let content =
+        Content::build(&Path::new(env!("CARGO_MANIFEST_DIR")).join("content"), &layouts[0]).unwrap();
+    let mut files = content.output_files(&layouts);
+    files.push(OutputFile { path: "index.html".into(), content: layouts[0].complete_home_page(HOME_HTML) });
+    (content, files)
+});
+
+/// Returns every substring of `text` that lies between `from` and a double quote.
+fn values_after<'t>(text: &'t str, from: &str) -> Vec<&'t str> {
+    text.split(from).skip(1).filter_map(|rest| Some(rest.split_once('"')?.0)).collect()
+}
+
+/// Every file, and every anchor in one.
+fn targets() -> BTreeSet<String> {
+    let anchors_of = |file: &'static OutputFile| {
+        values_after(&file.content, " id=\"")
+            .into_iter()
+            .map(|id| format!("{}#{id}", file.path))
+            .chain([file.path.clone()])
+    };
+    SITE.1.iter().flat_map(anchors_of).collect()
+}
+
+/// The path from the site's root of a link on the page at `path`.
+fn resolve(path: &str, link: &str) -> String {
+    match (link.strip_prefix("../"), path.rsplit_once('/')) {
+        (Some(from_root), _) => from_root.to_owned(),
+        (None, Some(_)) if link.starts_with('#') => format!("{path}{link}"),
+        (None, Some((folder, _))) if !link.contains("://") => format!("{folder}/{link}"),
+        (None, _) => link.to_owned(),
+    }
+}
+
+#[test]
+fn lessons_come_in_the_order_of_their_numbers() {
+    let mut files = ["10-c.md", "2-b.md", "1-a.md"].map(PathBuf::from);
+    files.sort_by_key(|path| lesson_number(path));
+    assert_eq!(files, ["1-a.md", "2-b.md", "10-c.md"].map(PathBuf::from));
+}
+
+#[test]
+fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
+    let targets = targets();
+    for OutputFile { path, content } in SITE.1.iter().filter(|file| file.path.ends_with(".html")) {
+        let links = values_after(content, " href=\"").into_iter().chain(values_after(content, " src=\""));
+        for link in links.map(|link| resolve(path, link)) {
+            let is_generated_here = link.starts_with("learn/") || link.starts_with("errors/");
+            assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
+        }
+        for scenario in values_after(content, "simulate?scenario=") {
+            assert!(catalog::find(scenario.split('&').next().unwrap()).is_some(), "{path}: {scenario}");
+        }
+    }
+    for LessonLink { address, .. } in LessonLink::ALL {
+        assert!(targets.contains(&format!("learn/{address}")), "a drill links to {address}");
+    }
+}
+
+#[test]
+fn released_addresses_keep_working() {
+    let targets = targets();
+    let missing: Vec<_> =
+        include_str!("released-addresses.txt").lines().filter(|line| !targets.contains(*line)).collect();
+    assert_eq!(missing, [""; 0]);
+}
+
+#[test]
+fn the_right_answer_is_often_first_often_last_and_often_between() {
+    let choices: Vec<_> = SITE.0.lessons.iter().flat_map(|lesson| &lesson.right_choices).collect();
+    let first_count = choices.iter().filter(|(index, _)| *index == 0).count();
+    let last_count = choices.iter().filter(|(index, count)| index + 1 == *count).count();
+    for count in [first_count, last_count, choices.len() - first_count - last_count] {
+        assert!((choices.len() / 5..=choices.len() / 2).contains(&count), "{choices:?}");
+    }
+}
+
+#[test]
+fn next_and_previous_follow_the_readers_path() {
+    let page = &SITE.1.iter().find(|file| file.path == "learn/is-my-ring-healthy.html").unwrap().content;
+    assert_eq!(values_after(page, "rel=\"prev\" href=\""), ["failed-to-fast-join.html"]);
+    assert_eq!(values_after(page, "rel=\"next\" href=\""), ["when-it-is-real.html"]);
+}
+
+#[test]
+fn the_sitemap_lists_only_pages() {
+    let xml = render_sitemap(
+        "https://x.example/",
+        ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter(),
+    );
+    assert!(xml.contains("<loc>https://x.example/learn/a.html</loc>") && !xml.contains("svg"), "{xml}");
+}

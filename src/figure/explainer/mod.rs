@@ -1,0 +1,70 @@
+//! Explainers: diagrams that each show one idea of the ring, for the lesson that builds it step by step.
+//!
+//! An explainer has no time and no gossip. It is a function from a few settings to an SVG and a caption, so
+//! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
+
+mod piles;
+mod rings;
+mod settings;
+#[cfg(test)]
+mod tests;
+
+pub use settings::SettingsError;
+use settings::{Idea, Settings};
+
+use crate::draw::geometry::Point;
+
+/// An explainer, drawn.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Explanation {
+    pub svg: String,
+    /// What the diagram shows, in a sentence or two.
+    pub caption: String,
+    pub has_failures: bool,
+    /// The value that a question about this diagram is checked against; empty if there is none.
+    pub answer: String,
+    /// `None` for a diagram without a ring.
+    pub ring: Option<RingTargets>,
+}
+
+/// Where the parts of a ring that the reader can handle were drawn.
+#[derive(Debug, Clone, PartialEq)]
+pub struct RingTargets {
+    pub center: Point,
+    /// The centre of each ingester’s disc.
+    pub discs: Vec<Point>,
+    pub disc_radius: f64,
+    /// The traced stream’s key, and the centre of the handle by which it is dragged.
+    pub stream: Option<(u32, Point)>,
+    /// Whether the walk’s arrow is still on its way.
+    pub is_walking: bool,
+}
+
+/// Draws the explainer that a query string describes, such as `idea=modulo&ingesters=4&from=3`, at a width in
+/// CSS pixels.
+pub fn explain(query: &str, width: f64) -> Result<Explanation, SettingsError> {
+    let settings = Settings::parse(query)?;
+    let width = width.clamp(240.0, 960.0).floor();
+    Ok(match settings.idea {
+        Idea::Capacity => piles::capacity(&settings, width),
+        Idea::Hash => piles::hash(&settings, width),
+        Idea::Modulo => piles::modulo(&settings, width),
+        Idea::Growth => rings::growth(&settings, width),
+        Idea::Shares => rings::shares(&settings, width),
+        Idea::Walk => rings::walk(&settings, width),
+        Idea::Zones => rings::zones(&settings, width),
+        Idea::Pushes => rings::pushes(&settings, width),
+        Idea::Queries => rings::queries(&settings, width),
+    })
+}
+
+fn ingester_name(index: usize) -> String {
+    format!("ingester-{index}")
+}
+
+/// The caption of a diagram in which streams changed owner because the number of ingesters did.
+fn describe_moves(from: usize, to: usize, moved_count: usize, stream_count: usize) -> String {
+    format!(
+        "From {from} to {to} ingesters, {moved_count} of {stream_count} streams change owner. They have a rim."
+    )
+}
