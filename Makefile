@@ -6,6 +6,7 @@ GECKODRIVER := 0.37.1
 HELM := 4.2.0
 KUBERNETES := 1.34.3
 ETCD := 3.4.16
+JS_TOOLS := typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0
 # The command line of wasm-bindgen must be of the same version as the crate.
 WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
 
@@ -27,7 +28,7 @@ endif
 ifeq (,$(filter beside-%,$(MAKECMDGOALS)))
 .NOTPARALLEL:
 endif
-.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint doc test-native test-web test-e2e test-package test-cluster screenshots pictures soak bench bench-web bench-cluster kubernetes toolchain chromium firefox nginx caddy clean
+.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint lint-js doc test-native test-web test-e2e test-package test-cluster screenshots pictures soak bench bench-web bench-cluster kubernetes toolchain chromium firefox nginx caddy clean
 
 # The engine alone, and the engine with the page, for the browser.
 WASM := --locked --target wasm32-unknown-unknown --no-default-features
@@ -130,7 +131,7 @@ $(SITE): $(PAGE) | toolchain
 check: toolchain nginx caddy ## Format, lints and native tests: run it before a commit
 	$(call beside,fmt tests test-native lint)
 
-test: toolchain chromium firefox nginx caddy ## All lints and tests, except those of the npm package and against Kubernetes
+test: toolchain chromium firefox nginx caddy ## All lints and tests, except those that need Node or Kubernetes
 	$(call beside,fmt site page tests test-native test-e2e test-web lint doc)
 
 # Runs targets side by side, since each has stretches that keep only one core busy. Each writes a log.
@@ -167,6 +168,17 @@ lint: toolchain ## Clippy, for this machine and for the browser
 	cargo clippy --locked --features bench --test e2e --test cluster --bench arrival --bench cluster --bench frames --bench simulator -- --deny warnings
 	# With the profile of the page, whose macros are compiled already.
 	cargo clippy $(WEB) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
+
+# These scripts have no JSDoc types. Every other one is checked, so a new one is as well.
+UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker workers
+TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js))
+
+lint-js: ## TypeScript's checks and ESLint for the site's scripts; needs Node
+	@npm install --silent --no-audit --no-fund --prefix .tools/js $(JS_TOOLS)
+	@# ESLint looks for what its configuration imports beside that file.
+	@cp .ci/eslint.config.mjs .tools/js/
+	.tools/js/node_modules/.bin/tsc --allowJs --checkJs --noEmit --strict --target esnext --module esnext --moduleResolution bundler $(TYPED_JS)
+	.tools/js/node_modules/.bin/eslint --config .tools/js/eslint.config.mjs $(TYPED_JS)
 
 doc: toolchain ## Does the documentation build, every link of it?
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib

@@ -91,7 +91,7 @@
       event.preventDefault();
       element(isHome() ? "home" : "main")?.focus();
     });
-    element("home-paste").addEventListener("keydown", (event) => {
+    home.querySelector("textarea").addEventListener("keydown", (event) => {
       if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
       event.preventDefault();
       event.target.form.requestSubmit();

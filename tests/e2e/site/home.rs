@@ -18,7 +18,7 @@ fn open_home(site: &Site) -> Page {
 fn killing_an_ingester_shows_the_consequences() {
     let site = Site::start();
     let page = open_home(&site);
-    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters, simulated on this page.");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "Six simulated ingesters");
     page.click("ringside-figure >> [data-action=kill]");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "2 of 3 copies, no spare");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "queries work, no spare");
@@ -33,13 +33,23 @@ fn killing_an_ingester_shows_the_consequences() {
 }
 
 #[test]
+fn the_second_loss_is_one_more_click_away() {
+    let site = Site::start();
+    let page = open_home(&site);
+    page.click("ringside-figure >> [data-action=kill]");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "no spare");
+    page.click("ringside-figure >> [data-action=kill-second]");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
+}
+
+#[test]
 fn network_cut_and_followed_heartbeat_are_narrated() {
     let site = Site::start();
     let page = open_home(&site);
     page.click("ringside-figure >> [data-action=cut]");
     page.wait_for_text("ringside-figure >> .figure-sentence", "The network is cut in two.");
     page.click("ringside-figure >> [data-action=cut]");
-    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "Six simulated ingesters");
     page.click("ringside-figure >> [data-action=follow]");
     page.wait_for_text("ringside-figure >> .figure-sentence", "All 6 have heard it, ");
     page.click("ringside-figure >> [data-action=follow]");
@@ -56,7 +66,7 @@ fn figure_works_with_the_keyboard() {
     page.press("Enter");
     page.wait_for_text("ringside-figure >> .figure-sentence", "ingester-0 was killed");
     page.press("Enter");
-    page.wait_for_text("ringside-figure >> .figure-sentence", "6 ingesters");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "Six simulated ingesters");
     page.assert_console_is_clean();
 }
 

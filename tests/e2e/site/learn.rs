@@ -1,7 +1,10 @@
 //! Tests the lessons: the figure follows the text, and the user's predictions are checked against the run.
 
+use std::collections::BTreeSet;
+
 use serde_json::json;
 
+use super::accessibility::assert_no_violation;
 use crate::page::{Page, Screen};
 use crate::server::{Site, fetch_text, serve_as_static_host};
 
@@ -9,8 +12,8 @@ const SENTENCE_SELECTOR: &str = "ringside-figure >> .figure-sentence";
 
 fn open_lesson(address: &str, lesson: &str, screen: Screen) -> Page {
     let page = Page::open(&format!("{address}learn/{lesson}.html"), screen);
-    // Wait for the status badge, which only appears once the figure runs.
-    page.text("ringside-figure >> .figure-chip");
+    // Wait for the canvas, which only appears once the figure runs.
+    page.text("ringside-figure >> canvas");
     page
 }
 
@@ -24,13 +27,18 @@ fn figure_follows_the_text_and_a_wrong_prediction_is_explained() {
     let page = open_lesson(&site.address, "what-can-i-lose", Screen::DESKTOP);
     page.wait_for_text(SENTENCE_SELECTOR, "ingester-3 was killed");
     scroll_to_step(&page, "and-a-second-one");
+    page.wait_until("the figure waits, and the text below is veiled", |page| {
+        page.count("ringside-figure.waiting") == 1 && page.count("#and-a-second-one .asking") == 1
+    });
     page.click(".predict label");
     page.click(".predict button");
     page.wait_for_text(".predict .right", "All of them fail");
     page.wait_for_text(".predict .chosen + .reason", "Queries are stricter");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
-    scroll_to_step(&page, "fewer-ingesters-than-copies");
-    page.wait_for_text(SENTENCE_SELECTOR, "2 ingesters");
+    assert_eq!(page.eval("return document.activeElement.role", &[]), "status");
+    assert_no_violation(&page, "an answered question");
+    scroll_to_step(&page, "a-whole-zone");
+    page.wait_for_text(SENTENCE_SELECTOR, "zone-b");
     page.assert_console_is_clean();
 }
 
@@ -41,10 +49,12 @@ fn lesson_works_by_keyboard_and_is_marked_as_read() {
     scroll_to_step(&page, "one-dies");
     page.eval("document.querySelector('.predict input').focus()", &[]);
     page.press("Space");
-    page.press("ArrowDown");
-    page.press("ArrowDown");
     page.press("Enter");
     page.wait_for_text(".predict [role=status]", "You were right.");
+    page.wait_until("the entry's heartbeat ages while the figure runs", |page| {
+        let age = page.text("#one-dies .entries td:nth-child(3)");
+        age.trim_end_matches(" s ago").parse().is_ok_and(|seconds: u32| seconds >= 10)
+    });
     page.eval("document.querySelector('.word').focus()", &[]);
     page.press("Enter");
     page.wait_until("what the word means", |page| {
@@ -58,14 +68,14 @@ fn lesson_works_by_keyboard_and_is_marked_as_read() {
     });
     page.navigate("");
     page.eval("location.href = new URL('index.html', location.href)", &[]);
-    page.wait_for_text(".paths .read", "States");
+    page.wait_for_text(".cards .read", "states");
     page.assert_console_is_clean();
 }
 
 #[test]
 fn lessons_accept_custom_labels_and_cluster_sizes() {
     let site = Site::start();
-    let page = open_lesson(&site.address, "who-keeps-my-logs", Screen::DESKTOP);
+    let page = open_lesson(&site.address, "remember", Screen::DESKTOP);
     page.fill("#stream-labels", "{app=\"api\"}");
     page.wait_for_text(".stream [role=status]", "goes to ingester-");
     page.fill("#stream-labels", "{app=");
@@ -80,14 +90,21 @@ fn lessons_accept_custom_labels_and_cluster_sizes() {
 }
 
 #[test]
-fn searching_for_a_log_line_finds_the_page_of_its_message() {
-    let page = Page::open(&format!("{}learn/index.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
-    page.fill("#search", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
-    page.wait_for_text("#found", "failed to fast-join");
-    page.press("Enter");
-    page.wait_until("its page", |page| {
-        page.eval("return document.querySelector('h1')?.textContent", &[]) != "How the ring works"
-    });
+fn the_essays_figures_follow_their_controls_and_wait_for_a_guess() {
+    let page = Page::open(&format!("{}learn/who-keeps-my-logs.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
+    page.wait_until("the figure waits", |page| page.count("#one-more-ingester .explainer fieldset:disabled") == 1);
+    scroll_to_step(&page, "one-more-ingester");
+    page.click("#one-more-ingester .predict label:last-of-type");
+    page.click("#one-more-ingester .predict button");
+    page.wait_for_text("#one-more-ingester .predict [role=status]", "You were right.");
+    page.wait_for_text("#one-more-ingester figcaption", "From 5 to 6 ingesters");
+    assert_eq!(page.count("#one-more-ingester .explainer fieldset:disabled"), 0);
+    page.fill("#from-labels-to-ingesters [name=labels]", "{app=\"<api>\"}");
+    page.wait_for_text("#from-labels-to-ingesters svg", "{app=\"<api>\"}");
+    page.fill("#from-labels-to-ingesters [name=labels]", "{app=");
+    page.wait_until("the mistake is named", |page| !page.text("#from-labels-to-ingesters .error").is_empty());
+    page.click("#an-ingester-dies [name=dead][value='5']");
+    page.wait_for_text("#an-ingester-dies figcaption.bad", "its push fails");
     page.assert_console_is_clean();
 }
 
@@ -97,7 +114,7 @@ fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
     let page = Page::open(&site.address, Screen::PHONE);
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
     page.navigate("learn/what-can-i-lose.html");
-    page.wait_for_text(".answer", "What the run says");
+    page.wait_for_text(".answer", "Show the answer");
     let visibility_script =
         "return [...document.querySelectorAll('.still')].every(one => one.checkVisibility())";
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": false }));
@@ -105,14 +122,20 @@ fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
 }
 
 #[test]
-fn lesson_is_small_before_its_figure_loads() {
+fn lessons_and_error_pages_are_small_before_their_figures_load() {
     let site = Site::start();
-    let gzipped_size = |file: &str| site.transfer_size(file, "gzip");
-    let lesson = "learn/failed-to-fast-join.html";
-    let html = fetch_text(&format!("{}{lesson}", site.address));
-    let files = html
-        .split('"')
-        .filter(|part| part.starts_with("../") && (part.ends_with(".css") || part.ends_with(".js")));
-    let total_bytes = gzipped_size(lesson) + files.map(|file| gzipped_size(&file[3..])).sum::<u32>();
-    assert!((5_000..60_000).contains(&total_bytes), "{total_bytes}");
+    for page in ["learn/failed-to-fast-join.html", "learn/who-keeps-my-logs.html", "learn/messages.html", "errors/empty-ring.html"] {
+        let html = fetch_text(&format!("{}{page}", site.address));
+        let linked = html.split('"').filter_map(|part| part.strip_prefix("../"));
+        let mut pending: Vec<_> = linked.filter(|file| file.ends_with(".css") || file.ends_with(".js")).map(str::to_owned).collect();
+        let mut files = BTreeSet::from([page.to_owned()]);
+        while let Some(file) = pending.pop() {
+            let text = fetch_text(&format!("{}{file}", site.address));
+            let imports = text.lines().filter(|line| line.starts_with("import ")).filter_map(|line| line.split('"').nth(1));
+            pending.extend(imports.map(|import| import.trim_start_matches("./").to_owned()));
+            files.insert(file);
+        }
+        let total_bytes: u32 = files.iter().map(|file| site.transfer_size(file, "gzip")).sum();
+        assert!((5_000..60_000).contains(&total_bytes), "{page}: {total_bytes}");
+    }
 }

@@ -8,4 +8,5 @@ mod hosting;
 mod keyboard;
 mod learn;
 pub(crate) mod screens;
+mod search;
 mod smoke;

@@ -14,11 +14,15 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 14] = [
+pub(crate) const ROUTES: [(&str, &str); 18] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
     ("learn/what-can-i-lose.html", "lesson-4"),
+    ("learn/who-keeps-my-logs.html", "essay"),
+    ("errors/empty-ring.html", "error"),
+    ("learn/about.html", "about"),
+    ("#/drill", "drill"),
     ("whatif/index.html", "whatif"),
     ("whatif/plan.html", "whatif-plan"),
     ("whatif/lose-ingesters.html", "whatif-losses"),

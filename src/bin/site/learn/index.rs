@@ -77,7 +77,8 @@ fn card(lesson: &Lesson, number: Option<usize>) -> Markup {
             a href=(lesson.file_name()) data-lesson=(lesson.name) {
                 (cover(&lesson.cover))
                 strong { @if let Some(number) = number { (number) ". " } (render_inline(&lesson.heading)) }
-                span { (render_inline(&lesson.description)) " " span class="whole" { (lesson.reading_minutes) " min" } }
+                span { (render_inline(&lesson.description)) }
+                span class="note" { (lesson.reading_minutes) " minutes" }
             }
         }
     }

@@ -211,7 +211,7 @@ fn site_header(section: Option<Section>) -> Markup {
             }
             form class="site-search" role="search" {
                 input id="search" type="search" role="combobox" aria-label="Search errors, lessons and scenarios"
-                    placeholder="Search errors and lessons" aria-expanded="false" aria-controls="found" aria-keyshortcuts="/"
+                    placeholder="Search the site" aria-expanded="false" aria-controls="found" aria-keyshortcuts="/"
                     autocomplete="off" autocapitalize="off" spellcheck="false";
                 kbd aria-hidden="true" { "/" }
                 div id="search-panel" hidden {

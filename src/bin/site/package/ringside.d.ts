@@ -24,6 +24,8 @@ export interface RingsideAttributes {
   play?: "visible" | "click";
   controls?: "full" | "few" | "time" | "none";
   caption?: string;
+  /** What the sentence below the ring says while nothing happens. */
+  idle?: string;
   /** What the reader can try. */
   hint?: string;
   /** What the run has to say, such as `queries fail` or `queries work in 2 steps`. */
@@ -51,6 +53,8 @@ export interface Snapshot {
   facts: string[];
   /** The present moment as a link. */
   state: string | null;
+  /** The ring as each side of the cluster sees it. `heartbeatAge` is in seconds. */
+  rings: { pod: string | null; entries: { id: string; state: string; heartbeatAge: number; tokens: number }[] }[];
 }
 
 export interface RingsideEvents {

@@ -20,25 +20,45 @@ pub(super) fn inline(text: &str) -> Markup {
         @for span in parse_spans(text) {
             @match span {
                 TextSpan::Code(code) => code { (code) },
-                TextSpan::Words(words) => @for word in words.split_inclusive(' ') { (mark_if_code(word)) },
+                TextSpan::Words(words) => (mark_code(words)),
             }
         }
     }
 }
 
-/// The catalogue names settings, endpoints and flags without backticks.
-fn mark_if_code(word: &str) -> Markup {
-    let rest = word.trim_start_matches('(');
-    let name = rest.trim_end_matches([' ', '.', ',', ':', ';', '?', ')']);
-    let starts_with =
-        |sign: char| name.strip_prefix(sign).is_some_and(|rest| rest.starts_with(char::is_alphabetic));
-    let is_camel_case =
-        name.len() > 12 && name.starts_with(char::is_lowercase) && name.contains(char::is_uppercase);
-    if !(name.contains(['_', '+']) && name.len() > 1 || starts_with('/') || starts_with('-') || is_camel_case)
-    {
-        return html! { (word) };
+/// The catalogue names settings, endpoints and flags without backticks. A setting takes its value along.
+fn mark_code(text: &str) -> Markup {
+    let (mut words, mut parts) = (text.split_inclusive(' '), Vec::new());
+    while let Some(word) = words.next() {
+        let rest = word.trim_start_matches('(');
+        if !is_code(without_punctuation(rest)) {
+            parts.push(html! { (word) });
+            continue;
+        }
+        let value = if rest.ends_with(": ") { words.next() } else { None };
+        let with_value = format!("{rest}{}", value.unwrap_or_default());
+        let code = without_punctuation(&with_value);
+        parts.push(html! { (&word[..word.len() - rest.len()]) code { (code) } (&with_value[code.len()..]) });
     }
-    html! { (&word[..word.len() - rest.len()]) code { (name) } (&rest[name.len()..]) }
+    html! { @for part in parts { (part) } }
+}
+
+fn without_punctuation(word: &str) -> &str {
+    word.trim_end_matches([' ', '.', ',', ':', ';', '?', ')'])
+}
+
+fn is_code(word: &str) -> bool {
+    let starts_with =
+        |sign: char| word.strip_prefix(sign).is_some_and(|rest| rest.starts_with(char::is_alphabetic));
+    let is_camel_case =
+        word.len() > 12 && word.starts_with(char::is_lowercase) && word.contains(char::is_uppercase);
+    let is_path = word.split('.').count() > 1
+        && word.split('.').all(|part| part.len() > 2 && part.starts_with(char::is_lowercase));
+    word.contains(['_', '+']) && word.len() > 1
+        || starts_with('/')
+        || starts_with('-')
+        || is_camel_case
+        || is_path
 }
 
 /// An entry's first pattern as Loki prints it, with an ellipsis for each part that varies.
@@ -67,8 +87,8 @@ mod tests {
     #[test]
     fn settings_and_endpoints_become_code_and_commands_get_their_own_line() {
         assert_eq!(
-            inline("On /ring (join_members), set `a`.").0,
-            "On <code>/ring</code> (<code>join_members</code>), set <code>a</code>."
+            inline("On /ring (join_members), set `a` and a_b: 1.").0,
+            "On <code>/ring</code> (<code>join_members</code>), set <code>a</code> and <code>a_b: 1</code>."
         );
         assert!(
             paragraphs("Look: `kubectl get pods`")

@@ -173,6 +173,10 @@ impl<'l> StepRenderer<'l> {
         }
         let mut shapes = Shapes::default();
         figure.look.reduced_motion = true;
+        if figure.is_following() {
+            figure.follow_heartbeat_now(None);
+            figure.finish_pending_work();
+        }
         figure.paint(COVER_SIZE, &mut shapes);
         Ok(svg::render_svg(&shapes, COVER_SIZE, "", SvgColours::OfPage))
     }

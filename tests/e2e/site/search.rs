@@ -1,0 +1,92 @@
+//! Tests the search in the header, and the ways from an error to its page.
+
+use serde_json::json;
+
+use super::accessibility::assert_no_violation;
+use crate::page::{Page, Screen};
+use crate::server::{Site, serve_as_static_host};
+
+/// What people type, and the end of the address that must come first.
+const SEARCHES: [(&str, &str); 20] = [
+    ("too many unhealthy", "too-many-unhealthy-instances-in-the-ring.html"),
+    ("to many unhelthy instances", "too-many-unhealthy-instances-in-the-ring.html"),
+    ("empty ring", "errors/empty-ring.html"),
+    ("at least 2 live replicas", "at-least-2-live-replicas-required.html"),
+    ("could only find 1", "at-least-2-live-replicas-required.html"),
+    ("fast-join", "errors/failed-to-fast-join.html"),
+    ("no private ip", "no-private-ip-address-found.html"),
+    ("existing instance with a problem", "found-an-existing-instance-with-a-problem-in-the-ring.html"),
+    ("waiting for 15s after being ready", "ingester-not-ready.html"),
+    ("no usable address found", "no-useable-address-found-for-interfaces.html"),
+    ("failed to resolve", "failed-to-resolve-no-such-host.html"),
+    ("no acks received", "suspect-has-failed-no-acks-received.html"),
+    ("failing healthcheck", "removing-ingester-failing-healthcheck.html"),
+    ("8500 connection refused", "consul-8500-connection-refused.html"),
+    (
+        "level=warn ts=2026-01-01T00:00:01Z caller=logging.go:128 msg=\"POST /loki/api/v1/push (500) Response: empty ring\"",
+        "errors/empty-ring.html",
+    ),
+    ("handler queue full", "messages.html#b24"),
+    ("drill", "level=1&seed=1-5"),
+    ("who keeps my logs", "who-keeps-my-logs.html"),
+    ("before you merge", "whatif/plan.html"),
+    ("embed", "about.html#in-your-docs"),
+];
+
+#[test]
+fn a_fragment_a_typo_or_a_whole_line_finds_its_page_first() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
+    let script = "return (async () => {
+        const { rank, toEntry } = await import(new URL('../ranking.js', location.href));
+        const entries = (await (await fetch('../learn/search.json')).json()).map(toEntry);
+        return arguments[0].map(([text, end]) => [text, end, rank(entries, text)[0]?.address]).filter(([, end, first]) => !first?.endsWith(end));
+    })()";
+    assert_eq!(page.eval(script, &[json!(SEARCHES)]), json!([]));
+}
+
+#[test]
+fn the_slash_key_and_enter_lead_from_any_page_to_the_fix() {
+    let page = Page::open(&format!("{}learn/words.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
+    page.press("/");
+    assert_eq!(page.eval("return document.activeElement.id", &[]), "search");
+    page.fill("#search", "xyzzy");
+    page.wait_for_text("#search-status", "Nothing found");
+    page.fill("#search", "empty ring");
+    page.wait_for_text("#found [aria-selected=true]", "empty ring");
+    assert_no_violation(&page, "the results of a search");
+    page.press("Enter");
+    page.wait_for_text("#fix", "kvstore");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_home_field_searches_for_words_and_traces_labels() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.fill("#home-paste", "{app=\"api\"}");
+    page.click("#home-check");
+    page.wait_for_text("#home-status", "goes to ingester-");
+    page.fill("#home-paste", "failed to fast-join");
+    page.press("Enter");
+    page.wait_for_text("#found [aria-selected=true]", "failed to fast-join the memberlist cluster");
+    page.fill("#home-paste", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
+    page.click("#home-check");
+    page.wait_until("the finding links to the error's page", |page| {
+        page.count("[data-testid=error-page][href='errors/failed-to-fast-join.html']") == 1
+    });
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn an_old_link_opens_its_message_and_the_filter_narrows_the_list() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/messages.html#b24", site.address), Screen::DESKTOP);
+    let visible_count = |selector: &str| {
+        let script = "return [...document.querySelectorAll(arguments[0])].filter(row => row.checkVisibility()).length";
+        page.eval(script, &[json!(selector)])
+    };
+    page.wait_until("the message is open", |_| visible_count("#b24") == 1);
+    page.fill("#message-filter", "packet digest mismatch");
+    page.wait_until("one message is left", |_| visible_count(".filtered") == 1);
+}
