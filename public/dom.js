@@ -21,7 +21,7 @@ export const one = (root, selector, type) => {
  * @param {new () => T} type
  * @returns {T[]}
  */
-export const all = (root, selector, type) => [...root.querySelectorAll(selector)].filter((element) => element instanceof type);
+export const all = (root, selector, type) => [...root.querySelectorAll(selector)].flatMap((element) => (element instanceof type ? [element] : []));
 
 /**
  * @template {keyof HTMLElementTagNameMap} K

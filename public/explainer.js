@@ -59,7 +59,8 @@ export class Explainer {
    * @param {Explain} explain
    */
   constructor(element, explain) {
-    [this.#element, this.#explain] = [element, explain];
+    this.#element = element;
+    this.#explain = explain;
     this.#picture = one(element, ".explainer-picture", HTMLElement);
     this.#form = one(element, "form", HTMLFormElement);
     this.#ingesterCount = this.#control("ingesters")?.value ?? "";

@@ -25,7 +25,7 @@ fn assert_serves_site(address: &str, encoding: &str) {
     let page = Page::open(&format!("http://{address}/"), Screen::DESKTOP);
     page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
     page.navigate("learn/index.html");
-    page.wait_for_text("h1", "How the ring works");
+    page.wait_for_text("h1", "Learn how");
     page.assert_console_is_clean();
     let index_html = fetch_text(&format!("http://{address}/"));
     let wasm_path =

@@ -29,7 +29,7 @@ const SEARCHES: [(&str, &str); 20] = [
     ("handler queue full", "messages.html#b24"),
     ("drill", "level=1&seed=1-5"),
     ("who keeps my logs", "who-keeps-my-logs.html"),
-    ("before you merge", "whatif/plan.html"),
+    ("what if I merge", "whatif/plan.html"),
     ("embed", "about.html#in-your-docs"),
 ];
 
