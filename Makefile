@@ -104,13 +104,14 @@ helm: ## Install Helm for the tests of `plan --chart`, which are skipped without
 			kubernetes-helm=$(HELM) >/dev/null 2>&1 && ln -sf ../helm/bin/helm .tools/bin/helm && touch .tools/helm-$(HELM); } || \
 		echo 'Helm $(HELM) could not be installed from conda-forge with micromamba; without a helm on the PATH, its tests are skipped.'
 
-# Not `--locked`: its lock file asks for a webpki-roots that the registry does not have.
+# One that is installed in the right version will do. Not `--locked`: its lock file asks for a webpki-roots that the registry does not have.
 .tools/wasm-bindgen-$(WASM_BINDGEN): | toolchain
-	$(INSTALL) wasm-bindgen-cli@$(WASM_BINDGEN) --bin wasm-bindgen --bin wasm-bindgen-test-runner
+	@mkdir -p .tools; { wasm-bindgen --version && wasm-bindgen-test-runner --version; } 2>/dev/null | grep -cF ' $(WASM_BINDGEN)' | grep -qx 2 || \
+		$(INSTALL) wasm-bindgen-cli@$(WASM_BINDGEN) --bin wasm-bindgen --bin wasm-bindgen-test-runner
 	@touch $@
 
 # As Trunk would compile them, but without waiting for Trunk.
-PROGRAMS := --bin ringside-web --bin ringside-figure --bin ringside-explainer
+PROGRAMS := $(foreach name,web simulator whatif figure explainer,--bin ringside-$(name))
 program: toolchain
 	cargo build $(WEB) --profile wasm-release $(PROGRAMS)
 quick-program: toolchain

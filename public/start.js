@@ -1,19 +1,24 @@
-// Shows the home page, which needs no program, or a page of the application, which loads when the first of them is
-// opened. A file of its own, so that no page needs an inline script (Trunk.toml).
+// Shows the home page, which needs no WASM module, or another route, whose module loads when it is first opened. A file
+// of its own, so that no page needs an inline script (Trunk.toml).
 {
   const { js, wasm } = document.currentScript.dataset;
   const root = document.documentElement;
   const element = (id) => document.getElementById(id);
   const parsed = new Promise((done) => addEventListener("DOMContentLoaded", done, { once: true }));
 
+  const MODULES = {
+    cluster: { js, wasm },
+    simulator: { js: "./ringside-simulator.js", wasm: "./ringside-simulator_bg.wasm" },
+  };
+
   let home;
-  let application;
-  const start = () => (application ??= open());
-  const open = async () => {
-    const module = fetch(new URL(wasm, document.baseURI));
-    const program = await import(new URL(js, document.baseURI));
+  const start = (module) => (module.started ??= open(module));
+  const open = async (module) => {
+    const response = fetch(new URL(module.wasm, document.baseURI));
+    const glue = await import(new URL(module.js, document.baseURI));
     await parsed;
-    await program.default({ module_or_path: module });
+    await glue.default({ module_or_path: response });
+    module.isRunning = true;
   };
 
   // Older links have three addresses for My cluster.
@@ -26,9 +31,33 @@
     if (home && isHome()) element("application").before(home);
     else home?.remove();
     if (isHome()) return;
-    start().catch((error) => {
-      element("boot").textContent = `This page does not start: ${error.message}. Reload it, or try a newer browser.`;
-    });
+    const module = /^#\/(simulate|drill)\/?$/.test(route()) ? MODULES.simulator : MODULES.cluster;
+    showPlaceholder(module);
+    start(module).then(
+      () => currentModule === module && showPlaceholder(module),
+      (error) => (element("boot").lastElementChild.textContent = `This page does not start: ${error.message}. Reload it, or try a newer browser.`),
+    );
+  };
+  let currentModule;
+  /** While a module loads, Simulate has a picture of its scenario, and My cluster a field that hands its text on. */
+  const showPlaceholder = (module) => {
+    currentModule = module;
+    const [boot, still, label] = ["boot", "boot-still", "boot-field"].map(element);
+    if (!boot) return;
+    const [field, realField] = [label.lastElementChild, element("given")];
+    if (module.isRunning && realField && !boot.hidden) {
+      if (field.value) realField.value = field.value;
+      if (field.value || document.activeElement === field) realField.focus();
+      if (field.value) realField.form.requestSubmit();
+      field.value = "";
+    }
+    boot.hidden = Boolean(module.isRunning);
+    const query = location.hash.split("?")[1] ?? "scenario=six-ingesters";
+    const scenario = route() === "#/simulate" && !boot.hidden && /(?:^|&)scenario=([a-z0-9-]+)(&|$)/.exec(query)?.[1];
+    still.hidden = !scenario;
+    still.onerror = () => (still.hidden = true);
+    if (scenario) still.src = `figures/${scenario}${root.dataset.theme === "dark" ? "-dark" : ""}.svg`;
+    label.hidden = location.hash !== "#/cluster";
   };
   const mark = () => {
     for (const link of document.querySelectorAll(".top nav a")) link.ariaCurrent = link.hash && link.hash === route() ? "page" : null;
@@ -56,7 +85,7 @@
   addEventListener("application-stopped", ({ detail }) => stopped(detail.get(window)));
   // An exception from a browser's own function also stops the program half-way.
   addEventListener("error", ({ error }) => {
-    if (!error?.stack?.includes(wasm.split("/").at(-1))) return;
+    if (!Object.values(MODULES).some((module) => error?.stack?.includes(module.wasm.split("/").at(-1)))) return;
     dispatchEvent(new Event("application-stopped?")); // The program may still know the moment.
     stopped();
   });
@@ -104,7 +133,7 @@
       if (LABELS.test(text)) return trace(text, status);
       if (text && !EVIDENCE.test(text)) return dispatchEvent(new CustomEvent("site-search", { detail: text }));
       status.textContent = "Loading\u2026";
-      await start().catch((error) => {
+      await start(MODULES.cluster).catch((error) => {
         status.textContent = `The page could not load: ${error.message}. Reload it.`;
         throw error;
       });

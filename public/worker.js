@@ -1,4 +1,4 @@
-// The application's program once more, without a page: src/web/worker.rs listens.
+// Runs one of the site's WASM modules without a page: src/web/worker.rs listens.
 const failed = reason => postMessage(["failed", String(reason)]);
 addEventListener("error", event => failed(event.message));
 addEventListener("unhandledrejection", event => failed(event.reason));

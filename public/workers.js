@@ -1,6 +1,6 @@
-// Starts the application's program in workers (worker.js), and asks them questions.
+// Starts the WASM module of What if in workers (worker.js), and asks them questions.
 
-const { js, wasm } = document.getElementById("main").dataset;
+const [js, wasm] = ["../ringside-whatif.js", "../ringside-whatif_bg.wasm"];
 let module;
 
 /** A new worker, as soon as it can be asked. All share the compiled program. */

@@ -1,5 +1,4 @@
-//! The entry point of the web UI's WASM module, which mounts the application in the document. In a web
-//! worker, the same module analyzes logs.
+//! The WASM module of My cluster. In a web worker, the same module analyzes logs.
 
 fn main() {
     // start.js listens for the DOM event that the hook dispatches, and tells the user that the application

@@ -1,5 +1,5 @@
-//! The root component and its hash router. The theme and the home page are in index.html, and the site
-//! generator adds the header.
+//! The root components of the web UI's two modules, and their hash router. `public/start.js` loads the module
+//! that a route needs. The theme and the home page are in index.html.
 
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
@@ -8,13 +8,10 @@ use web_sys::HtmlTextAreaElement;
 
 use super::doctor::{ClusterPage, ClusterSession};
 use super::drill::DrillPage;
-use super::handover::PendingScenario;
 use super::page::{PageContext, listen_on_window};
 use super::simulator::SimulatorPage;
 use super::{browser, doctor};
 use crate::cluster::access::address;
-use crate::doctor::input::kind;
-use crate::doctor::input::unsupported::UnsupportedInput;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Route {
@@ -35,54 +32,58 @@ fn parse_route(hash: &str) -> Route {
     }
 }
 
+/// My cluster, and the page for an address that isn't known.
 #[component]
-pub(super) fn App() -> impl IntoView {
-    let page = PageContext::new();
+pub(super) fn ClusterApp() -> impl IntoView {
+    let page = provide_page_context();
     let session = ClusterSession::new(page);
-    provide_context(page);
     provide_context(session);
-    provide_context(PendingScenario::default());
-    let current_route = RwSignal::new(parse_route(&browser::hash()));
-
-    listen_on_window(ev::hashchange, move |_| {
-        let new_route = parse_route(&browser::hash());
-        if current_route.get_untracked() != new_route {
-            current_route.set(new_route);
-        }
-    });
-    // theme.js dispatches the `theme` event. start.js dispatches `check` when text is submitted on the home
-    // page.
-    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| {
-        page.is_dark.set(browser::is_dark_theme())
-    });
+    // start.js dispatches `check` when text is submitted on the home page.
     listen_on_window(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
-
-    let is_home = Memo::new(move |_| current_route.get() == Route::Home);
-    let page_view = move || match current_route.get() {
-        Route::Home => ().into_any(),
-        Route::Simulate => view! { <SimulatorPage wrong_file_hint /> }.into_any(),
+    router(page, [Route::Cluster, Route::Unknown], |route| match route {
         Route::Cluster => view! { <ClusterPage /> }.into_any(),
-        Route::Drill => view! { <DrillPage /> }.into_any(),
-        Route::Unknown => view! {
+        _ => view! {
             <section class="lost">
                 <h1>"There is no such page"</h1>
                 <p>"The address may be mistyped or out of date. " <a href="#/">"Go to the first page"</a></p>
             </section>
         }
         .into_any(),
-    };
-    view! {
-        <Show when=move || !is_home.get()>
-            <main id="main" tabindex="-1">{page_view}</main>
-        </Show>
-        <p class="unseen" role="status" aria-live="polite" id="said">{move || page.announcement.get()}</p>
-    }
+    })
 }
 
-/// A hint for a file that was given to the simulator but belongs on another page. It is passed in as a prop,
-/// because the simulator doesn't know the other pages' file types.
-fn wrong_file_hint(text: &str) -> Option<String> {
-    kind::wrong_input_hint(text, Err(UnsupportedInput::Simulation))
+#[component]
+pub(super) fn SimulatorApp() -> impl IntoView {
+    router(provide_page_context(), [Route::Simulate, Route::Drill], |route| match route {
+        Route::Drill => view! { <DrillPage /> }.into_any(),
+        _ => view! { <SimulatorPage /> }.into_any(),
+    })
+}
+
+fn provide_page_context() -> PageContext {
+    let page = PageContext::new();
+    provide_context(page);
+    // theme.js dispatches this event.
+    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| {
+        page.is_dark.set(browser::is_dark_theme())
+    });
+    page
+}
+
+/// Shows the page of the current route if it is one of `routes`, and otherwise nothing.
+fn router(page: PageContext, routes: [Route; 2], render: fn(Route) -> AnyView) -> impl IntoView {
+    let hash = RwSignal::new(browser::hash());
+    listen_on_window(ev::hashchange, move |_| hash.set(browser::hash()));
+    let route =
+        Memo::new(move |_| Some(hash.with(|hash| parse_route(hash))).filter(|route| routes.contains(route)));
+    move || {
+        route.get().map(|route| {
+            view! {
+                <main id="main" tabindex="-1">{render(route)}</main>
+                <p class="unseen" role="status" aria-live="polite" id="said">{move || page.announcement.get()}</p>
+            }
+        })
+    }
 }
 
 /// Adds what was pasted on the home page to My cluster, and navigates there.

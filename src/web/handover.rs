@@ -1,29 +1,35 @@
 //! Passes a scenario or a cluster between the simulator and another page, so that neither has to import the
 //! other.
 
-use leptos::prelude::*;
+use js_sys::Reflect;
+use serde_json::Value;
 
 use super::browser;
 use crate::base::query;
+use crate::base::time::Instant;
+use crate::sim::Scenario;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::setup::own_cluster::ClusterShape;
 
 /// The entry in the session storage, which `public/whatif.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
 
-/// The scenario that the simulator opens next, if another page has asked for one.
-#[derive(Clone, Copy, Default)]
-pub(super) struct PendingScenario(RwSignal<Option<ScenarioAt>>);
+/// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
+/// cluster and the simulator are separate WASM modules, so they share no memory.
+const PENDING_PROPERTY: &str = "ringsidePendingScenario";
 
-impl PendingScenario {
-    pub(super) fn open_in_simulator(self, scenario: ScenarioAt) {
-        self.0.set(Some(scenario));
-        browser::navigate("#/simulate");
-    }
+pub(super) fn open_in_simulator(ScenarioAt { scenario, at }: &ScenarioAt) {
+    let json = serde_json::to_string(&(scenario, at.nanos())).unwrap_or_default();
+    let _ = Reflect::set(&js_sys::global(), &PENDING_PROPERTY.into(), &json.into());
+    browser::navigate("#/simulate");
+}
 
-    pub(super) fn take(self) -> Option<ScenarioAt> {
-        self.0.try_update(Option::take).flatten()
-    }
+/// The scenario that another page has asked the simulator to open, if any.
+pub(super) fn take_pending_scenario() -> Option<ScenarioAt> {
+    let json = Reflect::get(&js_sys::global(), &PENDING_PROPERTY.into()).ok()?.as_string()?;
+    let _ = Reflect::delete_property(&js_sys::global(), &PENDING_PROPERTY.into());
+    let (scenario, nanos): (Value, _) = serde_json::from_str(&json).ok()?;
+    Some(ScenarioAt { scenario: Scenario::from_value(&scenario).ok()?, at: Instant::from_nanos(nanos) })
 }
 
 /// Where the numbers were last entered.

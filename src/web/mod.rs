@@ -22,21 +22,34 @@ mod surface;
 mod text;
 mod worker;
 
+use leptos::IntoView;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-/// Starts the application. In a web worker, which has no window, it handles the main thread's messages
-/// instead.
+/// Starts My cluster. In a web worker, which has no window, it handles that page's messages instead.
 pub fn start() {
     if browser::window().is_none() {
-        return worker::handle_messages();
+        return worker::serve_my_cluster();
     }
+    mount(app::ClusterApp);
+}
+
+/// Starts Simulate and the drills.
+pub fn start_simulator() {
+    mount(app::SimulatorApp);
+}
+
+/// Answers "What if" in a web worker.
+pub fn start_whatif_worker() {
+    worker::serve_whatif();
+}
+
+/// Each module adds its own root to the page, which is empty while another module's route is open.
+fn mount<V: IntoView + 'static>(root: fn() -> V) {
     let mount_point =
-        browser::element("application").and_then(|mount_point| mount_point.dyn_into::<HtmlElement>().ok());
+        browser::element("application").and_then(|element| element.dyn_into::<HtmlElement>().ok());
     if let Some(mount_point) = mount_point {
-        // Remove the loading placeholder.
-        mount_point.set_text_content(None);
         executor::install();
-        leptos::mount::mount_to(mount_point, app::App).forget();
+        leptos::mount::mount_to(mount_point, root).forget();
     }
 }

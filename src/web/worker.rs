@@ -1,5 +1,4 @@
-//! The WASM module's entry point in a web worker, which parses logs and finds breaking points for the "My
-//! cluster" page, and answers queries for the "What if" page. `public/worker.js` starts the worker.
+//! The entry points in a web worker, which `public/worker.js` starts.
 
 use js_sys::Array;
 use wasm_bindgen::prelude::*;
@@ -9,17 +8,24 @@ use super::doctor::logs::worker;
 use crate::whatif;
 use crate::whatif::breaking_points;
 
+/// Reads logs and finds breaking points.
+pub(super) fn serve_my_cluster() {
+    serve(|scope, data| handle_array(scope, &Array::from(&data)));
+}
+
+pub(super) fn serve_whatif() {
+    // Posting a reply only fails if the main thread is gone, so the error is ignored.
+    serve(|scope, data| {
+        _ = scope.post_message(&whatif::respond(&data.as_string().unwrap_or_default()).into())
+    });
+}
+
 /// Handles messages from the main thread. Does nothing outside a worker.
-pub(super) fn handle_messages() {
+fn serve(handle: fn(&DedicatedWorkerGlobalScope, JsValue)) {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else { return };
     let reply_scope = scope.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        let data = event.data();
-        // Posting a reply only fails if the main thread is gone, so the error is ignored.
-        match data.as_string() {
-            Some(query) => _ = reply_scope.post_message(&whatif::respond(&query).into()),
-            None => handle_array(&reply_scope, &Array::from(&data)),
-        }
+        handle(&reply_scope, event.data())
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget();

@@ -1,4 +1,4 @@
-//! Adds a content hash to the names of the files that figures and explainers load.
+//! Adds a content hash to the names of the WASM modules that Trunk doesn't hash, and of their scripts.
 //!
 //! Other sites load `ringside.js` and `embed.html`, whose names never change and which refer to the hashed
 //! files. A cached copy of either therefore always loads files from its own release.
@@ -13,7 +13,11 @@ use crate::pack::{self, PackError};
 
 /// The files to rename. The order matters: a file may only refer to the files before it, so that its content
 /// is final when it is hashed.
-const HASHED_FILES: [&str; 5] = [
+const HASHED_FILES: [&str; 9] = [
+    "ringside-simulator_bg.wasm",
+    "ringside-simulator.js",
+    "ringside-whatif_bg.wasm",
+    "ringside-whatif.js",
     "ringside-figure_bg.wasm",
     "ringside-figure.js",
     "embed.js",
@@ -21,7 +25,7 @@ const HASHED_FILES: [&str; 5] = [
     "ringside-explainer.js",
 ];
 /// The entry points, which refer to the hashed files and keep their own names.
-const STABLE_FILES: [&str; 3] = ["ringside.js", "embed.html", "explainer.js"];
+const STABLE_FILES: [&str; 5] = ["ringside.js", "embed.html", "explainer.js", "start.js", "workers.js"];
 
 /// Renames the files, and updates the references to them. Running it again changes nothing.
 pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {

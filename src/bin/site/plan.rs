@@ -5,7 +5,7 @@ use maud::{Markup, Render, html};
 use ringside::plan::{PlanError, PlanHtml, PlanRequest};
 use ringside::whatif::SITE_PLACEHOLDER;
 
-use crate::learn::page_layout::{PageHead, PageLayout, WasmPaths};
+use crate::learn::page_layout::{PageHead, PageLayout};
 
 /// The name of this page in the list of "What if" questions, and its file stem.
 pub(crate) const NAME: &str = "plan";
@@ -18,7 +18,7 @@ const EXAMPLE_VALUES: &str = include_str!("../../../content/values.yaml");
 const IMAGE_TAGS: [&str; 2] = ["tag: 3.7.2", "tag: 3.7.6"];
 
 /// Returns the HTML of the page, and the headline of the example's answer.
-pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(String, String), PlanError> {
+pub(crate) fn build_page(layout: &PageLayout) -> Result<(String, String), PlanError> {
     let request = PlanRequest {
         old: EXAMPLE_VALUES.to_owned(),
         new: EXAMPLE_VALUES.replace(IMAGE_TAGS[0], IMAGE_TAGS[1]),
@@ -27,7 +27,7 @@ pub(crate) fn build_page(layout: &PageLayout, wasm: &WasmPaths) -> Result<(Strin
     let plan = request.plan()?;
     let plan_html = plan.to_html(SITE_PLACEHOLDER);
     let main_html = html! {
-        main class="upgrade" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-js=[&wasm.glue] data-wasm=[&wasm.module] {
+        main class="upgrade" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) {
             (files_section(&request, &plan_html))
             (answer_section(&plan_html))
         }

@@ -12,7 +12,7 @@ use ringside::whatif::{
     SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 
-use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses, WasmPaths};
+use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, PackError};
 use crate::{plan, questions};
 
@@ -38,20 +38,19 @@ const DOWNLOAD_FORMATS: [&str; 3] = ["CSV", "JSON", "SVG"];
 pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIfPageError> {
     let index_html = pack::read(&dist.join("index.html"))?;
     let layout = PageLayout::from_index(&index_html, addresses, Section::WhatIf);
-    let wasm = WasmPaths::from_index(&index_html);
     let save =
         |name: &str, page: String| pack::write(&dist.join("whatif").join(format!("{name}.html")), page);
     // One thread per question, because some questions simulate hundreds of clusters.
     let headlines = thread::scope(|scope| {
-        let (layout, wasm, save) = (&layout, &wasm, &save);
+        let (layout, save) = (&layout, &save);
         let handles = QUESTIONS.map(|question| {
             scope.spawn(move || {
-                let (page, headline) = render_page(question, layout, wasm)?;
+                let (page, headline) = render_page(question, layout)?;
                 save(question.name, page)?;
                 Ok((question.name, headline))
             })
         });
-        let (page, headline) = plan::build_page(layout, wasm)?;
+        let (page, headline) = plan::build_page(layout)?;
         save(plan::NAME, page)?;
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
             handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
@@ -63,19 +62,13 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIf
 }
 
 /// Returns the HTML of a question's page, and the headline of its answer.
-fn render_page(
-    question: &'static Question,
-    layout: &PageLayout,
-    wasm: &WasmPaths,
-) -> Result<(String, String), WhatifError> {
+fn render_page(question: &'static Question, layout: &PageLayout) -> Result<(String, String), WhatifError> {
     let query = WhatIfQuery::new(question.name)?;
     let answer = query.answer()?;
     let (file, title) = (format!("{}.html", question.name), format!("What if {}", question.title));
     let links = questions::render_sidebar_links(question.name);
     let main_html = html! {
-        main class="whatif" id="main" tabindex="-1" data-question=(question.name) data-site=(SITE_PLACEHOLDER)
-            data-js=[&wasm.glue] data-wasm=[&wasm.module]
-        {
+        main class="whatif" id="main" tabindex="-1" data-question=(question.name) data-site=(SITE_PLACEHOLDER) {
             nav aria-label="Questions" {
                 h2 { a href="index.html" { "What if…" } }
                 (links)
@@ -320,12 +313,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_contains_its_answer_and_the_wasm_path() {
-        let index_html =
-            "<script src=\"./start.js\" data-js=\"./a-1.js\" data-wasm=\"./a-1_bg.wasm\"></script>";
-        let layout = PageLayout::from_index(index_html, &SiteAddresses::default(), Section::WhatIf);
-        let (page, _) = render_page(QUESTIONS[0], &layout, &WasmPaths::from_index(index_html)).unwrap();
-        assert!(page.contains("1 stream in 15") && page.contains("data-wasm=\"../a-1_bg.wasm\""), "{page}");
+    fn a_page_contains_its_answer() {
+        let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::WhatIf);
+        let (page, _) = render_page(QUESTIONS[0], &layout).unwrap();
+        assert!(page.contains("1 stream in 15"), "{page}");
         assert!(page.contains("<svg") && page.contains("aria-current=\"page\">I lose ingesters?"), "{page}");
     }
 }

@@ -11,7 +11,7 @@ use super::batch::{Batch, QueueSlice};
 use super::queue::BroadcastQueue;
 use super::registry::NO_MESSAGE;
 use super::table::MessageTable;
-use super::{Key, KvMessage, KvStore, MessageRegistry, ProcessClock, RingEdit, StoredRing};
+use super::{Key, KvMessage, KvSnapshot, KvStore, MessageRegistry, ProcessClock, RingEdit, StoredRing};
 use crate::base::bit_set::BitSet;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::Delegate;
@@ -380,7 +380,7 @@ impl MemberlistKv {
 
 impl Delegate for MemberlistKv {
     type Batch = Batch;
-    type State = Arc<[Arc<KvMessage>]>;
+    type State = KvSnapshot;
 
     fn notify_msg(&mut self, now: Instant, batch: &Batch) {
         self.sync_table();
@@ -420,26 +420,26 @@ impl Delegate for MemberlistKv {
     }
 
     fn local_state(&mut self, _join: bool) -> Option<Self::State> {
-        let state: Self::State = self.store.to_messages().map(Arc::new).collect();
+        let state = KvSnapshot::new(&self.store);
         self.counters.state_pulls += 1;
         self.counters.state_pulls_bytes += state_bytes(&state);
-        (!state.is_empty()).then_some(state)
+        (!state.rings().is_empty()).then_some(state)
     }
 
     fn merge_remote_state(&mut self, now: Instant, state: &Self::State, _join: bool) {
         self.counters.state_pushes += 1;
         self.counters.state_pushes_bytes += state_bytes(state);
         self.sync_table();
-        for message in state.iter() {
-            let change = self.store.merge_remote(message, self.clock.wall_time_at(now));
+        for (key, ring) in state.rings() {
+            let change = self.store.merge_ring(*key, ring, self.clock.wall_time_at(now));
             self.forward_change(change, now);
         }
     }
 }
 
-fn state_bytes(state: &[Arc<KvMessage>]) -> u64 {
+fn state_bytes(state: &KvSnapshot) -> u64 {
     const LENGTH_PREFIX_BYTES: usize = 4;
-    state.iter().map(|message| (message.bytes + LENGTH_PREFIX_BYTES) as u64).sum()
+    (state.wire_bytes() + state.rings().len() * LENGTH_PREFIX_BYTES) as u64
 }
 
 /// Counts the tombstones (LEFT entries) in a ring, as the `kv_store_value_tombstones` metric does.

@@ -52,6 +52,10 @@ pub struct RingBroadcast {
 }
 
 impl KvMessage {
+    /// The size of the encoded key-value pair without its entries. Tokens don't compress, so the compressed
+    /// value is counted as one uncompressed literal.
+    pub(super) const OVERHEAD_BYTES: usize = 36;
+
     /// Creates a message for `change`. `index_hint` is the index of its first entry in the sender's ring.
     pub fn new(key: Key, change: Desc, index_hint: usize) -> Self {
         let entries = change
@@ -69,10 +73,6 @@ impl KvMessage {
     }
 
     fn build(key: Key, entries: Box<[EntryUpdate]>, change: Desc) -> Self {
-        /// The size of the encoded key-value pair without its entries. Tokens don't compress, so the
-        /// compressed value is counted as one uncompressed literal.
-        const OVERHEAD_BYTES: usize = 36;
-
         let index_hint = entries.first().map_or(0, |update| update.index_hint as u32);
         let mut digest = MessageDigest { id_hash: 0, content_hash: 0, precedence: 0, index_hint, key };
         if let [EntryUpdate { shared, heartbeat, .. }] = &*entries {
@@ -86,7 +86,7 @@ impl KvMessage {
         Self {
             key,
             change,
-            bytes: OVERHEAD_BYTES + entries.iter().map(EntryUpdate::wire_bytes).sum::<usize>(),
+            bytes: Self::OVERHEAD_BYTES + entries.iter().map(EntryUpdate::wire_bytes).sum::<usize>(),
             digest,
             entries,
         }

@@ -9,6 +9,7 @@ mod queue;
 mod registry;
 mod round_payload;
 mod shared_entry;
+mod snapshot;
 mod store;
 mod table;
 #[cfg(test)]
@@ -21,6 +22,7 @@ pub(crate) use instance_counter::InstanceCounter;
 pub use memberlist::{CasAttempt, KvCounters, MemberlistKv, count_tombstones};
 pub use message::{Key, KvMessage, MessageDigest, ProcessClock, RingBroadcast};
 pub use registry::MessageRegistry;
+pub use snapshot::KvSnapshot;
 pub use store::{ContestedTokens, KvStore, StateTransition};
 pub use value::StoredRing;
 

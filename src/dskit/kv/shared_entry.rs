@@ -93,6 +93,12 @@ impl SharedEntry {
         (Arc::clone(&self.id), InstanceDesc { timestamp, ..self.entry.clone() })
     }
 
+    /// The size on the wire, with this heartbeat.
+    #[inline]
+    pub(super) fn wire_bytes(&self, heartbeat: i64) -> usize {
+        self.wire_bytes + number_bytes(heartbeat)
+    }
+
     pub(super) fn has_left(&self) -> bool {
         self.state == InstanceState::Left
     }
@@ -117,7 +123,7 @@ impl EntryUpdate {
 
     /// The size on the wire.
     pub(super) fn wire_bytes(&self) -> usize {
-        self.shared.wire_bytes + number_bytes(self.heartbeat)
+        self.shared.wire_bytes(self.heartbeat)
     }
 }
 

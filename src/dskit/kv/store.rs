@@ -144,11 +144,15 @@ impl KvStore {
         }
     }
 
-    /// All rings as messages.
-    pub(super) fn to_messages(&self) -> impl Iterator<Item = KvMessage> {
-        self.iter().map(|(key, value)| {
-            KvMessage::from_entries(key, (0..value.len()).map(|index| value.update_at(index)).collect())
-        })
+    /// Merges another node's whole ring. Returns the part that was new here, to be forwarded.
+    pub(super) fn merge_ring(
+        &mut self,
+        key: Key,
+        ring: &StoredRing,
+        now: WallTime,
+    ) -> Option<Arc<KvMessage>> {
+        let updates = self.get(key).map_or_else(|| ring.to_updates(), |own| ring.updates_for(own));
+        Some(Arc::new(KvMessage::from_entries(key, self.merge(key, &updates, now)?)))
     }
 
     /// Merges a change from another node. Returns the part that was new here, to be forwarded.
@@ -219,7 +223,7 @@ impl KvStore {
             }
             // The first value of a key is stored as received, without a merge.
             let value = slot.insert(StoredRing::new(updates));
-            let change: Vec<_> = (0..updates.len()).map(|index| value.update_at(index)).collect();
+            let change = value.to_updates();
             self.transitions.extend(updates.iter().map(|update| StateTransition::from_update(key, update)));
             return self.finish_merge(key, change, now);
         };

@@ -191,6 +191,48 @@ impl StoredRing {
         }
     }
 
+    /// All entries as updates for a gossip message.
+    pub(super) fn to_updates(&self) -> Vec<EntryUpdate> {
+        (0..self.len()).map(|index| self.update_at(index)).collect()
+    }
+
+    /// A copy that shares the list of entries.
+    pub(super) fn without_caches(&self) -> Self {
+        Self {
+            shared_entries: Arc::clone(&self.shared_entries),
+            heartbeat_offsets: self.heartbeat_offsets.clone(),
+            cached_desc: OnceLock::new(),
+            stale_desc: None,
+            ..*self
+        }
+    }
+
+    /// The size of all entries on the wire.
+    pub(super) fn wire_bytes(&self) -> usize {
+        let entries = self.shared_entries.iter().zip(&self.heartbeat_offsets);
+        entries.map(|(shared, offset)| shared.wire_bytes(shared.heartbeat_at(*offset))).sum()
+    }
+
+    /// The entries that a merge into `other` may accept. It leaves out those that `other` is known to have with
+    /// the same or a later heartbeat, without touching their reference counts.
+    pub(super) fn updates_for(&self, other: &Self) -> Vec<EntryUpdate> {
+        let (theirs, mut position, mut updates) = (other.shared_entries.as_slice(), 0, Vec::new());
+        for (index, (shared, offset)) in self.shared_entries.iter().zip(&self.heartbeat_offsets).enumerate() {
+            while theirs
+                .get(position)
+                .is_some_and(|their| !Arc::ptr_eq(their, shared) && their.cmp_id(shared).is_lt())
+            {
+                position += 1;
+            }
+            let is_shared = theirs.get(position).is_some_and(|their| Arc::ptr_eq(their, shared));
+            if !is_shared || *offset > other.heartbeat_offsets[position] {
+                updates.push(self.update_at(index));
+            }
+            position += usize::from(is_shared);
+        }
+        updates
+    }
+
     /// Converts an entry that this node writes into an update, reusing the shared entry if possible.
     pub(super) fn update_for(&self, id: &Arc<str>, entry: &InstanceDesc) -> EntryUpdate {
         match self.search(id) {

@@ -1,6 +1,6 @@
 //! Counts the memberlist messages and bytes that the cluster sends.
 
-use crate::dskit::kv::KvMessage;
+use crate::dskit::kv::KvSnapshot;
 use crate::dskit::memberlist::{ProbeMessage, PushPull};
 
 /// Counts every message sent since the start, by kind, whether or not it arrived.
@@ -92,13 +92,13 @@ impl MessageKind {
 }
 
 /// The approximate wire size of the request or the reply of a full state exchange.
-pub(crate) fn push_pull_bytes(state: &PushPull<std::sync::Arc<[std::sync::Arc<KvMessage>]>>) -> u32 {
+pub(crate) fn push_pull_bytes(state: &PushPull<KvSnapshot>) -> u32 {
     /// The size of one member's state: a MessagePack map of seven fields, with a typical Loki node name and
     /// an IPv4 address.
     const MEMBER_BYTES: usize = 82;
 
-    let values = state.user_state.iter().flat_map(|values| values.iter());
-    let bytes = state.nodes.len() * MEMBER_BYTES + values.map(|value| value.bytes).sum::<usize>();
+    let bytes =
+        state.nodes.len() * MEMBER_BYTES + state.user_state.as_ref().map_or(0, KvSnapshot::wire_bytes);
     u32::try_from(bytes).unwrap_or(u32::MAX)
 }
 

@@ -20,7 +20,7 @@ use leptos::prelude::*;
 use playback::transport::PlaybackBar;
 use session::SimulatorSession;
 use session::pane::PaneKind;
-use share::{MismatchWarning, SharePanel, WrongFileHint};
+use share::{MismatchWarning, SharePanel};
 use shortcuts::palette::{CommandPalette, HelpSheet};
 use stage::Stage;
 use stage::narration::Narration;
@@ -35,13 +35,13 @@ use super::page::{PageContext, listen_on_window};
 
 /// The page at `#/simulate`.
 #[component]
-pub(super) fn SimulatorPage(wrong_file_hint: WrongFileHint) -> impl IntoView {
+pub(super) fn SimulatorPage() -> impl IntoView {
     let page = expect_context::<PageContext>();
     let session = SimulatorSession::new(page.is_dark);
     provide_context(session);
     provide_context(drawer::log::LogPanelState::new());
     session::preferences::restore(session);
-    share::open_from_url(session, wrong_file_hint);
+    share::open_from_url(session);
     if !page.is_embedded {
         session::preferences::persist_changes(session);
     }

@@ -91,8 +91,11 @@ fn lessons_accept_custom_labels_and_cluster_sizes() {
 
 #[test]
 fn the_essays_figures_follow_their_controls_and_wait_for_a_guess() {
-    let page = Page::open(&format!("{}learn/who-keeps-my-logs.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
-    page.wait_until("the figure waits", |page| page.count("#one-more-ingester .explainer fieldset:disabled") == 1);
+    let page =
+        Page::open(&format!("{}learn/who-keeps-my-logs.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
+    page.wait_until("the figure waits", |page| {
+        page.count("#one-more-ingester .explainer fieldset:disabled") == 1
+    });
     scroll_to_step(&page, "one-more-ingester");
     page.click("#one-more-ingester .predict label:last-of-type");
     page.click("#one-more-ingester .predict button");
@@ -124,14 +127,25 @@ fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
 #[test]
 fn lessons_and_error_pages_are_small_before_their_figures_load() {
     let site = Site::start();
-    for page in ["learn/failed-to-fast-join.html", "learn/who-keeps-my-logs.html", "learn/messages.html", "errors/empty-ring.html"] {
+    for page in [
+        "learn/failed-to-fast-join.html",
+        "learn/who-keeps-my-logs.html",
+        "learn/messages.html",
+        "errors/empty-ring.html",
+    ] {
         let html = fetch_text(&format!("{}{page}", site.address));
         let linked = html.split('"').filter_map(|part| part.strip_prefix("../"));
-        let mut pending: Vec<_> = linked.filter(|file| file.ends_with(".css") || file.ends_with(".js")).map(str::to_owned).collect();
+        let mut pending: Vec<_> = linked
+            .filter(|file| file.ends_with(".css") || file.ends_with(".js"))
+            .map(str::to_owned)
+            .collect();
         let mut files = BTreeSet::from([page.to_owned()]);
         while let Some(file) = pending.pop() {
             let text = fetch_text(&format!("{}{file}", site.address));
-            let imports = text.lines().filter(|line| line.starts_with("import ")).filter_map(|line| line.split('"').nth(1));
+            let imports = text
+                .lines()
+                .filter(|line| line.starts_with("import "))
+                .filter_map(|line| line.split('"').nth(1));
             pending.extend(imports.map(|import| import.trim_start_matches("./").to_owned()));
             files.insert(file);
         }

@@ -83,7 +83,8 @@ fn an_old_link_opens_its_message_and_the_filter_narrows_the_list() {
     let site = Site::start();
     let page = Page::open(&format!("{}learn/messages.html#b24", site.address), Screen::DESKTOP);
     let visible_count = |selector: &str| {
-        let script = "return [...document.querySelectorAll(arguments[0])].filter(row => row.checkVisibility()).length";
+        let script =
+            "return [...document.querySelectorAll(arguments[0])].filter(row => row.checkVisibility()).length";
         page.eval(script, &[json!(selector)])
     };
     page.wait_until("the message is open", |_| visible_count("#b24") == 1);

@@ -231,24 +231,6 @@ fn site_header(section: Option<Section>) -> Markup {
     }
 }
 
-/// The paths of the web UI's WASM module and its JavaScript glue, relative to `whatif/`.
-pub(crate) struct WasmPaths {
-    pub(crate) glue: Option<String>,
-    pub(crate) module: Option<String>,
-}
-
-impl WasmPaths {
-    /// Reads the paths from the `index.html` that Trunk built, which is the only place that has the hashed
-    /// file names.
-    pub(crate) fn from_index(index_html: &str) -> Self {
-        let path_from_attribute = |attribute: &str| {
-            let (_, value) = index_html.split_once(&format!("{attribute}=\""))?;
-            Some(format!("../{}", value.split('"').next()?.trim_start_matches("./")))
-        };
-        Self { glue: path_from_attribute("data-js"), module: path_from_attribute("data-wasm") }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -7,7 +7,7 @@ use super::gossip::{describe_update, format_size, node_name};
 use super::{InspectorSection, RowTone, pod_name};
 use crate::base::text::plural_without_separators;
 use crate::base::time::{Instant, WallTime, format_age};
-use crate::dskit::kv::KvMessage;
+use crate::dskit::kv::{KvMessage, KvSnapshot};
 use crate::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
 use crate::dskit::ring::{InstanceDesc, InstanceState};
 use crate::sim::{
@@ -279,7 +279,7 @@ fn packet_sections(
 }
 
 fn push_pull_sections(
-    state: &PushPull<Arc<[Arc<KvMessage>]>>,
+    state: &PushPull<KvSnapshot>,
     to: u32,
     simulation: &Simulation,
 ) -> Vec<InspectorSection> {

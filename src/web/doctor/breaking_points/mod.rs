@@ -12,7 +12,7 @@ use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
 use crate::base::text::capitalize;
 use crate::simulator::setup::from_ring::FromRingError;
-use crate::web::handover::PendingScenario;
+use crate::web::handover::open_in_simulator;
 use crate::whatif::breaking_points::{
     Card, Doubt, Fault, LABELS, Outlook, RealCluster, RealSettings, TOPIC, build_card,
 };
@@ -83,12 +83,11 @@ fn answer_in_background(
 
 #[component]
 fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
-    let pending = expect_context::<PendingScenario>();
     let (answered, is_busy) = answer_in_background(cluster);
     let is_sharing = RwSignal::new(false);
     let open_unbroken = move |_| {
         if let Some(cluster) = cluster.get_untracked() {
-            pending.open_in_simulator(cluster.scenario(&Fault::default()));
+            open_in_simulator(&cluster.scenario(&Fault::default()));
         }
     };
     let lines = (0..LABELS.len()).map(|index| view! { <LineView index answered /> }).collect_view();
@@ -113,11 +112,10 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
 
 #[component]
 fn LineView(index: usize, answered: RwSignal<Option<Answered>>) -> impl IntoView {
-    let pending = expect_context::<PendingScenario>();
     let line = Memo::new(move |_| answered.get().map(|answered| answered.1[index].clone()));
     let open = move |_| {
         if let Some(answered) = answered.get_untracked() {
-            pending.open_in_simulator(answered.0.scenario(&answered.1[index].fault));
+            open_in_simulator(&answered.0.scenario(&answered.1[index].fault));
         }
     };
     let class = move || match line.get().map(|line| line.outlook) {

@@ -17,7 +17,7 @@ use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, scenario_link};
 use crate::web::doctor::widgets::fold::Fold;
 use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, render_text, source_list};
-use crate::web::handover::PendingScenario;
+use crate::web::handover::open_in_simulator;
 
 #[component]
 pub(crate) fn ConfigReports() -> impl IntoView {
@@ -110,7 +110,6 @@ fn DiffView(diff: String) -> impl IntoView {
 /// Lists assumptions and omissions, and offers to run the described cluster in the simulator.
 #[component]
 fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
-    let pending = expect_context::<PendingScenario>();
     match run {
         Err(reason) => {
             view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
@@ -125,7 +124,7 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
             view! {
                 <div class="doctor-run">
                     <button type="button" data-testid="run-it" on:click=move |_| {
-                        pending.open_in_simulator(ScenarioAt { scenario: scenario.clone(), at: Instant::START });
+                        open_in_simulator(&ScenarioAt { scenario: scenario.clone(), at: Instant::START });
                     }>"Run it in the simulator"</button>
                     {(!assumptions.is_empty() || !omissions.is_empty()).then(|| view! {
                         <Fold title="What that assumes">

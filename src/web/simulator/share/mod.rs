@@ -24,7 +24,7 @@ use crate::simulator::share::stored::StoredRun;
 use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
 use crate::simulator::story::{opening_time, stream_to_trace};
 use crate::web::browser;
-use crate::web::handover::{CarriedCluster, PendingScenario};
+use crate::web::handover::{CarriedCluster, take_pending_scenario};
 use crate::web::page::{PageContext, drag_has_files, listen_on_window};
 
 /// The scenario that is opened if the URL names none. It is the same cluster as on the home page.
@@ -44,10 +44,6 @@ enum RestoreStatus {
     CarriedOver(ClusterShape),
 }
 
-/// Given the text of a file that isn't a saved run, returns a hint about which other page can open it, if
-/// any.
-pub(super) type WrongFileHint = fn(&str) -> Option<String>;
-
 /// The state for opening links and files, provided as Leptos context.
 #[derive(Clone, Copy)]
 pub(super) struct RestoreContext {
@@ -55,13 +51,11 @@ pub(super) struct RestoreContext {
     status: RwSignal<Option<RestoreStatus>>,
     /// The query string of the link that was opened last.
     opened_link: StoredValue<String>,
-    wrong_file_hint: WrongFileHint,
 }
 
 /// Opens the first run, and then the link in the URL whenever the hash changes.
-pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFileHint) {
-    let restore_context =
-        RestoreContext { status: RwSignal::new(None), opened_link: StoredValue::default(), wrong_file_hint };
+pub(super) fn open_from_url(session: SimulatorSession) {
+    let restore_context = RestoreContext { status: RwSignal::new(None), opened_link: StoredValue::default() };
     provide_context(restore_context);
     let uses_storage = !expect_context::<PageContext>().is_embedded;
     open_first_run(session, restore_context, uses_storage);
@@ -106,7 +100,7 @@ pub(super) fn open_from_url(session: SimulatorSession, wrong_file_hint: WrongFil
 /// tab had, the cluster from What if, and a healthy cluster.
 fn open_first_run(session: SimulatorSession, restore_context: RestoreContext, uses_storage: bool) {
     let stored = uses_storage.then(tab_storage::take).flatten();
-    let pending = expect_context::<PendingScenario>().take();
+    let pending = take_pending_scenario();
     let opened_pending = pending.is_some_and(|ScenarioAt { scenario, at }| {
         let permalink = Permalink { at, ..Permalink::new(scenario) };
         open_permalink(session, restore_context, permalink, false)
@@ -292,8 +286,16 @@ fn open_file(session: SimulatorSession, restore_context: RestoreContext, file: w
                 open_permalink(session, restore_context, permalink, false);
             }
             Err(error) => {
-                let reason = (restore_context.wrong_file_hint)(&text).unwrap_or_else(|| error.to_string());
-                session.error_message.set(Some(format!("Could not open {name}: {reason}")));
+                let is_scenario = ["\"ringside\"", "\"until\""].iter().any(|key| text.contains(key));
+                let hint = if is_scenario {
+                    ""
+                } else {
+                    " If it is a log, a configuration or a ring, open it in My cluster."
+                };
+                let reason = error.to_string();
+                session
+                    .error_message
+                    .set(Some(format!("Could not open {name}: {}.{hint}", reason.trim_end_matches('.'))));
             }
         }
     });
