@@ -209,8 +209,9 @@ export class Explainer {
     try {
       this.#show(JSON.parse(this.#explain(query, this.#picture.clientWidth)));
     } catch (thrown) {
-      error = messageOf(thrown);
+      error = this.#control("labels") ? 'Write labels like {app="blog", env="prod"}, with each value in quotes.' : messageOf(thrown);
     }
+    this.#element.classList.toggle("outdated", error !== "");
     one(this.#form, ".error", HTMLElement).textContent = error;
     this.#control("labels")?.setAttribute("aria-invalid", String(error !== ""));
   }

@@ -109,6 +109,13 @@ setInterval(async () => {
   }
 }, 500);
 
+// On a narrow screen, the reader can fold the figure away to have room for the text.
+const foldButton = create("button", { type: "button", className: "fold-figure" }, "Hide figure");
+foldButton.addEventListener("click", () => {
+  foldButton.textContent = figure.parentElement?.classList.toggle("folded") ? "Show figure" : "Hide figure";
+});
+figure.after(foldButton);
+
 // A meaning opens beside its word.
 for (const word of all(document, ".word", HTMLButtonElement)) {
   word.popoverTargetElement?.addEventListener("beforetoggle", ({ target }) => {

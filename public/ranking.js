@@ -9,7 +9,7 @@ const MAX_WORDS = 40;
 /** A result has at least this share of the best one's score. */
 const MIN_RELATIVE_SCORE = 0.3;
 /** What a word counts in an entry's title, subtitle and further words. */
-const FIELD_WEIGHTS = [1, 0.45, 0.25];
+const FIELD_WEIGHTS = [1, 0.6, 0.25];
 /** @type {Record<string, number>} */
 const KIND_WEIGHTS = { Error: 1.35, Message: 0.75 };
 const STOP_WORDS = new Set(
@@ -75,7 +75,7 @@ const matchWord = (typed, vocabulary) => {
 };
 
 /**
- * The best entries, best first, and at most one for each address.
+ * The best entries, best first, and at most one for each address. `matchedWords` are their words that count as typed.
  * @param {Entry[]} entries
  * @param {string} text
  */
@@ -83,8 +83,11 @@ export const rank = (entries, text) => {
   const typedWords = withoutStopWords([...new Set(splitWords(text.slice(0, 2000)))]).slice(0, MAX_WORDS);
   const vocabulary = new Set(entries.flatMap((entry) => entry.fields.flat()));
   const results = entries.map((entry) => ({ entry, score: 0, hits: 0, titleHits: 0 }));
+  /** @type {Set<string>} */
+  const matchedWords = new Set();
   for (const typed of typedWords) {
     const matches = matchWord(typed, vocabulary);
+    matches.forEach((_, word) => matchedWords.add(word));
     const qualities = entries.map(({ fields }) => fields.map((words) => Math.max(0, ...words.map((word) => matches.get(word) ?? 0))));
     // A word that few entries have says most.
     const rarity = Math.log(1 + entries.length / Math.max(1, qualities.filter((inFields) => inFields.some(Boolean)).length));
@@ -104,5 +107,6 @@ export const rank = (entries, text) => {
   }
   const found = results.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score);
   const close = found.filter(({ score }) => score >= found[0].score * MIN_RELATIVE_SCORE).map(({ entry }) => entry);
-  return close.filter((entry, index) => close.findIndex(({ address }) => address === entry.address) === index).slice(0, MAX_RESULTS);
+  const distinct = close.filter((entry, index) => close.findIndex(({ address }) => address === entry.address) === index);
+  return distinct.slice(0, MAX_RESULTS).map((entry) => ({ ...entry, matchedWords }));
 };

@@ -1,9 +1,10 @@
-// The search in the site's header. `/` moves the focus there, and the event `site-search` searches for its detail.
+// The search in the site's header. `/` moves the focus there, and the home page's field uses it by the event `site-search`.
 
 import { all, create, one } from "./dom.js";
 import { rank, toEntry } from "./ranking.js";
 
 const LEARN = new URL("learn/", import.meta.url);
+const MAX_INLINE_RESULTS = 4;
 const form = one(document, ".site-search", HTMLFormElement);
 const field = one(form, "input", HTMLInputElement);
 const [panel, list, nothing, status] = ["#search-panel", "#found", "#nothing-found", "#search-status"].map((id) => one(form, id, HTMLElement));
@@ -29,18 +30,25 @@ const setOpen = (isOpen) => {
   if (!isOpen) field.removeAttribute("aria-activedescendant");
 };
 
-/**
- * @param {import("./ranking.js").Entry} entry
- * @param {number} index
- */
-const renderOption = ({ title, address, subtitle, kind }, index) =>
-  create(
+/** @param {ReturnType<typeof rank>[number]} result */
+const renderResult = ({ title, address, subtitle, kind, matchedWords }) => {
+  /** @param {string} text */
+  const highlight = (text) => text.split(/([\p{L}\p{N}_]+)/u).map((part) => (matchedWords.has(part.toLowerCase()) ? create("mark", {}, part) : part));
+  const isMessage = ["Error", "Message"].includes(kind);
+  return create(
     "a",
-    { id: `found-${index}`, href: new URL(address, LEARN).href, role: "option", tabIndex: -1 },
-    create(["Error", "Message"].includes(kind) ? "code" : "span", { className: "found-title" }, title),
-    create("span", { className: "found-kind" }, kind),
+    { className: "found", href: new URL(address, LEARN).href },
+    create(isMessage ? "code" : "span", { className: "found-title" }, ...highlight(title)),
+    create("span", { className: "found-kind" }, isMessage ? "Log message" : kind),
     create("span", { className: "note" }, subtitle),
   );
+};
+
+/**
+ * @param {ReturnType<typeof rank>[number]} result
+ * @param {number} index
+ */
+const renderOption = (result, index) => Object.assign(renderResult(result), { id: `found-${index}`, role: "option", tabIndex: -1 });
 
 const search = async () => {
   if (!field.value.trim()) return setOpen(false);
@@ -93,7 +101,11 @@ addEventListener("keydown", (event) => {
   field.focus();
   field.select();
 });
-addEventListener("site-search", (event) => {
-  if (event instanceof CustomEvent) field.value = event.detail;
-  field.focus();
+addEventListener("site-search", async (event) => {
+  if (!(event instanceof CustomEvent)) return;
+  const { text, results, status } = event.detail;
+  const found = rank(await loadEntries().catch(() => ((entries = undefined), [])), text).slice(0, MAX_INLINE_RESULTS);
+  results.replaceChildren(...found.map(renderResult));
+  status.textContent = found.length > 0 ? "" : "Nothing found. Try fewer words, or paste whole lines from your log.";
+  results.querySelector("a")?.focus();
 });

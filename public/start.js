@@ -129,9 +129,10 @@
       event.preventDefault();
       const status = element("home-status");
       const text = element("home-paste").value.trim();
-      status.textContent = element("home-refused").textContent = "";
+      const results = element("home-results");
+      status.textContent = results.textContent = element("home-refused").textContent = "";
       if (LABELS.test(text)) return trace(text, status);
-      if (text && !EVIDENCE.test(text)) return dispatchEvent(new CustomEvent("site-search", { detail: text }));
+      if (text && !EVIDENCE.test(text)) return dispatchEvent(new CustomEvent("site-search", { detail: { text, results, status } }));
       status.textContent = "Loading\u2026";
       await start(MODULES.cluster).catch((error) => {
         status.textContent = `The page could not load: ${error.message}. Reload it.`;

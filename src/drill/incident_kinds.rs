@@ -145,7 +145,7 @@ fn wal_replay(builder: &mut IncidentBuilder) {
     builder.lesson = LessonLink::WAL_REPLAY;
     builder.title = format!("{} replayed their write-ahead logs", format_list(&killed_pods));
     builder.description =
-        "Their own logs say `recovering from checkpoint`. They reject pushes until that is done. A restart \
+        "Their own logs say `recovering from checkpoint` or `recovering from WAL`. They reject pushes until that is done. A restart \
                 would begin it again. Afterwards, give them more memory."
             .into();
 }

@@ -122,18 +122,26 @@ pub(crate) struct ScenarioPreview {
     pub(crate) quote_search: Option<String>,
 }
 
-/// Writes `figures/NAME.svg`, `figures/NAME-dark.svg`, and a thumbnail of each.
-pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), PrerenderError> {
-    for ScenarioPreview { scenario, time: at, observer, quote_search: quote_words } in previews {
+impl ScenarioPreview {
+    /// Runs the scenario up to the preview's time.
+    pub(crate) fn figure(&self) -> Result<Figure, PrerenderError> {
         let mut figure = Figure::new(FigureOptions::from_attributes(|attribute| match attribute {
-            "scenario" => Some(scenario.clone()),
-            "t" => Some(at.clone()),
-            "observer" => observer.clone(),
+            "scenario" => Some(self.scenario.clone()),
+            "t" => Some(self.time.clone()),
+            "observer" => self.observer.clone(),
             // With the usual 128 tokens, the diagram can't show their owners.
             "tokens" => Some("8".into()),
             _ => None,
         })?)?;
         figure.finish_pending_work();
+        Ok(figure)
+    }
+}
+
+/// Writes `figures/NAME.svg`, `figures/NAME-dark.svg`, and a thumbnail of each.
+pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), PrerenderError> {
+    for preview @ ScenarioPreview { scenario, observer, quote_search: quote_words, .. } in previews {
+        let mut figure = preview.figure()?;
         let quote = quote_words.as_ref().map(|search_text| {
             let not_found_error = || PrerenderError::QuoteNotFound {
                 scenario: scenario.clone(),

@@ -47,7 +47,15 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIf
             scope.spawn(move || {
                 let (page, headline) = render_page(question, layout)?;
                 save(question.name, page)?;
-                Ok((question.name, headline))
+                // This question's answer only makes sense with its example.
+                Ok((
+                    question.name,
+                    if question.name == "custom" {
+                        "Vary any setting in any scenario.".into()
+                    } else {
+                        headline
+                    },
+                ))
             })
         });
         let (page, headline) = plan::build_page(layout)?;

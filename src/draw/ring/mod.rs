@@ -232,13 +232,19 @@ impl<'a> RingPainter<'a> {
             annotations::label_heartbeat_progress(view, followed, &layout, occupancy, scene);
         }
         let other_processes = links::paint_other_processes(view, &layout, occupancy, scene);
+        // Whatever comes first gets the room. An explainer of zones needs their names most.
+        if overlays.is_bare {
+            layout.zones = zones::label(view, &layout, occupancy, scene);
+        }
         // Lines from the band would run through whatever stands in the middle.
         let is_middle_free = view.others.is_empty() && overlays.store.is_none() && other_processes.is_empty();
         if let Some(stream) = stream.as_mut().filter(|_| is_middle_free) {
             stream.paint_lines(&layout, occupancy, scene);
         }
         links::paint(view, &layout, occupancy, scene);
-        layout.zones = zones::label(view, &layout, occupancy, scene);
+        if !overlays.is_bare {
+            layout.zones = zones::label(view, &layout, occupancy, scene);
+        }
         let store = if view.followed.is_none() {
             let push = overlays.push.filter(|_| stream.is_some());
             hubs::paint(view, (overlays.store, push), &layout, timing, occupancy, scene)

@@ -65,6 +65,6 @@ fn ingester_name(index: usize) -> String {
 /// The caption of a diagram in which streams changed owner because the number of ingesters did.
 fn describe_moves(from: usize, to: usize, moved_count: usize, stream_count: usize) -> String {
     format!(
-        "From {from} to {to} ingesters, {moved_count} of {stream_count} streams change owner. They have a rim."
+        "From {from} to {to} ingesters, {moved_count} of {stream_count} streams change owner. They are outlined."
     )
 }

@@ -114,7 +114,7 @@ pub(super) fn capacity(settings: &Settings, width: f64) -> Explanation {
         (row.discs(|_| false))
     };
     let caption = match excess {
-        0 => format!("The box is the ingester’s memory, and each dot is a stream. It holds {}.", count),
+        0 => format!("The box is the ingester’s memory, and each dot is one of {count} streams."),
         _ => format!("The ingester is full: it has no room for {excess} of {count} streams."),
     };
     Explanation { has_failures: excess > 0, ..row.explanation(caption, &shapes) }

@@ -133,7 +133,7 @@ const ENDINGS: &[(&str, &str, Option<&str>)] = &[
     ("zone-outage", "Losing a whole zone broke nothing. One more ingester elsewhere did.", LOSSES_LESSON),
     (
         "some-streams-fail",
-        "2 of 12 ingesters were lost. Only streams with 2 copies there were rejected.",
+        "2 of 12 ingesters were lost. Pushes failed only for streams with two copies there.",
         LOSSES_LESSON,
     ),
     (

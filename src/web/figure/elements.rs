@@ -93,10 +93,10 @@ impl FigureElements {
         }
         let buttons = Buttons {
             kill: create_button("kill", &[FigureControls::Few, FigureControls::Full])?,
-            kill_second: create_button("kill-second", &[FigureControls::Few])?,
             pause: create_button("freeze", &[FigureControls::Full])?,
             partition: create_button("cut", &[FigureControls::Few, FigureControls::Full])?,
             follow: create_button("follow", &[FigureControls::Few, FigureControls::Full])?,
+            kill_second: create_button("kill-second", &[FigureControls::Few])?,
             play: create_button("play", &[FigureControls::Time, FigureControls::Few, FigureControls::Full])?,
             replay: create_button("replay", &[FigureControls::Time, FigureControls::Full])?,
             time_slider,

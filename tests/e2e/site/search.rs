@@ -69,7 +69,7 @@ fn the_home_field_searches_for_words_and_traces_labels() {
     page.wait_for_text("#home-status", "goes to ingester-");
     page.fill("#home-paste", "failed to fast-join");
     page.press("Enter");
-    page.wait_for_text("#found [aria-selected=true]", "failed to fast-join the memberlist cluster");
+    page.wait_for_text("#home-results a", "failed to fast-join the memberlist cluster");
     page.fill("#home-paste", "level=error msg=\"failed to fast-join the memberlist cluster at startup\"");
     page.click("#home-check");
     page.wait_until("the finding links to the error's page", |page| {

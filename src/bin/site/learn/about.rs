@@ -14,6 +14,13 @@ pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<
     };
     let render = |text: &str| {
         let text = text.replace("{=source}", &source_text);
+        let hint = |address: &Option<String>, hint| if address.is_some() { "" } else { hint };
+        let text = text
+            .replace("{=site hint}", hint(&addresses.site, "Replace `SITE` with the address of this site."));
+        let text = text.replace(
+            "{=repository hint}",
+            hint(&addresses.repository, "Replace `REPOSITORY` with the address of [the source](#source)."),
+        );
         let text = text.replace("{=repository}", addresses.repository.as_deref().unwrap_or("REPOSITORY"));
         render_plain(&text.replace("{=site}", addresses.site_root().as_deref().unwrap_or("SITE/")))
     };
@@ -29,6 +36,8 @@ pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<
         }
     };
     let (title, description) = (source.required_field("title")?, source.required_field("description")?);
-    Ok(layout
-        .render_page(&PageHead { file: "about.html", title, description, scripts: &["copy.js"] }, &main_html))
+    Ok(layout.render_page(
+        &PageHead { file: "about.html", title, description, scripts: &["ringside.js", "copy.js"] },
+        &main_html,
+    ))
 }

@@ -1,6 +1,7 @@
 //! The gallery page: all built-in scenarios, each listed with the question that it answers and a thumbnail.
 
 use maud::{Markup, html};
+use ringside::loki::service::Availability;
 use ringside::sim::experiment::catalog;
 use ringside::simulator::narration::ending;
 
@@ -37,6 +38,8 @@ pub(super) struct ScenarioQuestion {
     pub(super) answer: &'static str,
     /// A longer description of what happens.
     pub(super) description: String,
+    /// Whether requests work at the time of the preview; `None` without a ring.
+    availability: Option<Availability>,
 }
 
 impl Gallery {
@@ -104,7 +107,14 @@ impl ScenarioQuestion {
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
         let preview =
             ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer, quote_search };
-        Ok(Self { preview, text: scenario.title, answer: ending.shown, description: scenario.about })
+        let availability = preview.figure().map_err(|error| error.to_string())?.worst_availability();
+        Ok(Self {
+            preview,
+            text: scenario.title,
+            answer: ending.shown,
+            description: scenario.about,
+            availability,
+        })
     }
 
     fn to_html(&self) -> Markup {
@@ -113,7 +123,14 @@ impl ScenarioQuestion {
             li {
                 a href={ "../#/simulate?scenario=" (scenario) } {
                     (pictures::thumbnail_html(&format!("../{}", pictures::thumbnail_path(scenario))))
-                    strong { (self.text) } " " span { (self.answer) }
+                    strong { (self.text) } " " span {
+                        @match self.availability {
+                            Some(Availability::Fails) => span class="rating bad" { "requests fail" },
+                            Some(Availability::NoSpare) => span class="rating warn" { "no spare" },
+                            Some(Availability::Works) | None => {},
+                        }
+                        " " (self.answer)
+                    }
                 }
             }
         }

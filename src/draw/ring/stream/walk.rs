@@ -90,10 +90,14 @@ impl Walk {
     /// Why the walk skips tokens, as a sentence; `None` if it skips none.
     pub(crate) fn describe_skips(&self) -> Option<String> {
         let reasons = [
-            (SkipReason::SameInstance, "an ingester that already has a copy"),
-            (SkipReason::ZoneHasReplica, "a zone that already has a copy"),
+            (
+                SkipReason::SameInstance,
+                "an ingester that already has a copy",
+                "ingesters that already have a copy",
+            ),
+            (SkipReason::ZoneHasReplica, "a zone that already has a copy", "zones that already have a copy"),
         ];
-        let describe = |(reason, owner): (SkipReason, &str)| match self
+        let describe = |(reason, owner, owners): (SkipReason, &str, &str)| match self
             .stops
             .iter()
             .filter(|stop| stop.outcome == StopOutcome::Skipped(reason))
@@ -101,7 +105,7 @@ impl Walk {
         {
             0 => None,
             1 => Some(format!("1 token of {owner}")),
-            count => Some(format!("{} tokens of {owner}", format_count(count as u64))),
+            count => Some(format!("{} tokens of {owners}", format_count(count as u64))),
         };
         let parts: Vec<_> = reasons.into_iter().filter_map(describe).collect();
         (!parts.is_empty()).then(|| format!("The walk skips {}.", format_list(&parts)))
@@ -140,7 +144,7 @@ impl Stop {
             StopOutcome::Replica { refusal: Some(Refusal::Unhealthy), .. } => refused("UNHEALTHY"),
             StopOutcome::Replica { refusal: Some(Refusal::NoAnswer), .. } => refused("no answer"),
             StopOutcome::Skipped(SkipReason::SameInstance) => {
-                vec!["skipped: already has a copy".into(), "skipped: has a copy".into(), "has a copy".into()]
+                vec!["skipped: already has a copy".into(), "skipped: has a copy".into(), "skipped".into()]
             }
             StopOutcome::Skipped(SkipReason::ZoneHasReplica) => {
                 vec![format!("skipped: {zone} has a copy"), format!("{zone} has a copy"), "same zone".into()]

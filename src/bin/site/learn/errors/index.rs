@@ -30,7 +30,7 @@ pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) ->
             h1 { "Errors and log messages" }
             p class="lead" {
                 "One message rarely tells the whole story. " a href="../#/cluster" { "Paste your log" }
-                " to have all of it read."
+                ", and Ringside reads every line of it."
             }
             label class="filter" { "Filter this list" input id="message-filter" type="search" autocomplete="off" spellcheck="false"; }
             p id="filter-status" class="note" role="status" {}
@@ -40,14 +40,14 @@ pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) ->
                         h2 { (group[0].group) }
                         ul {
                             @for page in group {
-                                li class="filtered" { a href={ "../errors/" (page.file_name()) } { code { (page.message) } } }
+                                li class="filtered" { a href={ "../errors/" (page.file_name()) } { code { (page.message) } (rating_badge(page.entries[0].verdict)) } }
                             }
                         }
                     }
                 }
             }
             section class="filtered-group" {
-                h2 { "All " (entries.len()) " messages" }
+                h2 { "All messages" }
                 @for (letter, title) in SECTIONS {
                     @let entries: Vec<_> = entries.iter().filter(|entry| entry.id.starts_with(letter)).collect();
                     details class="filtered-group" {

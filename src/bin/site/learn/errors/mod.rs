@@ -7,7 +7,7 @@ pub(super) mod prose;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use prose::{inline, message_text, paragraphs, rating_badge};
+use prose::{bullets, inline, message_text, paragraphs, rating_badge};
 use ringside::base::text::join_sentences;
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
 
@@ -19,7 +19,7 @@ use super::page_layout::{PageHead, PageLayout};
 use super::source::{BlockKind, LessonSource, LessonStep, split_key_value, texts};
 use crate::pictures::find_quote;
 
-const RING_COMMAND: &str = "kubectl get --raw \\\n  /api/v1/namespaces/loki/pods/POD:3100/proxy/ring |\n  jq -r '.shards[]? | .id + \" \" + .state'";
+const RING_COMMAND: &str = "kubectl get --raw \\\n  /api/v1/namespaces/loki/pods/POD:3100/proxy/ring |\n  jq -r '.shards[]? | .id + \" \" + .state + \" \" + .timestamp'";
 const MAX_REPORTS: usize = 4;
 
 #[derive(Debug)]
@@ -31,6 +31,8 @@ pub(super) struct ErrorPage {
     group: String,
     /// The entry that the page is about, and then its other wordings and companions.
     pub(super) entries: Vec<&'static CatalogueEntry>,
+    /// What the error comes down to, in a sentence.
+    summary: String,
     /// These two are Markdown.
     meaning: String,
     single_process: String,
@@ -38,9 +40,10 @@ pub(super) struct ErrorPage {
     needs_ring: bool,
     /// The name of the lesson that explains the background.
     lesson: String,
-    figure: FigureAttributes,
-    /// The error as the figure's cluster prints it, or else how the figure relates to it.
-    figure_note: Markup,
+    /// Settings that fix it, as Markdown.
+    example: String,
+    /// The figure, and a line on how it relates to the error; `None` if the simulator lacks this fault.
+    figure: Option<(FigureAttributes, Markup)>,
 }
 
 /// Builds the pages of `content/errors.md`, which must be those that the catalogue names.
@@ -64,30 +67,40 @@ impl ErrorPage {
         let field = |key: &str| {
             head.get(key).map(|value| (*value).to_owned()).ok_or(format!("it has no line `{key}: …`"))
         };
-        let scene = LessonScene::from_lines(step.block(BlockKind::Figure).ok_or("it has no figure")?)?;
-        let figure_note = match head.get("quote") {
-            Some(text) => {
-                let quote = find_quote(scene.figure(), text);
-                html! { "In this cluster: " code { (quote.ok_or(format!("nothing in its figure says {text:?} by then"))?) } }
-            }
-            None => render_inline(&field("note")?),
+        let build_figure = |lines| {
+            let scene = LessonScene::from_lines(lines)?;
+            let note = match head.get("quote") {
+                Some(text) => {
+                    let quote = find_quote(scene.figure(), text);
+                    html! { "In this cluster: " code { (quote.ok_or(format!("nothing in its figure says {text:?} by then"))?) } }
+                }
+                None => render_inline(&field("note")?),
+            };
+            let mut attributes = scene.to_attributes()?;
+            // It stays at the moment of the error until the reader starts it.
+            attributes.insert("play".into(), "click".into());
+            Ok::<_, String>((attributes, note))
         };
         let text: String = texts(&step.parts).collect();
+        let (text, example) = text.split_at(text.find("```yaml").unwrap_or(text.len()));
         let (meaning, single_process) = text
             .trim()
             .rsplit_once("\n\n")
             .ok_or("it needs a paragraph on its meaning, and one on a single process")?;
+        let entries: Vec<_> =
+            ids.iter().filter_map(|id| Some(&catalogue.entries[catalogue.index_of(id)?])).collect();
         Ok(Self {
+            summary: field("summary")
+                .unwrap_or_else(|_| format!("{}.", entries[0].title.trim_end_matches('.'))),
             message: heading_text(&step.heading).to_owned(),
             group: field("group")?,
-            entries: ids.iter().filter_map(|id| Some(&catalogue.entries[catalogue.index_of(id)?])).collect(),
+            entries,
             meaning: meaning.to_owned(),
             single_process: single_process.to_owned(),
             needs_ring: head.contains_key("ring"),
             lesson: field("lesson")?,
-            // It stays at the moment of the error until the reader starts it.
-            figure: scene.to_attributes()?.into_iter().chain([("play".into(), "click".into())]).collect(),
-            figure_note,
+            example: example.to_owned(),
+            figure: step.block(BlockKind::Figure).map(build_figure).transpose()?,
             name,
         })
     }
@@ -104,7 +117,7 @@ impl ErrorPage {
                 header {
                     p class="note" { a href={ "../learn/" (index::MESSAGES_FILE) } { "Errors" } " · " (self.group) }
                     h1 { (self.message) }
-                    p class="lead" { (rating_badge(entry.verdict)) " " (inline(entry.title.trim_end_matches('.'))) "." }
+                    p class="lead" { (rating_badge(entry.verdict)) " " (inline(&self.summary)) }
                 }
                 section id="meaning" { h2 { "What it means" } (render_plain(&self.meaning)) }
                 section id="check" {
@@ -112,12 +125,10 @@ impl ErrorPage {
                     (paragraphs(&entry.check))
                     @if self.needs_ring { pre { code class="language-sh" { (RING_COMMAND) } } }
                 }
-                section id="fix" { h2 { "How to fix it" } (paragraphs(&fix)) }
+                section id="fix" { h2 { "How to fix it" } (bullets(&fix)) (render_plain(&self.example)) }
                 section id="single-process" { h2 { "If Loki is a single process" } (render_plain(&self.single_process)) }
-                div class="beside" {
-                    (figure_element(&self.figure))
-                    p class="quote" { (self.figure_note) }
-                    (legend_popover())
+                @if let Some((attributes, note)) = &self.figure {
+                    div class="beside" { (figure_element(attributes)) p class="quote" { (note) } (legend_popover()) }
                 }
                 (self.related_messages())
                 (self.further_reading(lessons))

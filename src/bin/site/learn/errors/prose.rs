@@ -15,6 +15,18 @@ pub(super) fn paragraphs(text: &str) -> Markup {
     }
 }
 
+/// A list with an item for each sentence, because each is a case or a step of its own.
+pub(super) fn bullets(text: &str) -> Markup {
+    let sentences: Vec<_> = text.split_inclusive(". ").collect();
+    html! {
+        @if sentences.len() > 1 {
+            ul { @for sentence in sentences { li { (paragraphs(sentence)) } } }
+        } @else {
+            (paragraphs(text))
+        }
+    }
+}
+
 pub(super) fn inline(text: &str) -> Markup {
     html! {
         @for span in parse_spans(text) {
