@@ -8,7 +8,7 @@ use std::time::Duration;
 use clusters::{cluster_options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
-use ringside::sim::{GoDuration, Options, Scenario, Simulation, Timeline};
+use ringside::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
 
 fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
@@ -41,6 +41,24 @@ fn bench_join(c: &mut Criterion) {
         };
         group.bench_function(format!("{node_count} nodes"), |b| {
             b.iter_batched(setup, run, BatchSize::PerIteration)
+        });
+    }
+    group.finish();
+}
+
+/// Pods as the built-in scenarios have them: with all of Loki's rings, and starting together.
+fn bench_default_start(c: &mut Criterion) {
+    let mut group = c.benchmark_group("default pods start together");
+    group.sample_size(10);
+    for count in [50, 100, 200, 300] {
+        let options =
+            Options { groups: vec![PodGroup { count, ..PodGroup::default() }], ..Options::default() };
+        group.bench_function(format!("{count} nodes"), |b| {
+            b.iter(|| {
+                let mut simulation = Simulation::new(options.clone(), 1).ok()?;
+                simulation.run_until(Instant::START + Duration::from_secs(5));
+                Some(simulation)
+            });
         });
     }
     group.finish();
@@ -95,6 +113,7 @@ criterion_group!(
     benches,
     bench_simulated_second,
     bench_join,
+    bench_default_start,
     bench_settled_start,
     bench_checkpoint,
     bench_seek

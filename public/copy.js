@@ -16,6 +16,4 @@ for (const code of document.querySelectorAll("pre > code[class^=language-]")) {
     setTimeout(() => (button.textContent = "Copy"), RESET_MILLIS);
   });
   code.before(button);
-  // On a narrow screen it scrolls, also by keyboard.
-  if (code.scrollWidth > code.clientWidth && code.clientWidth > 0) code.setAttribute("tabindex", "0");
 }

@@ -110,9 +110,11 @@ setInterval(async () => {
 }, 500);
 
 // On a narrow screen, the reader can fold the figure away to have room for the text.
-const foldButton = create("button", { type: "button", className: "fold-figure" }, "Hide figure");
+const foldButton = create("button", { type: "button", className: "fold-figure", ariaLabel: "Hide the figure" }, "Hide");
 foldButton.addEventListener("click", () => {
-  foldButton.textContent = figure.parentElement?.classList.toggle("folded") ? "Show figure" : "Hide figure";
+  const isFolded = figure.parentElement?.classList.toggle("folded");
+  foldButton.textContent = isFolded ? "Show the figure" : "Hide";
+  foldButton.ariaLabel = isFolded ? null : "Hide the figure";
 });
 figure.after(foldButton);
 

@@ -420,7 +420,7 @@ impl Delegate for MemberlistKv {
     }
 
     fn local_state(&mut self, _join: bool) -> Option<Self::State> {
-        let state = KvSnapshot::new(&self.store);
+        let state = KvSnapshot::new(&mut self.store);
         self.counters.state_pulls += 1;
         self.counters.state_pulls_bytes += state_bytes(&state);
         (!state.rings().is_empty()).then_some(state)

@@ -22,9 +22,9 @@ struct Contents {
 }
 
 impl KvSnapshot {
-    pub(super) fn new(store: &KvStore) -> Self {
-        let rings: Vec<_> = store.iter().map(|(key, ring)| (key, ring.without_caches())).collect();
-        let bytes = rings.iter().map(|(_, ring)| KvMessage::OVERHEAD_BYTES + ring.wire_bytes()).sum();
+    pub(super) fn new(store: &mut KvStore) -> Self {
+        let bytes = store.wire_bytes();
+        let rings = store.iter().map(|(key, ring)| (key, ring.without_caches())).collect();
         Self(Arc::new(Contents { rings, bytes, messages: OnceLock::new() }))
     }
 

@@ -144,6 +144,11 @@ impl KvStore {
         }
     }
 
+    /// The size of all rings as messages.
+    pub(super) fn wire_bytes(&mut self) -> usize {
+        self.values.iter_mut().flatten().map(|ring| KvMessage::OVERHEAD_BYTES + ring.wire_bytes()).sum()
+    }
+
     /// Merges another node's whole ring. Returns the part that was new here, to be forwarded.
     pub(super) fn merge_ring(
         &mut self,

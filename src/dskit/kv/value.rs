@@ -36,6 +36,8 @@ pub struct StoredRing {
     /// The heartbeat of the oldest tombstone, or `i64::MAX` if there is none. Until that tombstone expires,
     /// there is nothing to clean up.
     oldest_tombstone_time: i64,
+    /// The size on the wire, and the version at which it was computed.
+    cached_wire_bytes: Option<(u64, usize)>,
 }
 
 /// An update that a merge accepts, with the index of the entry that it replaces (`Ok`) or its insertion point
@@ -53,6 +55,7 @@ impl StoredRing {
             cached_desc: OnceLock::new(),
             stale_desc: None,
             oldest_tombstone_time: i64::MAX,
+            cached_wire_bytes: None,
         };
         for (index, update) in updates.iter().enumerate() {
             ring.set_heartbeat(index, update.heartbeat);
@@ -72,7 +75,7 @@ impl StoredRing {
     /// of an instance that has not left, and its previous heartbeat.
     #[must_use]
     pub fn with_older_heartbeats(&self, heartbeats: impl Iterator<Item = (usize, i64)>) -> Self {
-        let mut ring = Self { cached_desc: OnceLock::new(), ..self.clone() };
+        let mut ring = Self { cached_desc: OnceLock::new(), cached_wire_bytes: None, ..self.clone() };
         for (index, timestamp) in heartbeats {
             ring.set_heartbeat(index, timestamp.min(ring.heartbeat_at(index)));
         }
@@ -208,14 +211,28 @@ impl StoredRing {
     }
 
     /// The size of all entries on the wire.
-    pub(super) fn wire_bytes(&self) -> usize {
+    pub(super) fn wire_bytes(&mut self) -> usize {
+        if let Some((version, bytes)) = self.cached_wire_bytes
+            && version == self.version
+        {
+            return bytes;
+        }
         let entries = self.shared_entries.iter().zip(&self.heartbeat_offsets);
-        entries.map(|(shared, offset)| shared.wire_bytes(shared.heartbeat_at(*offset))).sum()
+        let bytes = entries.map(|(shared, offset)| shared.wire_bytes(shared.heartbeat_at(*offset))).sum();
+        self.cached_wire_bytes = Some((self.version, bytes));
+        bytes
     }
 
     /// The entries that a merge into `other` may accept. It leaves out those that `other` is known to have with
     /// the same or a later heartbeat, without touching their reference counts.
     pub(super) fn updates_for(&self, other: &Self) -> Vec<EntryUpdate> {
+        // Between two exchanges of a starting cluster, most rings don't change.
+        let pairs = self.shared_entries.iter().zip(other.shared_entries.iter());
+        if self.heartbeat_offsets == other.heartbeat_offsets
+            && pairs.fold(true, |are_same, (ours, theirs)| are_same & Arc::ptr_eq(ours, theirs))
+        {
+            return Vec::new();
+        }
         let (theirs, mut position, mut updates) = (other.shared_entries.as_slice(), 0, Vec::new());
         for (index, (shared, offset)) in self.shared_entries.iter().zip(&self.heartbeat_offsets).enumerate() {
             while theirs

@@ -73,6 +73,7 @@ impl MemberTable {
         self.live_count
     }
 
+    #[inline]
     pub(super) fn index_of(&self, name: NodeName) -> Option<usize> {
         self.index_by_name
             .get(name.0 as usize)
@@ -80,6 +81,7 @@ impl MemberTable {
             .map(|index| *index as usize)
     }
 
+    #[inline]
     pub(super) fn get(&self, name: NodeName) -> Option<&NodeState> {
         Some(&self.nodes[self.index_of(name)?])
     }

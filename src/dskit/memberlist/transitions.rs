@@ -133,7 +133,11 @@ impl Memberlist {
         out: &mut Vec<NodeOutput<D>>,
     ) {
         for &PushNodeState { name, address, meta, incarnation, state } in remote {
+            let is_known =
+                |member: &NodeState| member.address == address && member.incarnation >= incarnation;
             match state {
+                // Nearly all members in an exchange are old news, which `alive_node` takes longer to find.
+                MemberState::Alive if name != self.name && self.members.get(name).is_some_and(is_known) => {}
                 MemberState::Alive => {
                     self.alive_node(now, AliveMessage { name, address, incarnation, meta }, out);
                 }

@@ -106,3 +106,22 @@ fn wait_for_start(page: &Page) {
         page.eval("return document.querySelector('main') !== null", &[]) == true
     });
 }
+
+#[test]
+fn simulate_and_my_cluster_each_load_only_their_own_module() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}#/simulate", site.address), Screen::DESKTOP);
+    let modules = || {
+        let script = "return performance.getEntriesByType('resource').flatMap(({ name }) => /ringside-(\\w+)-\\w+_bg.wasm$/.exec(name)?.[1] ?? [])";
+        page.eval(script, &[])
+    };
+    page.wait_for_text("[data-testid=now]", ":");
+    assert_eq!(modules(), json!(["simulator"]));
+    page.click("#nav-cluster");
+    page.wait_for_text("#main h1", "Is my cluster healthy?");
+    assert_eq!(
+        (modules(), page.count("main"), page.count("#boot:not([hidden])")),
+        (json!(["simulator", "web"]), 1, 0)
+    );
+    page.assert_console_is_clean();
+}

@@ -53,11 +53,15 @@ impl ExplainedTerms {
             return vec![Event::Text(CowStr::from(text.to_owned()))];
         };
         self.0.push(term.clone());
-        // A line may break next to a button, so a plural's "s" goes inside the button.
+        // A line may break next to a button, so a plural's "s" goes inside the button, and punctuation stays with it.
         let rest = text[offset + term.len()..].trim_start_matches('s');
         let end = text.len() - rest.len();
+        let (punctuation, rest) = rest.split_at(usize::from(rest.starts_with(['.', ',', ':', ';'])));
         let button = html! {
-            button type="button" class="word" popovertarget={ "word-" (anchor_id(term)) } { (&text[offset..end]) }
+            span class="whole" {
+                button type="button" class="word" popovertarget={ "word-" (anchor_id(term)) } { (&text[offset..end]) }
+                (punctuation)
+            }
         };
         let mut events = vec![
             Event::Text(CowStr::from(text[..offset].to_owned())),
@@ -112,7 +116,10 @@ mod tests {
         let mut explained = ExplainedTerms::default();
         let html = render("`ring` [ring](a) strings, rings and ring", &glossary, &mut explained).0;
         assert_eq!(html.matches("popovertarget").count(), 1, "{html}");
-        assert!(html.contains("strings, <button") && html.contains(">rings</button> and ring"), "{html}");
+        assert!(
+            html.contains("strings, <span") && html.contains(">rings</button></span> and ring"),
+            "{html}"
+        );
         assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));
         assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
         let reworded = "The states {#who-is-asked}";

@@ -36,7 +36,7 @@ pub(super) struct ErrorPage {
     /// These two are Markdown.
     meaning: String,
     single_process: String,
-    /// Whether the check needs the ring, so that the page shows how to fetch it.
+    /// Whether the check needs the ring, so that the page begins with how to fetch it.
     needs_ring: bool,
     /// The name of the lesson that explains the background.
     lesson: String,
@@ -122,8 +122,11 @@ impl ErrorPage {
                 section id="meaning" { h2 { "What it means" } (render_plain(&self.meaning)) }
                 section id="check" {
                     h2 { "What to check" }
+                    @if self.needs_ring {
+                        p { "Ask the pod that logged it for its ring:" }
+                        pre { code class="language-sh" { (RING_COMMAND) } }
+                    }
                     (paragraphs(&entry.check))
-                    @if self.needs_ring { pre { code class="language-sh" { (RING_COMMAND) } } }
                 }
                 section id="fix" { h2 { "How to fix it" } (bullets(&fix)) (render_plain(&self.example)) }
                 section id="single-process" { h2 { "If Loki is a single process" } (render_plain(&self.single_process)) }

@@ -30,6 +30,8 @@ pub(super) struct Prediction {
     /// The `do` and `wait` actions that run before the probe is evaluated, as key and value.
     actions: Vec<(String, String)>,
     choices: Vec<Choice>,
+    /// Whether the next step gives the answer away.
+    veils_next_step: bool,
 }
 
 #[derive(Debug)]
@@ -66,6 +68,7 @@ impl Prediction {
             probe: String::new(),
             actions: Vec::new(),
             choices: Vec::new(),
+            veils_next_step: false,
         };
         for line in lines {
             if let Some(choice) = line.strip_prefix("- ") {
@@ -87,6 +90,7 @@ impl Prediction {
                 match key {
                     "button" => value.clone_into(&mut prediction.button_label),
                     "ask" => value.clone_into(&mut prediction.probe),
+                    "veil" => prediction.veils_next_step = true,
                     "do" | "wait" => prediction.actions.push((key.to_owned(), value.to_owned())),
                     _ => return Err(format!("a prediction can't have a line `{key}`")),
                 }
@@ -136,7 +140,7 @@ impl Prediction {
     pub(super) fn to_html(&self, correct_index: usize, number: usize) -> Result<Markup, String> {
         let correct = &self.choices[correct_index];
         Ok(html! {
-            form class="predict" data-plan=(self.plan_json()?) {
+            form class="predict" data-plan=(self.plan_json()?) data-veils-next[self.veils_next_step] {
                 fieldset {
                     legend { (render_inline(&self.question)) }
                     @for choice in &self.choices {
