@@ -24,9 +24,11 @@ use serde_json::{Value, json};
 const RUN_SECONDS: u64 = 20;
 
 fn main() {
-    let selected_part = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
-    let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESKTOP);
+    let arguments = std::env::args().skip(1).filter(|argument| !argument.starts_with('-'));
+    // An address measures another build, such as an earlier release.
+    let (addresses, parts): (Vec<_>, Vec<_>) = arguments.partition(|argument| argument.starts_with("http"));
+    let (selected_part, site) = (parts.into_iter().next(), Site::start());
+    let page = Page::open(addresses.first().unwrap_or(&site.address), Screen::DESKTOP);
     let is_selected = |part| selected_part.as_ref().is_none_or(|selected| selected == part);
     if is_selected("frames") {
         bench_frames(&page);

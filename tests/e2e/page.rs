@@ -146,6 +146,11 @@ impl Page {
         assert_eq!(chosen, value, "{selector} has no such entry");
     }
 
+    pub(crate) fn count(&self, selector: &str) -> usize {
+        let count = self.eval("return document.querySelectorAll(arguments[0]).length", &[selector.into()]);
+        count.as_u64().unwrap_or_default() as usize
+    }
+
     /// Presses a key or a chord, such as `Escape` or `Control+k`, wherever the focus is.
     #[track_caller]
     pub(crate) fn press(&self, chord: &str) {

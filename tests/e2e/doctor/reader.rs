@@ -176,11 +176,6 @@ impl ClusterPage {
         from_json(self.eval(script, &[json!(selector)]))
     }
 
-    #[track_caller]
-    pub(crate) fn count(&self, selector: &str) -> usize {
-        self.texts(selector).len()
-    }
-
     /// An attribute of the first matching element. Empty if the element doesn't have it.
     #[track_caller]
     pub(crate) fn attribute(&self, selector: &str, name: &str) -> String {

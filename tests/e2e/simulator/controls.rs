@@ -45,10 +45,6 @@ impl SimulatorPage {
         self.0.wait_until(description, |_| condition(self));
     }
 
-    pub(crate) fn count(&self, selector: &str) -> usize {
-        from_json(self.eval("return document.querySelectorAll(arguments[0]).length", &[selector.into()]))
-    }
-
     /// The position of the time cursor, in seconds.
     pub(crate) fn cursor_secs(&self) -> f64 {
         let text = self.text("[data-testid=now]");
