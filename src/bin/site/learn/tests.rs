@@ -58,7 +58,8 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
     let targets = targets();
     for OutputFile { path, content } in SITE.1.iter().filter(|file| file.path.ends_with(".html")) {
         let links = values_after(content, " href=\"").into_iter().chain(values_after(content, " src=\""));
-        for link in links.map(|link| resolve(path, link)) {
+        // An example of HTML has a placeholder for the site's address.
+        for link in links.filter(|link| !link.starts_with("SITE/")).map(|link| resolve(path, link)) {
             let is_generated_here = link.starts_with("learn/") || link.starts_with("errors/");
             assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
         }
