@@ -10,6 +10,8 @@ const MAX_WORDS = 40;
 const MIN_RELATIVE_SCORE = 0.3;
 /** What a word counts in an entry's title, subtitle and further words. */
 const FIELD_WEIGHTS = [1, 0.6, 0.25];
+/** For a title that has the text exactly as it was typed. */
+const PHRASE_WEIGHT = 1.3;
 /** @type {Record<string, number>} */
 const KIND_WEIGHTS = { Error: 1.35, Message: 0.75 };
 const STOP_WORDS = new Set(
@@ -98,12 +100,14 @@ export const rank = (entries, text) => {
       results[index].titleHits += Number(inFields[0] > 0);
     });
   }
+  const phrase = text.trim().toLowerCase();
   for (const result of results) {
     // A few words should all be in the entry. Of a pasted line, the entry's whole title should be in the line.
     const titleShare = Math.min(1, result.titleHits / Math.max(1, result.entry.fields[0].length));
     const typedShare = result.hits / typedWords.length;
     const coverage = Math.max(typedShare, result.titleHits > 1 ? titleShare : 0);
     result.score *= coverage < 0.5 ? 0 : coverage ** 2 * (1 + titleShare / 2) * (KIND_WEIGHTS[result.entry.kind] ?? 1);
+    if (result.entry.title.toLowerCase().includes(phrase)) result.score *= PHRASE_WEIGHT;
   }
   const found = results.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score);
   const close = found.filter(({ score }) => score >= found[0].score * MIN_RELATIVE_SCORE).map(({ entry }) => entry);

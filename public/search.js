@@ -7,7 +7,7 @@ const LEARN = new URL("learn/", import.meta.url);
 const MAX_INLINE_RESULTS = 4;
 const form = one(document, ".site-search", HTMLFormElement);
 const field = one(form, "input", HTMLInputElement);
-const [panel, list, nothing, status] = ["#search-panel", "#found", "#nothing-found", "#search-status"].map((id) => one(form, id, HTMLElement));
+const [panel, list, nothing, status] = ["#search-panel", "#search-results", "#nothing-found", "#search-status"].map((id) => one(form, id, HTMLElement));
 
 /** @type {Promise<import("./ranking.js").Entry[]> | undefined} */
 let entries;

@@ -67,12 +67,14 @@ fn ring_diameter(page: &SimulatorPage) -> f64 {
     from_json(page.eval(script, &[]))
 }
 
+/// The header's search and its link to the drills come on top of these.
 #[test]
 fn the_first_screen_has_at_most_22_controls_and_a_ring_of_560_pixels() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
     page.wait_for_text(WALK, "ingester-");
     let script = "return [...document.querySelectorAll('a[href], button, input, select, summary, canvas')]
+        .filter(one => !one.matches('#nav-drill, #search'))
         .filter(one => { const { width, bottom } = one.getBoundingClientRect(); return width > 1 && bottom > 0; })
         .map(one => one.dataset.testid ?? one.textContent)";
     let controls: Vec<String> = from_json(page.eval(script, &[]));

@@ -23,7 +23,7 @@ fn figures_accept_faults_and_lessons_and_search_work() {
     page.wait_for_text("#and-a-second-one .right", "All of them fail");
     page.navigate("learn/index.html");
     page.fill("#search", "too many unhealthy instances");
-    page.wait_for_text("#found", "too many unhealthy instances");
+    page.wait_for_text("#search-results", "too many unhealthy instances");
 }
 
 #[test]

@@ -37,6 +37,7 @@ fn figure_follows_the_text_and_a_wrong_prediction_is_explained() {
     page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
     assert_eq!(page.eval("return document.activeElement.role", &[]), "status");
     assert_no_violation(&page, "an answered question");
+    page.click("#fewer-ingesters-than-copies [value=skip]");
     scroll_to_step(&page, "a-whole-zone");
     page.wait_for_text(SENTENCE_SELECTOR, "zone-b");
     page.assert_console_is_clean();

@@ -101,6 +101,9 @@ fn assert_routes_fit(routes: &[(String, String)]) {
         page.wait_until("the simulation has caught up", |page| {
             page.eval("return document.body.innerText.includes('Running to ')", &[]) == false
         });
+        let repeated_ids = "const ids = [...document.querySelectorAll('[id]')].map(({ id }) => id);
+            return ids.filter((id, index) => ids.indexOf(id) !== index)";
+        assert_eq!(page.eval(repeated_ids, &[]), json!([]), "{name}");
         for screen in SCREENS {
             page.set_screen(screen);
             page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);

@@ -53,7 +53,7 @@ fn the_slash_key_and_enter_lead_from_any_page_to_the_fix() {
     page.fill("#search", "xyzzy");
     page.wait_for_text("#search-status", "Nothing found");
     page.fill("#search", "empty ring");
-    page.wait_for_text("#found [aria-selected=true]", "empty ring");
+    page.wait_for_text("#search-results [aria-selected=true]", "empty ring");
     assert_no_violation(&page, "the results of a search");
     page.press("Enter");
     page.wait_for_text("#fix", "kvstore");

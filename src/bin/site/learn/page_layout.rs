@@ -211,11 +211,11 @@ fn site_header(section: Option<Section>) -> Markup {
             }
             form class="site-search" role="search" {
                 input id="search" type="search" role="combobox" aria-label="Search errors, lessons and scenarios"
-                    placeholder="Search the site" aria-expanded="false" aria-controls="found" aria-keyshortcuts="/"
+                    placeholder="Search the site" aria-expanded="false" aria-controls="search-results" aria-keyshortcuts="/"
                     autocomplete="off" autocapitalize="off" spellcheck="false";
                 kbd aria-hidden="true" { "/" }
                 div id="search-panel" hidden {
-                    div id="found" role="listbox" aria-label="Results" {}
+                    div id="search-results" role="listbox" aria-label="Results" {}
                     p id="nothing-found" {
                         "Nothing found. Try fewer words, browse " a href={ (root) "learn/messages.html" } { "all errors" }
                         ", or paste your log into " a href={ (root) "#/cluster" } { "My cluster" } "."
