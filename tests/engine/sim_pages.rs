@@ -51,9 +51,11 @@ fn was_not_captured(name: &str) -> bool {
     name.ends_with("lifecycler_read_only")
         || matches!(
             name,
-            "loki_distributor_replication_factor"
+            "loki_distributor_ingester_appends_total"
+                | "loki_distributor_replication_factor"
                 | "loki_ingester_autoforget_unhealthy_ingesters_total"
                 | "loki_member_consul_heartbeats_total"
+                | "loki_request_duration_seconds_count"
         )
 }
 

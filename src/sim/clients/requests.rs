@@ -19,6 +19,23 @@ pub struct RequestState {
     pub(crate) unflushed: Vec<(Instant, u32)>,
     pub(crate) shard_tracker: ShardTracker,
     pub(crate) lookup_buffer: LookupBuffer,
+    pub(crate) push_responses: ResponseCounts,
+    pub(crate) query_responses: ResponseCounts,
+    /// How many calls to ingesters the pushes have caused.
+    pub(crate) append_count: u64,
+}
+
+/// How many requests from clients a process has answered.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct ResponseCounts {
+    pub(crate) succeeded: u64,
+    pub(crate) failed: u64,
+}
+
+impl ResponseCounts {
+    pub(crate) fn count(&mut self, is_success: bool) {
+        *(if is_success { &mut self.succeeded } else { &mut self.failed }) += 1;
+    }
 }
 
 #[derive(Debug, Clone)]

@@ -189,6 +189,7 @@ impl Process {
             };
             self.call_grpc(addr, timeout, EventKind::PushIn(Box::new(push)), on_error, world);
         }
+        self.requests.append_count += targets.len() as u64;
         let push_targets = targets.into_iter().map(|(target, _)| target).collect();
         self.requests.pushes.push(PendingPush {
             id,
@@ -263,6 +264,7 @@ impl Process {
         world: &mut World,
     ) {
         world.add_to_fingerprint(u64::from(error.is_some()) << 48 | u64::from(self.pod));
+        self.requests.push_responses.count(error.is_none());
         world.ledger.record_push(error.as_deref());
         if let Some(error) = &error {
             let line = failed_push_line(&world.options.workload.tenant, world.now.since(started_at), error);
@@ -369,6 +371,7 @@ impl Process {
 
     fn finish_query(&mut self, error: Option<String>, queried_count: usize, world: &mut World) {
         world.add_to_fingerprint(u64::from(error.is_some()) << 49 | u64::from(self.pod));
+        self.requests.query_responses.count(error.is_none());
         world.ledger.record_query(error.as_deref());
         world.record(Some(self.pod), JournalEvent::Query { error, asked: queried_count });
     }

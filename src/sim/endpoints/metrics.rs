@@ -1,9 +1,10 @@
-//! The `/metrics` endpoint: the ring and memberlist metrics that the simulation can compute.
+//! The `/metrics` endpoint: the ring, memberlist and request metrics that the simulation can compute.
 //!
 //! Models dskit ring/{ring,lifecycler_metrics,basic_lifecycler_metrics}.go and
 //! kv/memberlist/{metrics,tcp_transport}.go, with Loki's prefixes. Differences from dskit: metrics that the
 //! simulation cannot count are omitted (durations, invalid messages, full queues, pending notifications and
-//! stream sizes), and a zone's metrics disappear when the zone does.
+//! stream sizes), the histogram of requests only has its count, appends aren't split by ingester, and
+//! a zone's metrics disappear when the zone does.
 
 use std::collections::BTreeMap;
 
@@ -49,7 +50,29 @@ impl Process {
             self.add_store_metrics(world, &mut out);
             self.add_transport_metrics(&mut out);
         }
+        self.add_request_metrics(&mut out);
         out
+    }
+
+    /// Adds the requests that dskit's middleware/instrument.go counts. A series appears with its first request.
+    fn add_request_metrics(&self, out: &mut Exposition) {
+        let routes = [
+            ("POST", "loki_api_v1_push", "204", self.requests.push_responses),
+            ("GET", "loki_api_v1_query_range", "200", self.requests.query_responses),
+        ];
+        for (method, route, success_status, responses) in routes {
+            let counts = [(success_status, responses.succeeded), ("500", responses.failed)];
+            for (status, count) in counts.into_iter().filter(|(_, count)| *count > 0) {
+                let labels = [("method", method), ("route", route), ("status_code", status), ("ws", "false")];
+                let help = "Time (in seconds) spent serving HTTP requests.";
+                out.add(Counter, "loki_request_duration_seconds_count", help, &labels, count as f64);
+            }
+        }
+        if self.requests.append_count > 0 {
+            let help = "The total number of batch appends sent to ingesters.";
+            let append_count = self.requests.append_count as f64;
+            out.add(Counter, "loki_distributor_ingester_appends_total", help, &[], append_count);
+        }
     }
 
     /// Adds the metrics of a ring client (dskit ring/ring.go:351-372, 868-920).
