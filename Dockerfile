@@ -1,6 +1,20 @@
-# Ringside in a container, from the program that `make release` writes on Linux: see docs/hosting.md.
+# Ringside in a container: see docs/hosting.md. The binary is that of `make release` on Linux, or one of a release.
+ARG BINARY=local
+
+FROM scratch AS local
+COPY target/release/ringside /
+
+FROM scratch AS released
+ARG TARGETARCH
+COPY target/image/$TARGETARCH/ringside /
+
+FROM $BINARY AS binary
+
+FROM --platform=$BUILDPLATFORM alpine:3.22 AS certificates
+
 FROM busybox:1.37
-COPY target/release/ringside /bin/ringside
+COPY --from=binary /ringside /bin/ringside
+COPY --from=certificates /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 USER 65534:65534
 EXPOSE 8080
 # The first process of a container ignores SIGTERM. This one has nothing to save.

@@ -4,6 +4,9 @@
 TRUNK := 0.21.14
 GECKODRIVER := 0.37.1
 HELM := 4.2.0
+TRAEFIK := 3.7.1
+ACTIONLINT := 1.7.12
+SHELLCHECK := 0.11.0
 KUBERNETES := 1.34.3
 ETCD := 3.4.16
 JS_TOOLS := typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0
@@ -19,6 +22,9 @@ SHELL := bash
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 # What cargo builds is used below by its path.
 unexport CARGO_TARGET_DIR
+# Panic messages would otherwise name folders of this machine. Flags are split at spaces, so such a path stays.
+REMAP := $(foreach name,HOME CARGO_HOME,$(if $(filter 1,$(words $($(name)))),--remap-path-prefix=$($(name))=$(name)))
+export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS := $(REMAP)
 # CI compiles everything once, so incremental compilation only costs time there.
 ifdef CI
 export CARGO_INCREMENTAL := 0
@@ -28,7 +34,7 @@ endif
 ifeq (,$(filter beside-%,$(MAKECMDGOALS)))
 .NOTPARALLEL:
 endif
-.PHONY: help serve page single package release trunk helm wasm-bindgen program quick-program site check test tests fmt lint lint-js doc test-native test-web test-e2e test-package test-cluster screenshots pictures soak bench bench-web bench-cluster kubernetes toolchain chromium firefox nginx caddy clean
+.PHONY: help serve page single package site-archive release trunk helm wasm-bindgen program quick-program site check test tests fmt lint lint-js lint-workflows doc test-native test-web test-e2e test-package test-cluster test-traefik screenshots pictures soak bench bench-web bench-cluster kubernetes toolchain chromium firefox nginx caddy promtool clean
 
 # The engine alone, and the engine with the page, for the browser.
 WASM := --locked --target wasm32-unknown-unknown --no-default-features
@@ -38,7 +44,7 @@ SITE := target/debug/ringside-site
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # Folders are listed too: their times change when a file goes.
 PAGE := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml \
-	$(shell find content index.html public src style -not -path 'src/bin/cli*' 2>/dev/null)
+	$(shell find content docs examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
 
 help: ## This list
 	@sed -n 's/^\([a-z0-9-]*\):.*## \(.*\)/\1|\2/p' $(MAKEFILE_LIST) | while IFS='|' read -r target text; do \
@@ -74,10 +80,12 @@ package: page ## Figures as an npm package: target/release/ringside-figure.tgz
 	$(SITE) package dist target/release/package $(ADDRESS:%=--address '%')
 	tar -czf target/release/ringside-figure.tgz -C target/release package
 
-release: package ## The site as an archive, figures as an npm package, and one static program with the site inside, in target/release/
+site-archive: page
 	@mkdir -p target/release
 	tar -czf target/release/ringside-site.tar.gz -C dist .
-	RINGSIDE_SITE='$(CURDIR)/target/release/ringside-site.tar.gz' RUSTFLAGS='-C target-feature=+crt-static' \
+
+release: package site-archive ## The site as an archive, figures as an npm package, and one static binary with the site inside, in target/release/
+	RINGSIDE_SITE='$(CURDIR)/target/release/ringside-site.tar.gz' RUSTFLAGS='-C target-feature=+crt-static $(REMAP)' \
 		cargo build --locked --release --no-default-features --features bundled --bin ringside --target $(HOST)
 	cp target/$(HOST)/release/ringside target/release/ringside
 	@ls -l target/release/ringside target/release/ringside-site.tar.gz target/release/ringside-figure.tgz
@@ -124,15 +132,16 @@ site: $(SITE)
 quick-site: toolchain
 	cargo build --locked --quiet --no-default-features --features site --bin ringside-site
 
-# With the features of the tests, so that the library is compiled once for both.
+# With the features of the tests, so that the library is compiled once for both. build.rs asks for less.
+SITE_BUILD := --bin ringside
 $(SITE): $(PAGE) | toolchain
-	cargo build --locked --quiet --bin ringside-site --bin ringside
+	cargo build --locked --quiet --bin ringside-site $(SITE_BUILD)
 	@touch $@
 
-check: toolchain nginx caddy ## Format, lints and native tests: run it before a commit
+check: toolchain nginx caddy promtool ## Format, lints and native tests: run it before a commit
 	$(call beside,fmt tests test-native lint)
 
-test: toolchain chromium firefox nginx caddy ## All lints and tests, except those that need Node or Kubernetes
+test: toolchain chromium firefox nginx caddy promtool ## All lints and tests, except those that need Node or Kubernetes
 	$(call beside,fmt site page tests test-native test-e2e test-web lint doc)
 
 # Runs targets side by side, since each has stretches that keep only one core busy. Each writes a log.
@@ -181,6 +190,16 @@ lint-js: ## TypeScript's checks and ESLint for the site's scripts; needs Node
 	.tools/js/node_modules/.bin/tsc --allowJs --checkJs --noEmit --strict --target esnext --module esnext --moduleResolution bundler $(TYPED_JS)
 	.tools/js/node_modules/.bin/eslint --config .tools/js/eslint.config.mjs $(TYPED_JS)
 
+# $(call conda,PACKAGE,VERSION) installs the program of that name from conda-forge.
+conda = @test -e .tools/$(1)-$(2) || { micromamba create --yes --quiet --prefix '$(CURDIR)/.tools/$(1)' --override-channels --channel conda-forge $(1)=$(2) && \
+	mkdir -p .tools/bin && ln -sf ../$(1)/bin/$(1) .tools/bin/ && touch .tools/$(1)-$(2); }
+
+lint-workflows: ## actionlint and ShellCheck for .github/; needs micromamba
+	$(call conda,actionlint,$(ACTIONLINT))
+	$(call conda,shellcheck,$(SHELLCHECK))
+	.tools/bin/actionlint .github/workflows/*.yml
+	.tools/bin/shellcheck .github/*/*.sh
+
 doc: toolchain ## Does the documentation build, every link of it?
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib
 
@@ -189,7 +208,7 @@ tests: toolchain
 	cargo test --locked --no-run
 	cargo test --locked --test e2e --no-run
 
-test-native: toolchain nginx caddy ## Tests of the library, its command line, and of servers before Loki
+test-native: toolchain nginx caddy promtool ## Tests of the library, its command line, and of servers before Loki
 	cargo test --locked --quiet
 
 # With the features and the profile of the page, whose library is compiled already.
@@ -214,11 +233,18 @@ OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --ne
 test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against a real Kubernetes API server; needs Linux
 	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
 
+test-traefik: toolchain ## The example for Traefik, with the real one; needs micromamba
+	$(call conda,traefik,$(TRAEFIK))
+	cargo test --locked --quiet --test reach traefik -- --include-ignored
+
 screenshots: page chromium ## Pictures of every route on every screen, in target/screenshots/
 	cargo test --locked --quiet --test e2e screens -- --include-ignored
 
-pictures: page chromium ## The home page as a picture, for the README and for links to it: docs/home.png, public/preview.png
+pictures: page chromium ## The README's animation and the image for links to the site: docs/demo.gif, public/preview.png
+	$(call installed,convert,imagemagick,imagemagick)
+	rm -rf target/demo
 	cargo test --locked --quiet --test e2e those_who_have_not_opened_it -- --ignored
+	convert -delay 30 target/demo/*.png +dither -colors 128 -layers optimize docs/demo.gif
 
 soak: page chromium ## A large ring watched, and a cluster simulated, for five minutes each: does the page grow? RINGSIDE_MINUTES=30 simulates for longer
 	cargo test --locked --test e2e five_minutes -- --ignored --nocapture
@@ -276,6 +302,9 @@ nginx:
 
 caddy:
 	$(call installed,caddy,caddy,caddy)
+
+promtool:
+	$(call installed,promtool,prometheus,prometheus)
 
 clean: ## Forget what was built, but not the tools
 	cargo clean

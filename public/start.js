@@ -78,7 +78,7 @@
     const kept = link ? "Your run isn\u2019t lost: the link leads to the moment that was shown last." : "What you did here isn\u2019t kept.";
     const box = part("dialog", "", { id: "stopped", role: "alertdialog", ariaLabel: "Ringside has stopped" });
     box.dataset.link = link ?? "";
-    box.append(part("h2", "Ringside has stopped"), part("p", `This is a fault in the page. It says nothing about your cluster. ${kept}`), onward);
+    box.append(part("h2", "Ringside has stopped"), part("p", `This is a bug in Ringside. It says nothing about your cluster. ${kept}`), onward);
     document.body.append(box);
     box.showModal();
   };

@@ -33,7 +33,7 @@ export const ask = (worker, request) => {
     new Promise((done, fail) => {
       worker.onmessage = ({ data }) => {
         // Its last words, after a fault.
-        if (typeof data !== "string") return fail(Object.assign(new Error(`Ringside has stopped. This is a fault in the page: ${data[1]}`), { isStopped: true }));
+        if (typeof data !== "string") return fail(Object.assign(new Error(`Ringside has stopped. This is a bug: ${data[1]}`), { isStopped: true }));
         const answer = JSON.parse(data);
         answer.error ? fail(new Error(answer.error)) : done(answer);
       };

@@ -45,7 +45,7 @@ impl PlanSettings {
             } else if let Some(name) = VERSION_SETTINGS.into_iter().find(|name| name == key) {
                 let version = value.trim_start_matches('v');
                 if Version::parse(version).is_none() {
-                    return Err(invalid_value(name, "a release of the chart, such as 18.11.0".into()));
+                    return Err(invalid_value(name, "a chart version, such as 18.11.0".into()));
                 }
                 settings.chart_versions.insert(name, version.to_owned());
             } else if key == "recreated" {

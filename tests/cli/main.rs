@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its program has failed")]
 
+#[cfg(unix)]
+mod action;
 mod check;
 mod command;
 mod config;
@@ -9,6 +11,7 @@ mod credentials;
 mod helm;
 mod plan;
 mod plan_values;
+mod reference;
 mod terminal;
 
 use std::path::Path;
@@ -596,21 +599,6 @@ fn decode_exits_1_only_if_the_log_needs_action() {
     assert!(String::from_utf8(act_output.stdout).unwrap().starts_with("## Act now: loki-1 "));
     assert_eq!(run_cli_with_input(&["decode"], "nothing known\n").status.code(), Some(0));
     assert!(expect_one_line_error(&run_cli(&["decode", "/no/such/log"])).contains("/no/such/log: "));
-}
-
-#[test]
-fn the_manual_shows_what_decode_prints() {
-    let output = run_cli(&["decode", "--json", "public/samples/doctor/fast-join.log"]);
-    let printed = String::from_utf8(output.stdout).unwrap();
-    let manual = include_str!("../../docs/command-line.md");
-    let documented: Vec<_> = manual
-        .lines()
-        .filter(|line| line.contains("fast-join.log\",") || line.starts_with("{\"summary\""))
-        .collect();
-    assert_eq!(documented.len(), 3);
-    for part in documented.iter().flat_map(|line| line.split('…')) {
-        assert!(printed.contains(part), "{part}");
-    }
 }
 
 #[test]

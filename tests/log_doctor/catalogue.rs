@@ -180,11 +180,11 @@ fn an_invalid_catalogue_reports_where_the_error_is() {
 #[test]
 fn every_config_explanation_names_a_documented_rule() {
     let catalogue_json = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
-    let documentation = include_str!("../../docs/configuration.md");
+    let documentation = include_str!("../../docs/reference/rules.md");
     for rule in catalogue_json["configs"].as_object().unwrap().keys() {
         assert!(
-            documentation.contains(&format!("`{rule}")),
-            "{rule} in `configs` is not in docs/configuration.md"
+            documentation.contains(&format!("## {rule}")),
+            "{rule} in `configs` is not in docs/reference/rules.md"
         );
     }
 }

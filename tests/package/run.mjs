@@ -168,7 +168,7 @@ try {
   await works("Markdown and copied files", await serve("plain"), lesson);
 
   if (isThere("python3", "-m", "venv", "python") && isThere("python/bin/pip", "install", ...PYTHON)) {
-    const settings = manual.match(/^```yaml\n(extra_javascript:.*?)^```$/ms)[1].replaceAll("SITE/", packed);
+    const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("SITE/", packed);
     writeFileSync(join(root, "handbook/mkdocs.yml"), `site_name: Handbook\ntheme: { name: mkdocs, highlightjs: false }\n${settings}`);
     run("python/bin/mkdocs", "--quiet", "build", "--config-file", "handbook/mkdocs.yml", "--site-dir", join(root, "mkdocs"));
     await works("MkDocs", await serve("mkdocs"), lesson);

@@ -1,13 +1,23 @@
-//! Parses the proxy configurations that can't be run here, and checks that the manual shows exactly the
-//! snippets that the web UI offers.
+//! Generates `examples/proxy/` from the snippets that the web UI offers, and parses those that `make test` doesn't run.
 
+use expect_test::expect_file;
 use ringside::cluster::access::cors;
 use ringside::cluster::access::cors::{ALLOWED_HEADERS, ProxySnippet};
 use ringside::cluster::access::origin::Origin;
 use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::{Value, json};
 
-const MANUAL: &str = include_str!("../../docs/connecting.md");
+/// The file of each snippet, and what it was tested with.
+const EXAMPLES: [(&str, &str); 8] = [
+    ("kubectl-proxy.sh", "Tested with kubectl 1.34."),
+    ("helm-gateway.yaml", "Tested with nginx 1.22, in a configuration that follows the chart's template."),
+    ("nginx.conf", "Tested with nginx 1.22."),
+    ("Caddyfile", "Tested with Caddy 2.6."),
+    ("traefik.yaml", "Tested with Traefik 3.7."),
+    ("envoy.yaml", "Untested: it has never been run with Envoy."),
+    ("same-origin.conf", "Tested with nginx 1.22."),
+    ("helm-gateway-with-login.yaml", "Use this variant with gateway.basicAuth or a tenant."),
+];
 
 fn example_origins() -> (Origin, Origin) {
     (Origin::parse("https://ringside.example").unwrap(), Origin::parse("http://127.0.0.1:3100").unwrap())
@@ -18,28 +28,16 @@ fn parse_yaml(snippet: &ProxySnippet) -> Value {
     serde_saphyr::from_str(&snippet.text).unwrap_or_else(|error| panic!("{error}\n{}", snippet.text))
 }
 
-/// The code blocks of the manual that are configurations.
-fn config_blocks() -> Vec<String> {
-    let fenced = MANUAL.split("\n```").collect::<Vec<_>>();
-    let blocks = fenced.chunks(2).filter_map(|pair| pair.get(1));
-    let configurations =
-        blocks.filter(|block| !block.starts_with("text\n") && !block.starts_with("console\n"));
-    configurations.map(|block| format!("```{block}\n```\n")).collect()
-}
-
+/// `UPDATE_EXPECT=1` rewrites the files.
 #[test]
-fn the_manual_shows_exactly_the_generated_snippets() {
+fn the_examples_are_the_snippets_of_the_web_ui() {
     let (origin, upstream) = example_origins();
     let snippets =
         cors::snippets(&origin, &upstream, false).into_iter().chain([cors::helm_snippet(&origin, true)]);
-    let expected: Vec<_> =
-        snippets.map(|snippet| format!("```{}\n{}```\n", snippet.language, snippet.text)).collect();
-    let blocks = config_blocks();
-    for block in &expected {
-        assert!(blocks.contains(block), "docs/connecting.md has to show this:\n{block}");
-    }
-    for block in &blocks {
-        assert!(expected.contains(block), "docs/connecting.md shows what nobody gives:\n{block}");
+    for ((file, status), snippet) in EXAMPLES.iter().zip(snippets) {
+        let comment = textwrap::indent(&textwrap::fill(&format!("{} {status}", snippet.note), 98), "# ");
+        let path = format!("{}/examples/proxy/{file}", env!("CARGO_MANIFEST_DIR"));
+        expect_file![path].assert_eq(&format!("{comment}\n{}", snippet.text));
     }
 }
 

@@ -5,13 +5,14 @@
 
 mod addresses;
 mod caddy;
-mod docs;
+mod examples;
 mod kubernetes;
 mod nginx;
 mod proxy;
 mod relay;
 mod serve;
 mod server;
+mod traefik;
 mod upstream;
 
 /// The origin of the web UI in all tests.

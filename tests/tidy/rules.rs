@@ -79,7 +79,9 @@ fn machine_specific_path_is_caught() {
 }
 
 fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
-    if !path.starts_with("src/") || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer"]) {
+    if !path.starts_with("src/")
+        || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer"])
+    {
         return Vec::new();
     }
     tokenize(text)

@@ -22,7 +22,7 @@ use crate::terminal::Progress;
 pub(crate) struct FigureCommand {
     /// A file with a scenario, or the name of a built-in one (see `scenarios`).
     scenario: String,
-    /// The instant, such as 2m35s. By default, the instant of a shared file, or else 1m.
+    /// The time to draw, such as 2m35s. By default, the time in a shared file, or else 1m.
     #[arg(long, value_parser = parse_instant)]
     at: Option<Duration>,
     /// The log stream to trace.

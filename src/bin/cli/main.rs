@@ -58,7 +58,7 @@ enum Command {
     Ring(doctor::ring::RingCommand),
     /// Find the owners of a stream: its key and replicas, or the error Loki would return.
     Owner(doctor::owner::OwnerCommand),
-    /// Let a web page read Loki's ring pages, through a small local server that adds CORS headers.
+    /// Proxy Loki's ring endpoints with CORS headers, so that a hosted web UI can read them.
     Relay(relay::RelayCommand),
     /// List the built-in scenarios.
     Scenarios(simulator::run::ScenariosCommand),
@@ -74,7 +74,7 @@ enum Command {
     /// Measure how fast simulated clusters converge, and compare with real ones.
     #[command(hide = true)]
     Convergence(simulator::convergence::ConvergenceCommand),
-    /// Show a page of a simulated process at a given time.
+    /// Show what an endpoint of a simulated process returns at a given time.
     #[command(hide = true)]
     Page(simulator::page::PageCommand),
     /// Run random clusters with random faults, and check that every invariant holds.

@@ -26,7 +26,7 @@ pub(crate) struct PlanCommand {
     /// The new file, or a diff
     #[arg(value_name = "NEW")]
     new: Option<PathBuf>,
-    /// The cluster's /ring page, saved as JSON
+    /// The cluster's /ring, saved as JSON
     #[arg(long, value_name = "PAGE")]
     ring: Option<PathBuf>,
     /// Change an assumption, such as wal_replay=120; repeatable
@@ -44,7 +44,7 @@ pub(crate) struct PlanCommand {
     /// Print Markdown for a pull request
     #[arg(long)]
     markdown: bool,
-    /// The address of a Ringside page, for links in the Markdown
+    /// The address of a hosted Ringside, for links in the Markdown
     #[arg(long, value_name = "URL", default_value = "", requires = "markdown", hide_default_value = true)]
     address: String,
     #[command(flatten)]

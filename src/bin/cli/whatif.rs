@@ -24,13 +24,13 @@ const MAX_FILE_BYTES: usize = 4 << 20;
 /// Answer a question about a ring in numbers: counted, or from many runs of the real protocol.
 #[derive(Args)]
 pub(crate) struct WhatifCommand {
-    /// The question, such as lose-ingesters, the address of its page, or a JSON file with one. Without it, all questions are listed
+    /// The question, such as lose-ingesters, a link to it, or a JSON file with one. Without it, all questions are listed
     #[arg(value_name = "NAME|LINK|FILE.json")]
     question: Option<String>,
     /// Change a setting of the question; repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
-    /// Start from the ring of this /ring page, saved as JSON; for lose-ingesters
+    /// Start from this ring, saved from /ring as JSON; for lose-ingesters
     #[arg(long, value_name = "PAGE", requires = "question")]
     ring: Option<PathBuf>,
     /// Number of runs for each point, if the answer comes from runs

@@ -61,7 +61,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     let ring = FileField {
         name: "ring",
         label: "Ring",
-        placeholder: "Paste the page /ring of a distributor as JSON",
+        placeholder: "Paste the JSON from /ring of a distributor",
         ..FileField::default()
     };
     html! {

@@ -136,7 +136,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
 fn share_dialog(snippets: &AnswerSnippets) -> Markup {
     let formats = [
         ("share-link", "Link", &snippets.link),
-        ("share-frame", "In a frame, for handbooks and wikis", &snippets.frame),
+        ("share-frame", "In an iframe, for handbooks and wikis", &snippets.frame),
         ("share-element", "As an element, for your own HTML", &snippets.element),
         (
             "share-picture",
@@ -160,7 +160,7 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
                 }
             }
             div class="field" {
-                label for="share-theme" { "Colours of the frame" }
+                label for="share-theme" { "Colours of the iframe" }
                 select id="share-theme" {
                     option value="light" { "Light" }
                     option value="dark" { "Dark" }
@@ -169,7 +169,7 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
             }
             p class="note" {
                 "The element works where this site lets others read its files (Access-Control-Allow-Origin). "
-                "The frame always does."
+                "The iframe always does."
             }
             p class="row" {
                 button type="button" value="svg" { "Save the SVG" }

@@ -66,7 +66,7 @@ pub fn tunnel_snippet(origin: &Origin) -> ProxySnippet {
             "pod=/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy\n\
              kubectl proxy --port 3100 --reject-methods POST,PUT,PATCH,DELETE \\\n  \
              --accept-paths \"^$pod/[a-z/-]*(ring|memberlist|metrics|ready)$\" &\n\
-             cargo cli relay --to http://127.0.0.1:3100$pod --allow-origin {origin}\n"
+             ringside relay --to http://127.0.0.1:3100$pod --allow-origin {origin}\n"
         ),
         note: "Changes nothing in the cluster, and allows only GET requests to the ring pages, /memberlist, \
                /metrics and /ready. You need permission to get pods/proxy. Use your own namespace and pod. For \
@@ -239,7 +239,7 @@ route_config:
 /// Hosts the web UI on the gateway itself. The origin is then the same, so no CORS headers are needed.
 pub fn same_origin_snippet() -> ProxySnippet {
     ProxySnippet {
-        name: "Host this page on the gateway",
+        name: "Host the site on the gateway",
         language: "nginx",
         text: "location /ringside/ {\n    alias /usr/share/ringside/;\n    index index.html;\n    types {\n        \
                text/html html;\n        text/css css;\n        text/javascript js;\n        application/json json;\n        \
@@ -248,7 +248,7 @@ pub fn same_origin_snippet() -> ProxySnippet {
             .to_owned(),
         note: "Goes into the server block that serves /ring. Copy dist/ to the alias folder (with Helm, mount it \
                with gateway.extraVolumes and put the location into serverSnippet), then enter /ring as the address \
-               in the page.",
+               in My cluster.",
     }
 }
 
@@ -322,7 +322,7 @@ mod tests {
             );
             let origin_count = snippet.text.matches("https://docs.example").count();
             assert!(origin_count <= rings_and_memberlist().count(), "{}", snippet.text);
-            assert_eq!(origin_count == 0, snippet.name.contains("page on the gateway"), "{}", snippet.text);
+            assert_eq!(origin_count == 0, snippet.text == same_origin_snippet().text, "{}", snippet.text);
         }
     }
 

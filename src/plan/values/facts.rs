@@ -1,5 +1,5 @@
 //! What the chart's values do, as observed by rendering its releases. `ringside chart-facts` writes the table;
-//! docs/extending.md says how.
+//! docs/dev/extending.md says how.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;

@@ -1,4 +1,4 @@
-//! Runs the server configs from docs/hosting.md exactly as they are written there.
+//! Runs the server configs from examples/hosting/ exactly as they are written there.
 
 use std::process::Command;
 
@@ -9,14 +9,11 @@ use crate::policy::CSP;
 use crate::proxy::Proxy;
 use crate::server::{dist_dir, fetch_text};
 
-const MANUAL: &str = include_str!("../../../docs/hosting.md");
-
-/// Returns the code block in this language from docs/hosting.md, with its root folder replaced by that of the
-/// built site.
-fn config_from_manual(language: &str) -> String {
-    let (_, text) = MANUAL.split_once(&format!("```{language}\n")).unwrap();
-    let (text, _) = text.split_once("```").unwrap();
-    assert!(text.contains(CSP), "{language}: another policy than that of the tests");
+/// Returns an example, with its root folder replaced by that of the built site.
+fn example_config(file: &str) -> String {
+    let text =
+        std::fs::read_to_string(format!("{}/examples/hosting/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    assert!(text.contains(CSP), "{file}: another policy than that of the tests");
     text.replace("/srv/ringside", dist_dir().to_str().unwrap())
 }
 
@@ -50,13 +47,13 @@ fn assert_serves_site(address: &str, encoding: &str) {
 
 #[test]
 fn nginx_serves_the_site_as_the_manual_says() {
-    let text = config_from_manual("nginx").replace("listen 8080;", &format!("listen {LISTEN_ADDRESS};"));
+    let text = example_config("nginx.conf").replace("listen 8080;", &format!("listen {LISTEN_ADDRESS};"));
     assert_serves_site(&Proxy::start_nginx("site", &text).address, "gzip");
 }
 
 #[test]
 fn caddy_serves_the_site_as_the_manual_says() {
-    let text = config_from_manual("caddyfile");
+    let text = example_config("Caddyfile");
     let caddy = Proxy::start("caddy", "site", |command: &mut Command, folder, port| {
         let file = folder.join("Caddyfile");
         let text = text.replace(":8080 {", &format!("http://127.0.0.1:{port} {{"));

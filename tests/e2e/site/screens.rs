@@ -14,7 +14,7 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 18] = [
+pub(crate) const ROUTES: [(&str, &str); 22] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
@@ -22,6 +22,10 @@ pub(crate) const ROUTES: [(&str, &str); 18] = [
     ("learn/who-keeps-my-logs.html", "essay"),
     ("errors/empty-ring.html", "error"),
     ("learn/about.html", "about"),
+    ("learn/is-my-ring-healthy.html", "lesson-5"),
+    ("learn/alerts.html", "alerts"),
+    ("manual/index.html", "manual"),
+    ("manual/embedding.html", "manual-embedding"),
     ("#/drill", "drill"),
     ("whatif/index.html", "whatif"),
     ("whatif/plan.html", "whatif-plan"),
@@ -69,26 +73,37 @@ fn every_cluster_diagram_fits_every_screen() {
     assert_routes_fit(&routes.into_iter().collect::<Vec<_>>());
 }
 
-/// Saves screenshots of the home page for the README and for link previews. `make pictures` selects this test
-/// by its name.
+/// Saves the image for link previews. `make pictures` selects this test by its name.
 #[test]
-#[ignore = "`make pictures` takes them for the README and for links to the page"]
+#[ignore = "`make pictures` takes it"]
 fn the_home_page_for_those_who_have_not_opened_it() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESKTOP);
-    let link_preview = Screen { width: 1200, height: 630, ..Screen::DESKTOP };
-    for (screen, file) in [(Screen::DESKTOP, "docs/home.png"), (link_preview, "public/preview.png")] {
-        page.set_screen(screen);
-        page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
-        page.eval("document.documentElement.style.scrollbarWidth = 'none'", &[]);
-        // Let the cluster run for a moment, so that messages are in flight.
-        thread::sleep(Duration::from_secs(2));
-        page.save_screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join(file));
+    let page = Page::open(&site.address, Screen { width: 1200, height: 630, ..Screen::DESKTOP });
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
+    page.eval("document.documentElement.style.scrollbarWidth = 'none'", &[]);
+    // Let the cluster run for a moment, so that messages are in flight.
+    thread::sleep(Duration::from_secs(2));
+    page.save_screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join("public/preview.png"));
+    page.assert_console_is_clean();
+}
+
+/// Saves the frames of the README's animation. `make pictures` selects this test by its name.
+#[test]
+#[ignore = "`make pictures` takes them"]
+fn a_run_for_those_who_have_not_opened_it() {
+    let site = Site::start();
+    let address = format!("{}embed.html?scenario=second-ghost&tokens=8&play=click&t=45s", site.address);
+    let page = Page::open(&address, Screen { width: 760, height: 560, ..Screen::DESKTOP });
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
+    for seconds in (45..335).step_by(4) {
+        page.eval("return document.querySelector('ringside-figure').seek(arguments[0])", &[json!(seconds)]);
+        // Colours and sentences fade.
+        thread::sleep(Duration::from_millis(500));
+        page.save_screenshot(&artefact_dir("demo").join(format!("{seconds:03}.png")));
     }
     page.assert_console_is_clean();
 }
 
-#[track_caller]
 fn assert_routes_fit(routes: &[(String, String)]) {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);

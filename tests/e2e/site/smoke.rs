@@ -4,7 +4,7 @@ use serde_json::json;
 
 use super::screens::ROUTES;
 use crate::page::{Page, Screen};
-use crate::server::{Site, fetch_text, serve_as_static_host};
+use crate::server::{Site, dist_dir, fetch_text, serve_as_static_host};
 
 #[test]
 fn site_starts_with_a_clean_console() {
@@ -124,4 +124,19 @@ fn simulate_and_my_cluster_each_load_only_their_own_module() {
         (json!(["simulator", "web"]), 1, 0)
     );
     page.assert_console_is_clean();
+}
+
+#[test]
+fn no_wasm_module_names_a_folder_of_the_machine_that_built_it() {
+    let home = std::env::var("HOME").unwrap();
+    let folders =
+        [format!("{home}/.cargo"), format!("{home}/.rustup"), env!("CARGO_MANIFEST_DIR").to_owned()];
+    let files = std::fs::read_dir(dist_dir()).unwrap().map(|entry| entry.unwrap().path());
+    let modules: Vec<_> =
+        files.filter(|path| path.extension().is_some_and(|extension| extension == "wasm")).collect();
+    assert!(!modules.is_empty());
+    for module in modules {
+        let text = String::from_utf8_lossy(&std::fs::read(&module).unwrap()).into_owned();
+        assert!(folders.iter().all(|folder| !text.contains(folder)), "{}", module.display());
+    }
 }

@@ -24,7 +24,7 @@ const WAIT_INTERVAL: Duration = Duration::from_secs(3);
 /// configurations.
 #[derive(Args)]
 pub(crate) struct CheckCommand {
-    /// Saved pages (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
+    /// Saved responses of /ring (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
     /// `kubectl cluster-info dump`, addresses such as loki-0:3100, or `-` for standard input
     #[arg(value_name = "FILE|DIR|URL", required_unless_present = "kubernetes")]
     inputs: Vec<String>,

@@ -363,7 +363,7 @@ fn add_incident(document: &mut Document, incident: &Incident) {
     }
     add_row(document, "says", &format_related_lines(&incident.reasons));
     add_row(document, "so", &format_related_lines(&incident.symptoms));
-    // `--json` and docs/extending.md refer to the incident by this ID.
+    // `--json` and docs/dev/extending.md refer to the incident by this ID.
     match incident.links.first().filter(|_| incident.verdict > Urgency::Harmless) {
         Some(link) => add_row(document, "see", &format!("{id}; {link}")),
         None => add_row(document, "see", id),

@@ -19,7 +19,7 @@ use super::ring::partitions::reader_json;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingInput};
 
-/// Find the owners of a stream: its replicas, or, with the page /partition-ring, its partition and the ingesters that
+/// Find the owners of a stream: its replicas, or, with /partition-ring, its partition and the ingesters that
 /// read it.
 #[derive(Args)]
 pub(crate) struct OwnerCommand {
@@ -31,17 +31,17 @@ pub(crate) struct OwnerCommand {
     /// The stream's labels, such as '{namespace="prod", app="api"}'
     #[arg(long, value_name = "LABELS")]
     labels: String,
-    /// The operation that the look-up is for; Loki's distributor uses write-no-extend
+    /// The operation that the lookup is for; Loki's distributor uses write-no-extend
     #[arg(long, value_enum, default_value = "write-no-extend")]
     op: OperationName,
     /// Add the service_name label first, as Loki does with streams pushed over HTTP
     #[arg(long)]
     discover_service_name: bool,
-    /// The page /ring, which shows whether the owners of partitions are healthy; only with a page of partitions
+    /// The response of /ring, which shows whether the owners of partitions are healthy; only with /partition-ring
     #[arg(long, value_name = "RING.json")]
     ring: Option<PathBuf>,
     /// How many partitions the tenant has (limits_config.ingestion_partitions_tenant_shard_size), 0 for all; only
-    /// with a page of partitions
+    /// with /partition-ring
     #[arg(long, value_name = "N", default_value_t = 0)]
     shard_size: usize,
     /// Print one JSON object
@@ -150,7 +150,7 @@ fn partition_text(trace: &PartitionTrace) -> String {
         if is_health_known {
             "queries find the stream: one healthy reader is enough"
         } else {
-            "queries find the stream if one of them is healthy, which only the page /ring shows (--ring)"
+            "queries find the stream if one of them is healthy, which only /ring shows (--ring)"
         }
     } else {
         "queries fail: a partition has no healthy reader"

@@ -33,7 +33,7 @@ pub(crate) struct RelayCommand {
     /// The Loki process, such as 127.0.0.1:3100 or https://loki.example, with a path prefix if it has one
     #[arg(long, value_name = "URL")]
     to: String,
-    /// Origin of a page that may read, such as https://docs.example; repeatable; * allows all
+    /// Origin of a site that may read the ring, such as https://docs.example; repeatable; * allows all
     #[arg(long, value_name = "ORIGIN", required = true)]
     allow_origin: Vec<String>,
     /// Where to listen
@@ -80,7 +80,7 @@ impl RelayCommand {
         let origins = self.allow_origin.join(" and ");
         let warning = if address.ip().is_loopback() { "" } else { listen::EXPOSED_WARNING };
         terminal::print_stdout(&format!(
-            "Relaying http://{address} to {upstream} for {origins}. Enter http://{}{} in the page (Ctrl-C stops \
+            "Relaying http://{address} to {upstream} for {origins}. Enter http://{}{} in My cluster (Ctrl-C stops \
              it).{warning}\n",
             listen::local_client_address(address),
             upstream.ring(),

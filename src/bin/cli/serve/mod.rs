@@ -38,7 +38,7 @@ pub(crate) struct ServeCommand {
     /// Loki processes to show, such as 127.0.0.1:3100 or https://loki.example, with a path prefix if they have one
     #[arg(value_name = "ADDRESS", conflicts_with = "kubernetes")]
     loki: Vec<String>,
-    /// The built site: a folder, or ringside-site.tar.gz [default: the site inside this program]
+    /// The built site: a folder, or ringside-site.tar.gz [default: the site inside this binary]
     #[arg(long, value_name = "DIR")]
     site: Option<PathBuf>,
     /// Where to listen; port 0 picks a free one
@@ -69,7 +69,7 @@ pub(crate) enum ServeError {
     #[error(transparent)]
     Kubernetes(#[from] KubernetesError),
     #[error(
-        "ADDRESS: {0} are too many: the page shows {MAX_ADDRESSES_IN_LINK} at most, and each knows the whole ring"
+        "ADDRESS: {0} are too many: the web UI shows {MAX_ADDRESSES_IN_LINK} at most, and each knows the whole ring"
     )]
     TooManyAddresses(usize),
     #[error("--host: {0}")]

@@ -16,12 +16,9 @@ use super::archive::SiteArchive;
 use super::policy::CSP;
 use crate::hashed::is_hashed;
 
-/// The site bundled into this binary: the archive that `make release` wrote before compiling it.
+/// The site bundled into this binary: the archive that build.rs provides.
 #[cfg(feature = "bundled")]
-const BUNDLED_SITE: &[u8] = include_bytes!(env!(
-    "RINGSIDE_SITE",
-    "the feature `bundled` is for `make release`, which builds the site"
-));
+const BUNDLED_SITE: &[u8] = include_bytes!(env!("RINGSIDE_SITE"));
 #[cfg(not(feature = "bundled"))]
 const BUNDLED_SITE: &[u8] = &[];
 
@@ -29,8 +26,8 @@ const BUNDLED_SITE: &[u8] = &[];
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SiteError {
     #[error(
-        "this program was built without the site: add --site with a folder that `make page` wrote, or with \
-         ringside-site.tar.gz from `make release`"
+        "this binary was built without the site: install it with `--features bundled`, or add --site with \
+         ringside-site.tar.gz from a release"
     )]
     NotBundled,
     #[error("--site {}: {source}", path.display())]
@@ -44,7 +41,7 @@ pub(super) fn router(site: Option<&Path>) -> Result<Router, SiteError> {
     let Some(path) = site else {
         let bundled =
             Some(BUNDLED_SITE).filter(|archive| !archive.is_empty()).ok_or(SiteError::NotBundled)?;
-        return archive_router(bundled, Path::new("the site inside this program"));
+        return archive_router(bundled, Path::new("the site inside this binary"));
     };
     let unreadable = |source| SiteError::Unreadable { path: path.to_owned(), source };
     if !fs::metadata(path).map_err(unreadable)?.is_dir() {

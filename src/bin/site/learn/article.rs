@@ -1,15 +1,16 @@
-//! Renders `content/about.md`: what Ringside is, how it is checked, and where to get it.
+//! Renders a page of plain sections: `content/about.md` and `content/alerts.md`.
 
 use maud::html;
 
+use super::alerts;
 use super::html::{anchor_id, heading_text, render_plain};
 use super::page_layout::{PageHead, PageLayout};
-use super::source::{LessonSource, texts};
+use super::source::{BlockKind, ContentPart, LessonSource, texts};
 
-pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<String, String> {
+pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource) -> Result<String, String> {
     let addresses = layout.addresses();
     let source_text = match &addresses.repository {
-        Some(repository) => format!("The source and the manual are at <{repository}>."),
+        Some(repository) => format!("The source is at <{repository}>."),
         None => "This copy of the site doesn’t name its repository; the people who host it can tell you where it is.".to_owned(),
     };
     let render = |text: &str| {
@@ -26,7 +27,16 @@ pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<
     };
     let main_html = html! {
         main class="lesson essay" id="main" tabindex="-1" {
-            header { h1 { (source.required_field("heading")?) } @for text in texts(&source.intro) { (render(text)) } }
+            header {
+                h1 { (source.required_field("heading")?) }
+                @for part in &source.intro {
+                    @match part {
+                        ContentPart::Text(text) => (render(text)),
+                        ContentPart::Block { kind: BlockKind::Alerts, .. } => (alerts::render_rules()),
+                        ContentPart::Block { .. } => {}
+                    }
+                }
+            }
             @for step in &source.steps {
                 section class="lesson-step" id=(anchor_id(&step.heading)) {
                     h2 { (heading_text(&step.heading)) }
@@ -37,7 +47,7 @@ pub(super) fn render_page(layout: &PageLayout, source: &LessonSource) -> Result<
     };
     let (title, description) = (source.required_field("title")?, source.required_field("description")?);
     Ok(layout.render_page(
-        &PageHead { file: "about.html", title, description, scripts: &["ringside.js", "copy.js"] },
+        &PageHead { file: &format!("{name}.html"), title, description, scripts: &["ringside.js", "copy.js"] },
         &main_html,
     ))
 }

@@ -1,13 +1,15 @@
 //! Builds the lessons and the error pages: Markdown from `content/` becomes pages that also work without
 //! JavaScript and in print. Every number that they state about a cluster comes from simulating that cluster.
 
-mod about;
+mod alerts;
+mod article;
 mod errors;
 mod gallery;
 mod glossary;
 mod html;
 mod index;
 mod lesson;
+mod manual;
 pub(crate) mod page_layout;
 mod search;
 mod source;
@@ -21,6 +23,7 @@ use errors::ErrorPage;
 use gallery::Gallery;
 use html::Glossary;
 use lesson::Lesson;
+use manual::Manual;
 use maud::html;
 use page_layout::{PageLayout, Section, SiteAddresses};
 use source::LessonSource;
@@ -38,6 +41,7 @@ pub(crate) enum LearnError {
     InvalidContent { path: PathBuf, message: String },
 }
 
+#[derive(Clone)]
 struct OutputFile {
     /// Relative to the root of the site, such as `learn/words.html`.
     path: String,
@@ -51,9 +55,11 @@ struct Content {
     lessons: Vec<Lesson>,
     errors: Vec<ErrorPage>,
     about_html: String,
+    alerts_html: String,
+    manual: Manual,
 }
 
-/// Writes `learn/` and `errors/` into the built site in `dist`, and completes the site's home page. Returns the
+/// Writes `learn/`, `errors/` and `manual/` into the built site in `dist`, and completes the site's home page. Returns the
 /// scenario previews that the gallery needs images for.
 pub(crate) fn write(
     dist: &Path,
@@ -62,7 +68,7 @@ pub(crate) fn write(
 ) -> Result<Vec<ScenarioPreview>, LearnError> {
     let index_path = dist.join("index.html");
     let index_html = pack::read(&index_path)?;
-    let layouts = [Section::Learn, Section::Errors]
+    let layouts = [Section::Learn, Section::Errors, Section::Manual]
         .map(|section| PageLayout::from_index(&index_html, addresses, section));
     let content = Content::build(content_dir, &layouts[0])?;
     let output_files = content.output_files(&layouts);
@@ -109,29 +115,33 @@ impl Content {
             let errors = parse_file(&content_dir.join("errors.md"), |_, source| errors::build_pages(&source));
             (handles.into_iter().map(join).collect::<Result<Vec<_>, _>>(), errors)
         });
+        let render_article = |file| {
+            parse_file(&content_dir.join(file), |name, source| article::render_page(layout, name, &source))
+        };
         Ok(Self {
             gallery: parse_file(&content_dir.join("scenarios.md"), |_, source| {
                 Gallery::from_source(&source)
             })?,
-            about_html: parse_file(&content_dir.join("about.md"), |_, source| {
-                about::render_page(layout, &source)
-            })?,
+            about_html: render_article("about.md")?,
+            alerts_html: render_article("alerts.md")?,
+            manual: Manual::build(&content_dir.join(".."), layout.addresses().repository.as_deref())?,
             lessons: lessons?,
             errors: errors?,
             glossary,
         })
     }
 
-    fn output_files(&self, [layout, error_layout]: &[PageLayout; 2]) -> Vec<OutputFile> {
-        let Self { glossary, gallery, lessons, errors, about_html } = self;
+    fn output_files(&self, [layout, error_layout, manual_layout]: &[PageLayout; 3]) -> Vec<OutputFile> {
+        let Self { glossary, gallery, lessons, errors, about_html, alerts_html, manual } = self;
         let in_learn = |name: &str, content| OutputFile { path: format!("learn/{name}"), content };
         let mut files = vec![
             in_learn("index.html", index::render_page(layout, lessons)),
             in_learn("about.html", about_html.clone()),
+            in_learn(alerts::PAGE_FILE, alerts_html.clone()),
             in_learn(glossary::GLOSSARY_FILE, glossary::render_page(layout, glossary)),
             in_learn(errors::index::MESSAGES_FILE, errors::index::render_page(layout, errors)),
             in_learn(gallery::GALLERY_FILE, gallery.render_page(layout)),
-            in_learn("search.json", search::build_index(lessons, errors, glossary, gallery)),
+            in_learn("search.json", search::build_index(lessons, errors, glossary, gallery, manual)),
             OutputFile { path: "messages.json".into(), content: errors::index::messages_json() },
         ];
         for lesson in lessons {
@@ -142,6 +152,11 @@ impl Content {
             path: format!("{}/{}", Section::Errors.folder(), page.file_name()),
             content: page.render_page(error_layout, lessons),
         }));
+        files.extend(alerts::files().map(|(name, content)| in_learn(name, content)));
+        files.extend(manual.output_files(manual_layout));
+        if let Some(root) = layout.addresses().site_root() {
+            files.iter_mut().for_each(|file| file.content = alerts::with_runbook_urls(&file.content, &root));
+        }
         files
     }
 }

@@ -35,6 +35,7 @@ impl SiteAddresses {
 pub(crate) enum Section {
     Learn,
     Errors,
+    Manual,
     WhatIf,
 }
 
@@ -43,6 +44,7 @@ impl Section {
         match self {
             Self::Learn => "learn",
             Self::Errors => "errors",
+            Self::Manual => "manual",
             Self::WhatIf => "whatif",
         }
     }
@@ -51,6 +53,7 @@ impl Section {
         match self {
             Self::Learn => &["learn.css", "lists.css"],
             Self::Errors => &["learn.css"],
+            Self::Manual => &["learn.css", "manual.css"],
             Self::WhatIf => &["whatif.css"],
         }
     }
@@ -59,7 +62,7 @@ impl Section {
     const fn tab(self) -> Self {
         match self {
             Self::Learn | Self::Errors => Self::Learn,
-            Self::WhatIf => Self::WhatIf,
+            Self::Manual | Self::WhatIf => self,
         }
     }
 }
@@ -176,6 +179,7 @@ impl PageLayout {
                     "paste stays there. It isn’t a Grafana Labs project."
                 }
                 nav aria-label="About Ringside" {
+                    a href={ (root) "manual/index.html" } { "Manual" }
                     a href=(about("checked-against-loki")) { "Checked against Loki" }
                     a href=(about("in-your-docs")) { "Embed a figure" }
                     a href=(about("on-the-command-line")) { "Command line" }

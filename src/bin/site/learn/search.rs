@@ -13,10 +13,18 @@ use super::gallery::Gallery;
 use super::glossary::GLOSSARY_FILE;
 use super::html::{Glossary, anchor_id, heading_text};
 use super::lesson::Lesson;
+use super::manual::Manual;
 use crate::questions;
 
 /// The pages that no other list has: title, address, subtitle and further words.
-const OTHER_PAGES: [[&str; 4]; 6] = [
+const OTHER_PAGES: [[&str; 4]; 7] = [
+    [
+        "Prometheus alerts for the ring",
+        "alerts.html",
+        "Rules and runbooks",
+        "PrometheusRule monitoring LokiRingPushesFailing LokiRingQueriesFailing LokiRingSplit \
+         LokiRingHeartbeatsStopped LokiRingNoSpare",
+    ],
     ["Simulate", "../#/simulate", "Break a simulated cluster", "simulator kill pod cut network own"],
     [
         "My cluster",
@@ -54,6 +62,7 @@ pub(super) fn build_index(
     errors: &[ErrorPage],
     glossary: &Glossary,
     gallery: &Gallery,
+    manual: &Manual,
 ) -> String {
     let mut items = Vec::new();
     for page in errors {
@@ -99,6 +108,12 @@ pub(super) fn build_index(
         ));
     }
     items.extend(OTHER_PAGES.map(|page| item("Page", page)));
+    for page in &manual.pages {
+        for section in &page.sections {
+            let address = format!("../manual/{}#{}", page.file_name, section.anchor);
+            items.push(item("Manual", [&section.heading, &address, page.title(), &section.text]));
+        }
+    }
     let catalogue = Catalogue::embedded();
     for entry in catalogue.entries.iter().filter(|entry| catalogue.page_of(&entry.id).is_none()) {
         let address = format!("{MESSAGES_FILE}#{}", entry.id.to_lowercase());

@@ -13,6 +13,9 @@ pub(super) enum BlockKind {
     Output,
     Stream,
     Losses,
+    /// The alert rules, and the table of when they fire.
+    Alerts,
+    Outages,
     /// The head of an error page.
     Error,
 }
@@ -28,6 +31,8 @@ impl BlockKind {
             "output" => Self::Output,
             "stream" => Self::Stream,
             "losses" => Self::Losses,
+            "alerts" => Self::Alerts,
+            "outages" => Self::Outages,
             "error" => Self::Error,
             _ => return None,
         })

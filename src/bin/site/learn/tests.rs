@@ -11,7 +11,7 @@ use super::*;
 const HOME_HTML: &str = include_str!("../../../../index.html");
 
 static SITE: LazyLock<(Content, Vec<OutputFile>)> = LazyLock::new(|| {
-    let layouts = [Section::Learn, Section::Errors]
+    let layouts = [Section::Learn, Section::Errors, Section::Manual]
         .map(|section| PageLayout::from_index("", &SiteAddresses::default(), section));
     let content =
         Content::build(&Path::new(env!("CARGO_MANIFEST_DIR")).join("content"), &layouts[0]).unwrap();
@@ -60,7 +60,8 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
         let links = values_after(content, " href=\"").into_iter().chain(values_after(content, " src=\""));
         // An example of HTML has a placeholder for the site's address.
         for link in links.filter(|link| !link.starts_with("SITE/")).map(|link| resolve(path, link)) {
-            let is_generated_here = link.starts_with("learn/") || link.starts_with("errors/");
+            let is_generated_here =
+                ["learn/", "errors/", "manual/"].iter().any(|folder| link.starts_with(folder));
             assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
         }
         for scenario in values_after(content, "simulate?scenario=") {

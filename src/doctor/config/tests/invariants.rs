@@ -87,14 +87,12 @@ fn every_rule_has_an_example_that_triggers_it() {
             triggered_rules(text, Severity::Note)
         );
     }
-    let docs = include_str!("../../../../docs/configuration.md");
     // YAML syntax errors and the rules that compare several inputs have their own tests.
     let needs_several_inputs =
         |rule: &str| ["FILES-", "RING-", "LOG-"].iter().any(|prefix| rule.starts_with(prefix));
     for rule in rule_names().filter(|name| !name.contains('/') && *name != "YAML") {
         let has_example = EXAMPLES.iter().any(|(example_rule, _)| *example_rule == rule);
         assert!(has_example || needs_several_inputs(rule), "{rule} has no example");
-        assert!(docs.contains(&format!("`{rule}`")), "{rule} is not in docs/configuration.md");
     }
 }
 

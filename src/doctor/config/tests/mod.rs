@@ -5,6 +5,7 @@ mod effective;
 mod examples;
 mod hostile;
 mod invariants;
+mod reference;
 mod shipped;
 mod simulated;
 mod snapshots;

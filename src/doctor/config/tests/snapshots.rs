@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::snapshots::assert_snapshots;
-use crate::doctor::config::{build_scenario, compare, examine};
+use crate::doctor::config::{ConfigFinding, build_scenario, compare, examine};
 
 /// Inputs that `examine` rejects, each for a different reason.
 const REJECTED_INPUTS: &[&str] = &[
@@ -35,18 +35,28 @@ const CONFLICTING_EDITS: &[(&str, &str)] = &[
     ("cluster_label: prod", "cluster_label: prod\n  advertise_addr: 10.0.0.1"),
 ];
 
+/// The findings of all examples. Those of the rule that an example is for come first.
+pub(super) fn example_findings() -> Vec<ConfigFinding> {
+    let (mut intended, mut incidental) = (Vec::new(), Vec::new());
+    for (rule, text) in EXAMPLES {
+        for finding in examine(text).unwrap().findings {
+            if finding.rule == *rule { &mut intended } else { &mut incidental }.push(finding);
+        }
+    }
+    let conflicts = CONFLICTING_EDITS.iter().flat_map(|(old, new)| {
+        let other = examine(&VALID_CONFIG.replace(old, new)).unwrap();
+        compare(&[("a.yaml", &examine(VALID_CONFIG).unwrap()), ("b.yaml", &other), ("c.yaml", &other)])
+    });
+    intended.into_iter().chain(incidental).chain(conflicts).collect()
+}
+
 #[test]
 fn configuration_texts_match_their_snapshots() {
     let mut cases = BTreeMap::<&str, BTreeSet<String>>::new();
     let mut record = |case: &'static str, text: String| {
         cases.entry(case).or_default().insert(text);
     };
-    let reports: Vec<_> = EXAMPLES.iter().map(|(_, text)| examine(text).unwrap()).collect();
-    let conflicts = CONFLICTING_EDITS.iter().flat_map(|(old, new)| {
-        let other = examine(&VALID_CONFIG.replace(old, new)).unwrap();
-        compare(&[("a.yaml", &examine(VALID_CONFIG).unwrap()), ("b.yaml", &other), ("c.yaml", &other)])
-    });
-    for finding in reports.iter().flat_map(|report| &report.findings).cloned().chain(conflicts) {
+    for finding in example_findings() {
         let (severity, rule) = (finding.severity, finding.rule);
         record(
             rule,
@@ -56,7 +66,9 @@ fn configuration_texts_match_their_snapshots() {
     for text in REJECTED_INPUTS {
         record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
-    for config_scenario in reports.iter().filter_map(|report| build_scenario(report).ok()) {
+    for config_scenario in
+        EXAMPLES.iter().filter_map(|(_, text)| build_scenario(&examine(text).unwrap()).ok())
+    {
         config_scenario
             .assumed
             .into_iter()

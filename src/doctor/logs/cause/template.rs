@@ -1,4 +1,4 @@
-//! Builds a `Cause` from its template. The templates are in `causes.json`; docs/extending.md explains its
+//! Builds a `Cause` from its template. The templates are in `causes.json`; docs/dev/extending.md explains its
 //! fields.
 
 use std::sync::LazyLock;

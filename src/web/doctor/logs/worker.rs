@@ -96,7 +96,7 @@ pub(crate) async fn ask_worker(topic: &str, request: &str) -> Option<String> {
 }
 
 fn start_worker() -> Result<Worker, String> {
-    let script_url = glue_script_url().ok_or("the page can’t find its own program")?;
+    let script_url = glue_script_url().ok_or("the web UI can’t find its WASM module")?;
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     let worker = Worker::new_with_options(WORKER_SCRIPT, &options).map_err(|error| error_message(&error))?;

@@ -14,7 +14,7 @@ use crate::doctor::config::{ConfigFinding, ConfigScenario, EffectiveValue, Sever
 use crate::doctor::finding::FindingKind;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, scenario_link};
+use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, rule_link, scenario_link};
 use crate::web::doctor::widgets::fold::Fold;
 use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, render_text, source_list};
 use crate::web::handover::open_in_simulator;
@@ -83,6 +83,7 @@ fn config_finding_item(file_name: &str, finding: ConfigFinding, is_headline: boo
             {diff.map(|diff| view! { <DiffView diff /> })}
             {source_list(source)}
             {scenario.as_deref().filter(|_| !is_headline).map(scenario_link)}
+            {rule_link(rule)}
         </FindingItem>
     }
 }

@@ -12,7 +12,7 @@ use crate::web::doctor::live::pods::describe_coverage;
 use crate::web::doctor::ring::settings_form::open_settings;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::findings::{
-    FindingItem, config_verdict, error_page_link, error_page_of, scenario_link,
+    FindingItem, config_verdict, error_page_link, error_page_of, rule_link, scenario_link,
 };
 use crate::web::doctor::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::web::text::render_prose;
@@ -129,6 +129,7 @@ fn contradiction_item(finding: ConfigFinding) -> impl IntoView {
             <p>{render_text(&why)}</p>
             {labelled_text("Check", &advice)}
             {scenario.as_deref().map(scenario_link)}
+            {rule_link(rule)}
         </FindingItem>
     }
 }

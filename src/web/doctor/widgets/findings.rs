@@ -71,3 +71,8 @@ pub(crate) fn error_page_link(page: &str) -> impl IntoView + use<> {
         </a>
     }
 }
+
+pub(crate) fn rule_link(rule: &str) -> impl IntoView + use<> {
+    let url = format!("manual/rules.html#{}", rule.to_ascii_lowercase());
+    view! { <a class="show-me" href=url target="_blank">"About this rule"</a> }
+}

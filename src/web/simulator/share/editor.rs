@@ -44,7 +44,7 @@ impl Default for EmbedDraft {
 
 /// Each embed format with its label and its test ID.
 const FORMATS: [(EmbedFormat, &str, &str); 5] = [
-    (EmbedFormat::Frame, "Frame", "frame"),
+    (EmbedFormat::Frame, "Iframe", "frame"),
     (EmbedFormat::Element, "Element", "element"),
     (EmbedFormat::Block, "Markdown", "block"),
     (EmbedFormat::Picture, "Picture", "picture"),
@@ -54,12 +54,14 @@ const FORMATS: [(EmbedFormat, &str, &str); 5] = [
 /// Explains where an embed format is suitable.
 const fn usage_note(format: EmbedFormat) -> &'static str {
     match format {
-        EmbedFormat::Frame => "For handbooks and wikis that allow frames, as nearly all do.",
+        EmbedFormat::Frame => "For handbooks and wikis that allow iframes, as nearly all do.",
         EmbedFormat::Element => {
             "For your own HTML. The figure takes the width of your page, and the height it needs."
         }
         EmbedFormat::Block => "For MkDocs, Docusaurus and other tools that write pages from Markdown.",
-        EmbedFormat::Picture => "For GitHub and other places that allow no frames. It leads to this moment.",
+        EmbedFormat::Picture => {
+            "For GitHub and other places that don’t allow iframes. It links to this moment."
+        }
         EmbedFormat::File => {
             "One HTML file with everything inside: for attachments, and for places without a network."
         }

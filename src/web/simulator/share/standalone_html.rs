@@ -14,7 +14,7 @@ use crate::web::browser;
 pub(super) enum BundleError {
     #[error("{file} can’t be loaded from this site: {reason}")]
     LoadFailed { file: String, reason: String },
-    #[error("the program can’t be packed: {0}")]
+    #[error("the WASM module can’t be packed: {0}")]
     Compression(#[from] std::io::Error),
 }
 

@@ -49,7 +49,7 @@ pub(crate) struct RingCommand {
     /// Print one JSON object
     #[arg(long)]
     json: bool,
-    /// Print a picture as SVG: of the partitions if a page shows them, else of the first ring
+    /// Print a diagram as SVG: of the partitions if there are any, else of the first ring
     #[arg(long, conflicts_with = "json")]
     svg: bool,
     /// The time limit of each request

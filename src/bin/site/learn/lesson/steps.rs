@@ -12,6 +12,7 @@ use super::explainer::Explainer;
 use super::prediction::{Prediction, Subject};
 use super::scene::{FigureAttributes, LessonScene, figure_element};
 use super::{Layout, losses, output};
+use crate::learn::alerts;
 use crate::learn::html::{ExplainedTerms, Glossary, anchor_id, heading_text, render, render_inline};
 use crate::learn::source::{BlockKind, ContentPart, LessonStep, texts};
 
@@ -150,6 +151,8 @@ impl<'l> StepRenderer<'l> {
             BlockKind::Entries => output::render_entries_block(lines, scene.figure()),
             BlockKind::Output => Ok(output::render_command_output(scene.figure())),
             BlockKind::Losses => Ok(losses::render()),
+            BlockKind::Alerts => Ok(alerts::render_rules()),
+            BlockKind::Outages => alerts::render_outages(),
             BlockKind::Stream => render_stream_form(scene),
         }
     }

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# Plans the pull request's change to $VALUES, keeps one comment per file up to date, and exits as `ringside plan` does.
+set -euo pipefail
+if [ -z "$PULL_REQUEST" ] || [ "$GITHUB_EVENT_NAME" != pull_request ]; then
+  echo "::error::This action compares a pull request with its base, so it needs the event pull_request."
+  exit 2
+fi
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+
+# GITHUB_SHA merges the pull request into its base, which is therefore the first parent.
+git cat-file -e "$GITHUB_SHA^" 2>/dev/null || git fetch --quiet --depth 2 origin "$GITHUB_SHA"
+old="$folder/base/$(basename "$VALUES")"
+mkdir "$folder/base"
+files=("$VALUES")
+if git show "$GITHUB_SHA^:./$VALUES" >"$old" 2>/dev/null; then files=("$old" "$VALUES"); fi
+
+read -ra options <<<"$ARGS"
+status=0
+ringside plan "${files[@]}" --markdown --fail-on "$FAIL_ON" ${options[@]+"${options[@]}"} >"$folder/plan.md" || status=$?
+if [ "$status" -eq 2 ]; then
+  # An older plan must not stay in the comment as if it still held.
+  printf '### No plan\n\nRingside could not read this change. The log of the job says why.\n' >"$folder/plan.md"
+fi
+cat "$folder/plan.md" >>"$GITHUB_STEP_SUMMARY"
+
+export MARKER="<!-- ringside plan: $VALUES -->"
+{ echo "$MARKER"; cat "$folder/plan.md"; } >"$folder/comment.md"
+comment() {
+  local issues="repos/$GITHUB_REPOSITORY/issues" ids
+  ids=$(gh api --paginate "$issues/$PULL_REQUEST/comments" --jq '.[] | select(.body | startswith(env.MARKER)) | .id') || return
+  if [ -n "$ids" ]; then
+    gh api --silent --method PATCH "$issues/comments/${ids%%$'\n'*}" --field "body=@$folder/comment.md"
+  else
+    gh api --silent --method POST "$issues/$PULL_REQUEST/comments" --field "body=@$folder/comment.md"
+  fi
+}
+comment || echo "::warning::The plan is only in the job's summary. A comment needs pull-requests: write, which forks don't get."
+exit "$status"

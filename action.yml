@@ -1,0 +1,32 @@
+name: Ringside plan
+description: Says what a change to Loki's Helm values does to the cluster, in one comment on the pull request.
+inputs:
+  values:
+    description: The file to compare with its version on the base branch. It may hold values, manifests, or a Flux or Argo CD resource.
+    required: true
+  args:
+    description: More options for `ringside plan`, separated by spaces, such as `--chart charts/loki`.
+    default: ""
+  fail-on:
+    description: "`worse` fails the job for what the change makes worse, `any` also for what every restart costs."
+    default: worse
+  token:
+    description: A token that may comment on pull requests.
+    default: ${{ github.token }}
+runs:
+  using: composite
+  steps:
+    - name: Install Ringside
+      shell: bash
+      env:
+        REPOSITORY: ${{ github.action_repository || github.repository }}
+      run: '"$GITHUB_ACTION_PATH/.github/action/install.sh"'
+    - name: Plan
+      shell: bash
+      env:
+        VALUES: ${{ inputs.values }}
+        ARGS: ${{ inputs.args }}
+        FAIL_ON: ${{ inputs.fail-on }}
+        PULL_REQUEST: ${{ github.event.pull_request.number }}
+        GH_TOKEN: ${{ inputs.token }}
+      run: '"$GITHUB_ACTION_PATH/.github/action/plan.sh"'

@@ -1,0 +1,31 @@
+# Adds headers to what the gateway already serves; it does not expose any new path. If your values
+# or your chart version already have an httpSnippet or serverSnippet, keep those lines and add
+# these. The gateway still answers for any host name, so put an Ingress with a fixed host in front
+# or set a password. It sends /ring to one pod; to compare pods, read them one by one. Use this
+# variant with gateway.basicAuth or a tenant.
+gateway:
+  nginxConfig:
+    httpSnippet: |
+      map $request_uri $ringside_origin {
+          default "";
+          "~^(/ring|/distributor/ring|/compactor/ring|/scheduler/ring|/indexgateway/ring|/ruler/ring|/pattern/ring|/ingest-limits/ring|/ingest-limits-frontend/ring|/ui/ring|/dataobj-consumer/ring|/partition-ring|/dataobj-consumer/partition-ring|/memberlist)(\?((format|tokens|viewKey)=[A-Za-z0-9/%._-]*(&|$))*)?$" https://ringside.example;
+      }
+      map $request_method $ringside_preflight {
+          default "";
+          OPTIONS $ringside_origin;
+      }
+      map $ringside_preflight $ringside_headers {
+          default "Authorization, X-Scope-OrgID";
+          "" "";
+      }
+      map $ringside_preflight $ringside_age {
+          default 600;
+          "" "";
+      }
+    serverSnippet: |
+      add_header Access-Control-Allow-Origin $ringside_origin always;
+      add_header Access-Control-Allow-Headers $ringside_headers always;
+      add_header Access-Control-Max-Age $ringside_age always;
+      if ($ringside_preflight) {
+          return 204;
+      }

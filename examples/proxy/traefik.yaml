@@ -1,0 +1,36 @@
+# For the file provider. Set your host in the rule, and your entry point and TLS in the router. List
+# any authentication middleware after ringside, which answers the browser's OPTIONS request itself.
+# Tested with Traefik 3.7.
+http:
+  routers:
+    ringside:
+      rule: >-
+        (Host(`localhost`) || Host(`127.0.0.1`)) &&
+        (Method(`GET`) || Method(`OPTIONS`)) && !Query(`deleteMessages`, `true`) && (
+        Path(`/ring`) ||
+        Path(`/distributor/ring`) ||
+        Path(`/compactor/ring`) ||
+        Path(`/scheduler/ring`) ||
+        Path(`/indexgateway/ring`) ||
+        Path(`/ruler/ring`) ||
+        Path(`/pattern/ring`) ||
+        Path(`/ingest-limits/ring`) ||
+        Path(`/ingest-limits-frontend/ring`) ||
+        Path(`/ui/ring`) ||
+        Path(`/dataobj-consumer/ring`) ||
+        Path(`/partition-ring`) ||
+        Path(`/dataobj-consumer/partition-ring`) ||
+        Path(`/memberlist`))
+      middlewares: [ringside]
+      service: ringside
+  middlewares:
+    ringside:
+      headers:
+        accessControlAllowOriginList: ["https://ringside.example"]
+        accessControlAllowMethods: [GET]
+        addVaryHeader: true
+  services:
+    ringside:
+      loadBalancer:
+        servers:
+          - url: "http://127.0.0.1:3100"

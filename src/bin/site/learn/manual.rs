@@ -1,0 +1,212 @@
+//! Renders the manual in `docs/`, and the files in `examples/`, as pages of the site.
+
+use std::path::Path;
+
+use maud::{PreEscaped, html};
+use pulldown_cmark::{CowStr, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
+
+use super::OutputFile;
+use super::page_layout::{PageHead, PageLayout};
+use crate::pack::{self, PackError};
+
+/// The pages below `docs/`, in the order of the navigation. The first one is the manual's index.
+const PAGES: [&str; 15] = [
+    "install",
+    "my-cluster",
+    "connecting",
+    "configuration",
+    "before-you-merge",
+    "simulator",
+    "what-if",
+    "embedding",
+    "command-line",
+    "hosting",
+    "limits",
+    "accuracy",
+    "benchmarks",
+    "reference/commands",
+    "reference/rules",
+];
+
+pub(super) struct Manual {
+    pub(super) pages: Vec<ManualPage>,
+    schemas: Vec<OutputFile>,
+}
+
+pub(super) struct ManualPage {
+    pub(super) file_name: String,
+    /// The first section is the page's title and introduction.
+    pub(super) sections: Vec<ManualSection>,
+    html: String,
+}
+
+#[derive(Default)]
+pub(super) struct ManualSection {
+    pub(super) heading: String,
+    pub(super) anchor: String,
+    /// The prose without code blocks, for the search.
+    pub(super) text: String,
+}
+
+impl Manual {
+    /// `root` is the repository's folder, and `repository` its address.
+    pub(super) fn build(root: &Path, repository: Option<&str>) -> Result<Self, PackError> {
+        let mut pages = Vec::new();
+        for page in PAGES {
+            let markdown = pack::read(&root.join(format!("docs/{page}.md")))?;
+            pages.push(ManualPage::render(page, &markdown, repository));
+        }
+        pages.push(ManualPage::render(
+            "reference/examples",
+            &examples_markdown(&root.join("examples"))?,
+            repository,
+        ));
+        let mut schemas = Vec::new();
+        for file in pack::list_files(&root.join("docs/reference/schemas"))? {
+            let path = format!("manual/schemas/{}", file.file_name().unwrap_or_default().display());
+            schemas.push(OutputFile { path, content: pack::read(&file)? });
+        }
+        Ok(Self { pages, schemas })
+    }
+
+    pub(super) fn output_files(&self, layout: &PageLayout) -> impl Iterator<Item = OutputFile> {
+        let pages = self.pages.iter().map(|page| OutputFile {
+            path: format!("manual/{}", page.file_name),
+            content: page.render_page(layout, &self.pages),
+        });
+        pages.chain(self.schemas.iter().cloned())
+    }
+}
+
+impl ManualPage {
+    fn render(page: &str, markdown: &str, repository: Option<&str>) -> Self {
+        // The reference quotes flags, whose hyphens must not become dashes.
+        let is_reference = page.starts_with("reference/");
+        let punctuation = if is_reference { Options::empty() } else { Options::ENABLE_SMART_PUNCTUATION };
+        let mut events: Vec<_> = Parser::new_ext(markdown, Options::ENABLE_TABLES | punctuation).collect();
+        let sections = collect_sections(&events);
+        let (mut anchors, mut is_link_dropped) =
+            (sections.iter().map(|section| section.anchor.clone()), false);
+        events.retain_mut(|event| match event {
+            Event::Start(Tag::Heading { id, .. }) => {
+                *id = anchors.next().map(CowStr::from);
+                true
+            }
+            Event::Start(Tag::Link { dest_url, .. }) => {
+                let address = site_address(dest_url, repository);
+                is_link_dropped = address.is_none();
+                *dest_url = address.unwrap_or_default().into();
+                !is_link_dropped
+            }
+            Event::End(TagEnd::Link) => !is_link_dropped,
+            _ => true,
+        });
+        let mut html = String::new();
+        pulldown_cmark::html::push_html(&mut html, events.into_iter());
+        // A wide table scrolls by itself, also from the keyboard.
+        let html = html.replace("<table>", "<table tabindex=\"0\">");
+        Self { file_name: file_name(page), sections, html }
+    }
+
+    pub(super) fn title(&self) -> &str {
+        &self.sections[0].heading
+    }
+
+    fn render_page(&self, layout: &PageLayout, all_pages: &[Self]) -> String {
+        let main_html = html! {
+            div class="manual" {
+                main id="main" tabindex="-1" { (PreEscaped(&self.html)) }
+                nav aria-label="Manual" {
+                    strong { "Manual" }
+                    @for page in all_pages {
+                        a href=(page.file_name) aria-current=[(page.file_name == self.file_name).then_some("page")] { (page.title()) }
+                    }
+                }
+            }
+        };
+        let description = self.sections[0].text.split_inclusive(". ").next().unwrap_or_default().trim();
+        let head =
+            PageHead { file: &self.file_name, title: self.title(), description, scripts: &["copy.js"] };
+        layout.render_page(&head, &main_html)
+    }
+}
+
+fn file_name(page: &str) -> String {
+    let name = page.trim_start_matches("reference/");
+    format!("{}.html", if name == PAGES[0] { "index" } else { name })
+}
+
+fn collect_sections(events: &[Event<'_>]) -> Vec<ManualSection> {
+    let (mut sections, mut is_heading, mut is_code) = (Vec::<ManualSection>::new(), false, false);
+    for event in events {
+        if let Event::Start(Tag::Heading { level, .. }) = event {
+            debug_assert_eq!(*level == HeadingLevel::H1, sections.is_empty(), "a page has one title");
+            sections.push(ManualSection::default());
+            is_heading = true;
+        }
+        let Some(section) = sections.last_mut() else { continue };
+        match event {
+            Event::End(TagEnd::Heading(_)) => {
+                (section.anchor, is_heading) = (anchor(&section.heading), false)
+            }
+            Event::Start(Tag::CodeBlock(_)) | Event::End(TagEnd::CodeBlock) => is_code = !is_code,
+            Event::Text(text) | Event::Code(text) if is_heading => section.heading.push_str(text),
+            Event::Text(text) | Event::Code(text) if !is_code => section.text.push_str(text),
+            Event::End(TagEnd::Paragraph | TagEnd::TableCell | TagEnd::Item) => section.text.push(' '),
+            _ => {}
+        }
+    }
+    sections
+}
+
+/// The anchor that GitHub gives a heading, so that one link works in both places.
+fn anchor(heading: &str) -> String {
+    heading.to_lowercase().replace(' ', "-").replace(|c: char| !c.is_alphanumeric() && !"-_".contains(c), "")
+}
+
+/// Where a link of the manual leads on the site. Other files of the repository have no address until that is known.
+fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
+    if link.starts_with('#') || link.contains("://") {
+        return Some(link.to_owned());
+    }
+    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
+    let is_page = |page: &&str| PAGES.contains(page);
+    if let Some(page) = path.trim_start_matches("../").strip_suffix(".md").filter(is_page) {
+        Some(file_name(page) + fragment)
+    } else if let Some(example) = path.strip_prefix("../examples/") {
+        Some(format!("examples.html#{}", anchor(example)))
+    } else if let Some(schema) = path.strip_prefix("reference/schemas/") {
+        Some(format!("schemas/{schema}"))
+    } else if let Some(page) = path.strip_prefix("../content/").and_then(|file| file.strip_suffix(".md")) {
+        Some(format!("../learn/{page}.html{fragment}"))
+    } else {
+        let from_root = link.strip_prefix("../").map_or_else(|| format!("docs/{link}"), str::to_owned);
+        repository.map(|repository| format!("{repository}/blob/HEAD/{from_root}"))
+    }
+}
+
+/// One page with every example as a block of code.
+fn examples_markdown(folder: &Path) -> Result<String, PackError> {
+    let mut markdown = "# Examples\n\nConfigurations to copy, for proxies, hosting and CI.\n".to_owned();
+    for file in pack::list_files(folder)? {
+        let name = file.strip_prefix(folder).unwrap_or(&file).display();
+        markdown.push_str(&format!("\n## {name}\n\n```text\n{}```\n", pack::read(&file)?));
+    }
+    Ok(markdown)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_lead_to_pages_of_the_site_or_to_the_repository_or_become_text() {
+        let markdown =
+            "# T\n\n## What's `a b`?\n\n[1](install.md#x) [2](../examples/proxy/a.conf) [3](dev/model.md)";
+        let html = ManualPage::render("limits", markdown, None).html;
+        assert!(html.contains("id=\"whats-a-b\"") && html.contains("href=\"index.html#x\""), "{html}");
+        assert!(html.contains("href=\"examples.html#proxyaconf\">2</a> 3</p>"), "{html}");
+        let html = ManualPage::render("limits", markdown, Some("https://git.example/r")).html;
+        assert!(html.contains("https://git.example/r/blob/HEAD/docs/dev/model.md"), "{html}");
+    }
+}

@@ -1,0 +1,98 @@
+//! Tests `plan` in CI: the script of the GitHub Action, and the example for GitLab.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+
+use crate::plan::{VALUES, empty_folder};
+
+/// Stands in for GitHub's CLI. It keeps one comment in a file, and logs what is asked of it.
+const FAKE_GH: &str = r#"#!/usr/bin/env bash
+if [ "$2" = --paginate ]; then grep -qsF "$MARKER" comment.md && echo 7; exit 0; fi
+echo "$4 $5" >> requests.log
+cp "${7#body=@}" comment.md
+"#;
+
+fn git(folder: &Path, arguments: &[&str]) {
+    let git_config =
+        ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
+    let output = Command::new("git").current_dir(folder).args(git_config).args(arguments).output().unwrap();
+    assert!(output.status.success(), "git {arguments:?}: {}", String::from_utf8_lossy(&output.stderr));
+}
+
+/// Creates a repository whose last commit changes the number of ingesters.
+fn create_repository(name: &str) -> PathBuf {
+    let folder = empty_folder(name);
+    fs::create_dir(folder.join("loki")).unwrap();
+    git(&folder, &["init", "-q", "-b", "main"]);
+    for replicas in ["replicas: 3", "replicas: 2"] {
+        fs::write(folder.join("loki/values.yaml"), VALUES.replacen("replicas: 3", replicas, 1)).unwrap();
+        git(&folder, &["add", "."]);
+        git(&folder, &["commit", "-q", "-m", replicas]);
+    }
+    fs::write(folder.join("gh"), FAKE_GH).unwrap();
+    fs::set_permissions(folder.join("gh"), fs::Permissions::from_mode(0o755)).unwrap();
+    folder
+}
+
+/// Runs a script as a CI runner would, with `ringside` and the fake `gh` on the path.
+fn run_script(folder: &Path, script: &str, variables: &[(&str, &str)]) -> Output {
+    let bin_dir = Path::new(env!("CARGO_BIN_EXE_ringside")).parent().unwrap();
+    let path = format!("{}:{}:{}", folder.display(), bin_dir.display(), std::env::var("PATH").unwrap());
+    let mut bash = Command::new("bash");
+    bash.current_dir(folder).args(["-e", "-c", script]).env("PATH", path).env("VALUES", "loki/values.yaml");
+    bash.envs(variables.iter().copied()).output().unwrap()
+}
+
+/// Returns the action's exit status and its comment.
+fn run_action(folder: &Path) -> (Option<i32>, String) {
+    let variables = [
+        ("ARGS", ""),
+        ("FAIL_ON", "worse"),
+        ("GITHUB_EVENT_NAME", "pull_request"),
+        ("GITHUB_REPOSITORY", "team/infra"),
+        ("GITHUB_SHA", "HEAD"),
+        ("GITHUB_STEP_SUMMARY", "summary.md"),
+        ("PULL_REQUEST", "12"),
+    ];
+    let output = run_script(folder, include_str!("../../.github/action/plan.sh"), &variables);
+    let comment = fs::read_to_string(folder.join("comment.md"));
+    (output.status.code(), comment.unwrap_or_else(|_| panic!("{output:?}")))
+}
+
+#[test]
+fn the_action_fails_the_job_and_keeps_one_comment_up_to_date() {
+    let folder = create_repository("github");
+    let (status, comment) = run_action(&folder);
+    assert!(status == Some(1) && comment.contains("### Don’t merge yet"), "{comment}");
+    assert!(comment.ends_with(&fs::read_to_string(folder.join("summary.md")).unwrap()));
+
+    fs::write(folder.join("loki/values.yaml"), VALUES).unwrap();
+    let (status, comment) = run_action(&folder);
+    assert!(status == Some(0) && !comment.contains("Don’t merge"), "{comment}");
+
+    fs::write(folder.join("loki/values.yaml"), "write: [").unwrap();
+    let (status, comment) = run_action(&folder);
+    assert!(status == Some(2) && comment.contains("### No plan"), "{comment}");
+
+    let update = "PATCH repos/team/infra/issues/comments/7";
+    let requests = fs::read_to_string(folder.join("requests.log")).unwrap();
+    assert_eq!(
+        Vec::from_iter(requests.lines()),
+        ["POST repos/team/infra/issues/12/comments", update, update]
+    );
+}
+
+#[test]
+fn the_example_for_gitlab_fails_the_job_and_keeps_the_plan() {
+    let folder = create_repository("gitlab");
+    let example: serde_json::Value =
+        serde_saphyr::from_str(include_str!("../../examples/ci/gitlab-plan.yml")).unwrap();
+    let script: Vec<String> = serde_json::from_value(example["plan"]["script"].clone()).unwrap();
+    let output = run_script(&folder, &script.join("\n"), &[("CI_MERGE_REQUEST_DIFF_BASE_SHA", "HEAD~1")]);
+    assert_eq!(output.status.code(), Some(1), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        fs::read_to_string(folder.join("plan.md")).unwrap().contains("| Ingesters you may lose for pushes |")
+    );
+}
