@@ -1,5 +1,5 @@
 //! Measures the "What if" questions: one simulation run each for two questions that need many runs, and one
-//! whole answer that is calculated without simulation. The results are in docs/benchmarks.md. Also measures a
+//! whole answer that is calculated without simulation. Also measures a
 //! plan from large manifests.
 
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]

@@ -165,7 +165,7 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         let batch_size = super::rollout::operator_batch_size(new, zone_size);
         if zone_size > 1 {
             manual_steps.push(format!(
-            "The operator then restarts one zone after the other, {batch_size} of {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
+            "The operator then restarts the zones in turn, and takes down {batch_size} of a zone’s {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
         ));
         }
     }

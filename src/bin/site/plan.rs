@@ -75,7 +75,7 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
                 p class="error" role="alert" {}
             }
             details id="its-ring" { summary { "Add its ring" } (ring) }
-            p class="note" { "Your files stay in this browser. A link that you copy has them, with secrets masked." }
+            p class="note" { "Your files stay in this browser. If you copy a link, it includes your files, with secrets masked." }
         }
     }
 }

@@ -168,8 +168,8 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
                 }
             }
             p class="note" {
-                "The element works where this site lets others read its files (Access-Control-Allow-Origin). "
-                "The iframe always does."
+                "The element only works if this site sends the header Access-Control-Allow-Origin. "
+                "The iframe always works."
             }
             p class="row" {
                 button type="button" value="svg" { "Save the SVG" }

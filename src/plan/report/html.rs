@@ -206,7 +206,7 @@ fn describe_failures(request_kind: &str, failing: &[&PlanFailurePeriod]) -> Stri
     let subject = capitalize(request_kind);
     match failing.len() {
         1 => format!("{subject} fail for {seconds}\u{a0}s."),
-        count => format!("{subject} fail {count} times, {seconds}\u{a0}s in all."),
+        count => format!("{subject} fail during {count} periods, for {seconds}\u{a0}s in total."),
     }
 }
 
@@ -404,7 +404,7 @@ mod tests {
             html.assumptions.0.ends_with("seconds to replay the WAL</label>. The cluster is healthy now.")
         );
         for text in [
-            "Queries fail 2 times, 76\u{a0}s in all.",
+            "Queries fail during 2 periods, for 76\u{a0}s in total.",
             "Pushes fail for 38\u{a0}s.",
             "<td>–</td><td class=\"bad\">76 s</td>",
             "title=\"enabled: false\">line 7</button> · <a href=\"../#/simulate?s=abc\"",

@@ -100,9 +100,12 @@ pub struct Assumption {
 /// The maximum number of changes listed in Markdown and text. The JSON lists all of them.
 pub(super) const MAX_LISTED_CHANGES: usize = 8;
 /// A sentence around a command.
-const ESTIMATE_NOTE: [&str; 3] =
-    ["Values alone give an estimate; ", "ringside plan OLD NEW --chart CHART", " settles it."];
-const LIMITS_NOTE: &str = "Limits of machines, object storage and a service mesh are not in the values.";
+const ESTIMATE_NOTE: [&str; 3] = [
+    "Values alone only give an estimate. For a firmer answer, run ",
+    "ringside plan OLD NEW --chart CHART",
+    ".",
+];
+const LIMITS_NOTE: &str = "The limits of your nodes, object storage and service mesh aren’t checked.";
 
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {

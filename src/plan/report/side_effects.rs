@@ -57,8 +57,7 @@ pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
         )
     });
     let missing_logs_note = if hides_flushed_logs(comparison) {
-        "The ingesters have no volumes, so queries can succeed without the logs from before a restart for about 5 \
-         minutes, until the new index is downloaded."
+        "The ingesters have no volumes. For about 5 minutes after a restart, queries can succeed but omit earlier logs, until the new index is downloaded."
     } else {
         ""
     };

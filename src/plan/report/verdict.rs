@@ -62,7 +62,7 @@ pub(in crate::plan) fn judge_concerns(
     let other_sentences =
         other_concerns.map(|other| format!(" Also, {}.", other.summary.trim_end_matches('.')));
     let scope_note = match main_concern.scope {
-        Scope::Restart => " Every restart of this cluster costs this, whatever the change.",
+        Scope::Restart => " This happens on every restart of this cluster, whatever you change.",
         Scope::Change => "",
     };
     let reason = format!("{}{scope_note}{}", main_concern.explanation, other_sentences.collect::<String>());

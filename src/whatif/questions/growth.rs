@@ -188,7 +188,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             ChartUnit::Share.format(moved_share.rounded(moved_share.value))
         ),
         detail: format!(
-            "At {} of new logs, the busiest ingester {load_clause}, copies included.{uneven_note} All other \
+            "At {} of new logs, the busiest ingester {load_clause}, including replicas.{uneven_note} All other \
              new logs go to the same ingesters as before. With plain hash-mod-N, {:.0}\u{202f}% would move. Existing logs \
              stay where they are until they are in object storage, and queries ask every ingester.",
             ChartUnit::BytesPerSecond.format(bytes_per_second),

@@ -196,14 +196,14 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
              {ownership_peak:.2} times the mean share. Loki only has them for partitions, not for ingesters."
         ),
         count => format!(
-            "No split can even out the ring itself: with {count} random tokens, the ingester with the largest share of \
+            "Sharding can’t fix an imbalance in the ring itself: with {count} random tokens, the ingester with the largest share of \
              the ring has {ownership_peak:.2} times the mean share."
         ),
     };
     let format_rate = |value| ChartUnit::BytesPerSecond.format(value);
     let split_note = match query.text_value("split") {
         SPLIT_ALL_LARGE => {
-            "This assumes that other large streams are also split, as shard_streams does. If they aren’t, the busiest ingester gets \
+            "This assumes that shard_streams also splits the other large streams. If it doesn’t, the busiest ingester gets \
              more."
         }
         _ => "Only the hottest stream is split here; shard_streams splits all that are above desired_rate.",
@@ -211,8 +211,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     WhatIfAnswer {
         headline,
         detail: format!(
-            "At {} of new logs, the busiest ingester takes {}, and the mean is {}. A stream always goes to the same 3 ingesters, however many \
-             tokens there are. shard_streams splits it into one shard for each desired_rate, and each shard has its own 3 \
+            "At {} of incoming logs, the busiest ingester receives {}, and the mean is {}. A stream always goes to the same 3 ingesters, however many \
+             tokens there are. shard_streams splits it into shards of about desired_rate each, and each shard has its own 3 \
              ingesters. {split_note} {tokens_note}",
             format_rate(bytes_per_second),
             format_rate(points[selected_index].value("busiest_bytes_per_second")),

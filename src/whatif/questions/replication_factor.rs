@@ -90,8 +90,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
             "With replication factor {replication_factor}, {tolerance_clause}. {query_sentence}"
         ),
         detail: format!(
-            "{push_sentence} With an even replication factor, pushes tolerate no more losses than with the odd one below it, but \
-             you pay for one more copy. These times assume that ingesters fail one by one. A rollout or the loss of a zone \
+            "{push_sentence} An even replication factor costs an extra copy without making pushes more resilient: 4 tolerates no more failures than 3. These times assume that ingesters fail one by one. A rollout or the loss of a zone \
              stops several at once."
         ),
         method: "Exact, for ingesters that are down independently of each other".into(),

@@ -219,8 +219,7 @@ pub(crate) static STORE: Question = Question {
                 "Every process has its own copy of the ring, and they tell each other about changes."
             } else {
                 "No ingester can write its heartbeat while the store is down. When the last heartbeats are older than \
-                 heartbeat_timeout, a minute by default, all ingesters turn UNHEALTHY at once. One heartbeat after the \
-                 store is back, everything works again."
+                 heartbeat_timeout, a minute by default, all ingesters turn UNHEALTHY at once. Once the store is back, everything recovers with the next heartbeat."
             }
             .into(),
             method: describe_method(query),

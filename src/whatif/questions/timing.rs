@@ -170,9 +170,7 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
             selected_point.at,
             selected_point.value("message_to_all"),
         ),
-        detail: "Each node that hears something new tells 3 others every 200 ms, so a cluster of 10 times the size \
-                 takes only a little longer. A dead node first misses a probe, and is then suspect for a while. \
-                 The ring marks an ingester UNHEALTHY for another reason: its heartbeat is older than \
+        detail: "Each node passes an update to 3 others every 200 ms, so it spreads almost as fast in a cluster 10 times the size. A dead node first misses a probe, and is then marked as suspect for a while. Separately, the ring marks an ingester UNHEALTHY when its heartbeat is older than \
                  heartbeat_timeout."
             .into(),
         method: format!("Median of {} simulated clusters for each size; lines show 90\u{202f}% of the runs", query.runs),

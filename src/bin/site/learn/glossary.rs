@@ -61,23 +61,23 @@ fn legend() -> Markup {
         ),
         (
             html! { (circle(20, 9.0, "owner-3", "owner-3")) (line("M20 2a14 14 0 1 1-12 7", "owner-3", 2)) },
-            "A running ingester. Its dial empties until the next heartbeat.",
+            "A running ingester. Its dial counts down to the next heartbeat.",
         ),
         (
             html! { (circle(20, 10.0, "ground", "owner-3")) circle cx="20" cy="16" r="14" stroke="var(--bad)" {} (line("M16 12l8 8m0-8l-8 8", "bad", 2)) },
-            "A cross: it is dead. A red rim: the ring shows it as UNHEALTHY.",
+            "A cross means that the ingester is dead. A red outline means that the ring shows it as UNHEALTHY.",
         ),
         (
             html! { (circle(20, 10.0, "ground", "owner-3")) (number("?", "ink-soft")) },
-            "It doesn’t answer, and this side can’t tell why.",
+            "This ingester isn’t responding, and the others can’t tell why.",
         ),
         (
             html! { (line("M6 16h18", "ink", 2)) (circle(28, 6.0, "ground", "ink")) },
-            "A log stream, at its hash. You can drag it.",
+            "A log stream, positioned by its hash. You can drag it.",
         ),
         (
             html! { (circle(20, 9.0, "ink", "ink")) (number("1", "ground")) },
-            "A copy of that stream. Red means that the ingester can’t take it.",
+            "A copy of that stream. Red means that the ingester can’t accept it.",
         ),
         (
             html! { (line("M6 16h22", "mute", 1)) (circle(28, 2.0, "traffic", "traffic")) },

@@ -103,8 +103,9 @@ impl ManualPage {
         });
         let mut html = String::new();
         pulldown_cmark::html::push_html(&mut html, events.into_iter());
-        // A wide table scrolls by itself, also from the keyboard.
+        // Wide tables and texts scroll by themselves, also from the keyboard.
         let html = html.replace("<table>", "<table tabindex=\"0\">");
+        let html = html.replace("class=\"language-text\"", "class=\"language-text\" tabindex=\"0\"");
         Self { file_name: file_name(page), sections, html }
     }
 

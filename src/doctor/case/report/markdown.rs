@@ -100,7 +100,7 @@ fn write_config_finding(out: &mut String, name: &str, finding: &ConfigFinding) {
     let label = Verdict::from(*severity).title();
     let line = line.map_or_else(String::new, |line| format!(", line {line}"));
     let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(title), escape(explanation));
-    let _ = writeln!(out, "- **Do:** {}\n- **See:** {source}", escape(advice));
+    let _ = writeln!(out, "- **Fix:** {}\n- **See:** {source}", escape(advice));
     if let Some(fix) = fix {
         let _ = write!(out, "\n{}", code_block(&fix.diff(name), "diff"));
     }
