@@ -133,7 +133,7 @@ quick-site: toolchain
 	cargo build --locked --quiet --no-default-features --features site --bin ringside-site
 
 # With the features of the tests, so that the library is compiled once for both. build.rs asks for less.
-SITE_BUILD := --bin ringside
+SITE_BUILD ?= --bin ringside
 $(SITE): $(PAGE) | toolchain
 	cargo build --locked --quiet --bin ringside-site $(SITE_BUILD)
 	@touch $@

@@ -87,7 +87,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           awk -v version="${TAG#v}" '/^## /{ is_wanted = $2 == version; next } is_wanted' CHANGELOG.md > notes.md
-          gh release create "$TAG" --verify-tag --title "$TAG" --notes-file notes.md target/distrib/*
+          gh release create "$TAG" --verify-tag --title "$TAG" --notes-file notes.md target/distrib/*.*
 
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3

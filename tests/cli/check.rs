@@ -60,6 +60,17 @@ fn dead_ingester_is_named_and_exits_1() {
 }
 
 #[test]
+fn a_single_process_with_three_copies_is_told_the_setting_that_fixes_it() {
+    let output = run_cli(&[
+        "ring",
+        "--rf",
+        "3",
+        concat!(env!("CARGO_MANIFEST_DIR"), "/public/samples/single-replica.json"),
+    ]);
+    assert!(stdout_text(&output).contains("replication_factor: 1"), "{output:?}");
+}
+
+#[test]
 fn first_step_uses_the_pods_namespace_and_harmless_log_exits_0() {
     let pods = "NAMESPACE NAME READY STATUS RESTARTS AGE\nlogs loki-0 0/1 OOMKilled 3 5d\nlogs loki-1 1/1 Running 0 5d\n";
     let harmless_log = "level=warn ts=2026-11-22T10:15:37Z msg=\"Refuting a suspect message (from: loki-1)\"\n\

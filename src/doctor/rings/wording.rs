@@ -17,6 +17,9 @@ pub(super) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes
                                  process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod \
                                  is back.";
 
+pub(crate) const SINGLE_PROCESS_ADVICE: &str =
+    "If this Loki is meant to be a single process, set common.replication_factor: 1.";
+
 /// Returns text such as `fail` or `fail for 12 % of the streams`. `None` if pushes work.
 pub(super) fn push_failure_text(outcome: &RequestOutcome) -> Option<String> {
     match outcome.failing_share {

@@ -275,6 +275,12 @@ impl ClusterEvidence<'_> {
         self.instances.len() < self.assumptions.ring.replication_factor
     }
 
+    /// Whether the only known process is the only ingester, and the replication factor is known to need more.
+    pub(crate) fn is_alone_without_quorum(&self) -> bool {
+        let is_alone = self.processes.len() == 1 && self.instances.len() == 1;
+        is_alone && self.assumptions.is_factor_known && self.has_too_few_ingesters()
+    }
+
     /// Whether a process sees all others as UNHEALTHY because its clock is ahead.
     pub(super) fn is_any_clock_far_ahead(&self) -> bool {
         let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;

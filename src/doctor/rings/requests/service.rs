@@ -13,8 +13,8 @@ use crate::doctor::rings::heartbeats::clock::Isolation;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
 use crate::doctor::rings::pods::reasons::down_reason;
 use crate::doctor::rings::wording::{
-    LEAVING_EXPLANATION, MAX_NAMES, all_instances_subject, describe_states, describe_states_with_clause,
-    fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
+    LEAVING_EXPLANATION, MAX_NAMES, SINGLE_PROCESS_ADVICE, all_instances_subject, describe_states,
+    describe_states_with_clause, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
 };
 use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
 use crate::dskit::ring::InstanceState;
@@ -375,6 +375,11 @@ impl ClusterEvidence<'_> {
 
     /// Describes the evidence that these ingesters are lost, and what happens next.
     pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
+        if lost.is_empty() && self.is_alone_without_quorum() {
+            return format!(
+                "An ingester that was shut down or forgotten is no longer in the ring. {SINGLE_PROCESS_ADVICE}"
+            );
+        }
         if lost.is_empty() {
             let missing_note = if self.has_too_few_ingesters() {
                 "An ingester that was shut down or forgotten is no longer in the ring. "

@@ -16,7 +16,8 @@ use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instanc
 use crate::doctor::rings::pods::reasons::{down_reason, explain_status};
 use crate::doctor::rings::problem::{Problem, SplitCause};
 use crate::doctor::rings::wording::{
-    LEAVING_EXPLANATION, MAX_NAMES, agree, describe_states, fetch_command, format_names,
+    LEAVING_EXPLANATION, MAX_NAMES, SINGLE_PROCESS_ADVICE, agree, describe_states, fetch_command,
+    format_names,
 };
 use crate::doctor::rings::{Finding, NextStep};
 use crate::dskit::ring::InstanceState;
@@ -116,9 +117,16 @@ impl ClusterEvidence<'_> {
         let (names, first) = (self.views.iter().map(|view| &view.name), &self.views[0]);
         let state = agree(names.len(), "isn’t ready yet and gets", "aren’t ready yet and get");
         let until = agree(names.len(), "it is", "they are");
+        let mut headline = format!("{} {state} no requests until {until}.", format_names(names.clone()));
+        if self.is_alone_without_quorum() {
+            let factor = self.assumptions.ring.replication_factor;
+            headline += &format!(
+                " With replication factor {factor}, pushes will still fail until another ingester joins. {SINGLE_PROCESS_ADVICE}"
+            );
+        }
         finding(
             class,
-            format!("{} {state} no requests until {until}.", format_names(names.clone())),
+            headline,
             "An ingester first replays its write-ahead log and joins the ring. It is ready once all ingesters in the ring are healthy \
              and another 15 seconds have passed.",
             NextStep::with_command(
