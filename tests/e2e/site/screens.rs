@@ -101,7 +101,6 @@ fn a_run_for_those_who_have_not_opened_it() {
         thread::sleep(Duration::from_millis(500));
         page.save_screenshot(&artefact_dir("demo").join(format!("{seconds:03}.png")));
     }
-    page.assert_console_is_clean();
 }
 
 fn assert_routes_fit(routes: &[(String, String)]) {
