@@ -91,6 +91,10 @@ pub(super) fn anchor_id(text: &str) -> String {
     if let Some((_, name)) = text.strip_suffix('}').and_then(|text| text.split_once(" {#")) {
         return name.to_owned();
     }
+    // The glossary has both "ring" and "/ring".
+    if let Some(path) = text.strip_prefix('/') {
+        return format!("{}-endpoint", anchor_id(path));
+    }
     let chars = text.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
     let name: String = chars.into_iter().collect();
     let parts = name.split('-').filter(|part| !part.is_empty());
@@ -122,6 +126,7 @@ mod tests {
         );
         assert!(explained.render_popovers(&glossary).0.contains("id=\"word-ring\""));
         assert_eq!(anchor_id("too many unhealthy…  rings!"), "too-many-unhealthy-rings");
+        assert_eq!([anchor_id("ring"), anchor_id("/ring")], ["ring", "ring-endpoint"]);
         let reworded = "The states {#who-is-asked}";
         assert_eq!((heading_text(reworded), &*anchor_id(reworded)), ("The states", "who-is-asked"));
     }
