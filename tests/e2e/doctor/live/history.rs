@@ -43,7 +43,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     page.press("Home");
     page.wait_for_text("#stage-notice", "PAST");
     page.wait_until("all 3 were there", |page| page.instance_states() == ["ACTIVE"; 3]);
-    page.click("#mark-instant-summary, #two-instants summary");
+    page.click("#two-instants summary");
     page.click("#mark-instant");
     page.wait_until("the LEAVING one is seen", |page| {
         page.click("#live-forward");
