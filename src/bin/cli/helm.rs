@@ -244,10 +244,10 @@ impl Helm {
     pub(crate) fn new(timeout: Duration) -> Result<Self, InputError> {
         let nanos = std::time::UNIX_EPOCH.elapsed().unwrap_or_default().subsec_nanos();
         let folder = std::env::temp_dir().join(format!("ringside-{}-{nanos}", std::process::id()));
-        let mut builder = fs::DirBuilder::new();
+        let builder = &mut fs::DirBuilder::new();
         // Values and manifests hold credentials.
         #[cfg(unix)]
-        std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+        std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
         builder.create(&folder).map_err(temporary_file_error)?;
         Ok(Self { folder, timeout, downloads: BTreeMap::new() })
     }
