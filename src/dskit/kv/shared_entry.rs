@@ -24,7 +24,7 @@ pub(super) struct SharedEntry {
     pub(super) zone_hash: u64,
     pub(super) state: InstanceState,
     /// The first 16 bytes of the ID, which are usually enough to compare two IDs.
-    id_prefix: [u64; 2],
+    id_prefix: (u64, u64),
     /// The size on the wire, without the heartbeat.
     wire_bytes: usize,
     pub(super) entry: InstanceDesc,
@@ -52,7 +52,7 @@ impl SharedEntry {
             id_hash: hash_name(id),
             zone_hash: hash_name(&entry.zone),
             state: entry.state,
-            id_prefix: [(prefix >> 64) as u64, prefix as u64],
+            id_prefix: ((prefix >> 64) as u64, prefix as u64),
             wire_bytes: entry_bytes(id, entry),
             entry: entry.clone(),
             id: Arc::clone(id),
@@ -71,8 +71,7 @@ impl SharedEntry {
         if std::ptr::eq(self, other) || self.id_hash == other.id_hash {
             return Ordering::Equal;
         }
-        let [ours, theirs] = [self.id_prefix, other.id_prefix].map(|[high, low]| (high, low));
-        ours.cmp(&theirs).then_with(|| self.id.cmp(&other.id))
+        self.id_prefix.cmp(&other.id_prefix).then_with(|| self.id.cmp(&other.id))
     }
 
     /// The offset of `heartbeat` from the base heartbeat, or `None` if it doesn't fit in an `i16` (about 9
