@@ -65,7 +65,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Pods disagree about who is in the ring, and some pod is missing a running ingester.
+          summary: Pods disagree about who is in the ring, and at least one of them is missing a running ingester.
           runbook_url: SITE/learn/alerts.html#split
 
       - alert: LokiRingHeartbeatsStopped
@@ -81,7 +81,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Some pod has stopped receiving heartbeats, so it treats every ingester as unhealthy.
+          summary: A pod has stopped receiving heartbeats, so it treats every ingester as unhealthy.
           runbook_url: SITE/learn/alerts.html#heartbeats-stopped
 
       - alert: LokiRingNoSpare

@@ -51,7 +51,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         }
         RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
         RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
-            "One ingester of each zone restarts at the same time."
+            "One ingester in each zone restarts at the same time."
         }
         _ if new.options.replication_factor == 1 => {
             "Each stream has only 1 copy, so a restart interrupts its ingester’s streams."

@@ -206,7 +206,7 @@ fn describe_failures(request_kind: &str, failing: &[&PlanFailurePeriod]) -> Stri
     let subject = capitalize(request_kind);
     match failing.len() {
         1 => format!("{subject} fail for {seconds}\u{a0}s."),
-        count => format!("{subject} fail during {count} periods, for {seconds}\u{a0}s in total."),
+        count => format!("{subject} fail {count} separate times, for {seconds}\u{a0}s in total."),
     }
 }
 
@@ -359,7 +359,7 @@ mod tests {
             verdict: PlanVerdict::Worse,
             is_first: false,
             headline: "Don’t merge yet: this upgrade stops all queries for 76 seconds.".into(),
-            reason: "One ingester of each zone restarts at the same time.".into(),
+            reason: "One ingester in each zone restarts at the same time.".into(),
             files: vec![file(Vec::new()), file(vec![change])],
             fix: Some(Remedy {
                 headline: "With this fix, nothing fails.".into(),
@@ -404,7 +404,7 @@ mod tests {
             html.assumptions.0.ends_with("seconds to replay the WAL</label>. The cluster is healthy now.")
         );
         for text in [
-            "Queries fail during 2 periods, for 76\u{a0}s in total.",
+            "Queries fail 2 separate times, for 76\u{a0}s in total.",
             "Pushes fail for 38\u{a0}s.",
             "<td>–</td><td class=\"bad\">76 s</td>",
             "title=\"enabled: false\">line 7</button> · <a href=\"../#/simulate?s=abc\"",

@@ -101,7 +101,7 @@ pub struct Assumption {
 pub(super) const MAX_LISTED_CHANGES: usize = 8;
 /// A sentence around a command.
 const ESTIMATE_NOTE: [&str; 3] = [
-    "Values alone only give an estimate. For a firmer answer, run ",
+    "Values files alone give only an estimate. For a firmer answer, run ",
     "ringside plan OLD NEW --chart CHART",
     ".",
 ];
