@@ -22,10 +22,12 @@ const OUTER_VARIABLES: [&str; 10] = [
     "RUSTFLAGS",
     "RUSTUP_TOOLCHAIN",
 ];
+/// Cargo only sets the variables that apply, so the inner builds would inherit these and take them for their own.
+const OUTER_PREFIXES: [&str; 2] = ["CARGO_CFG_", "CARGO_FEATURE_"];
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed=build.rs");
-    if env::var_os("CARGO_FEATURE_BUNDLED").is_none() {
+    if !cfg!(feature = "bundled") {
         return Ok(());
     }
     println!("cargo::rerun-if-env-changed=RINGSIDE_SITE");
@@ -48,8 +50,10 @@ fn build_site(copy: &Path) -> Result<PathBuf, Box<dyn std::error::Error>> {
     }
     let mut make = Command::new("make");
     make.current_dir(copy).args(["site-archive", "SITE_BUILD=--no-default-features --features site"]);
-    for variable in OUTER_VARIABLES {
-        make.env_remove(variable);
+    for name in env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
+        if OUTER_VARIABLES.contains(&&*name) || OUTER_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
+            make.env_remove(name);
+        }
     }
     // Cargo reads standard output as instructions.
     let status = make
