@@ -28,7 +28,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Pushes fail, and too few ingesters in the ring are ACTIVE.
+          summary: Pushes are failing, and too few ingesters in the ring are ACTIVE.
           runbook_url: SITE/learn/alerts.html#pushes-failing
 
       - alert: LokiRingQueriesFailing
@@ -42,7 +42,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Queries fail, and too few ingesters in the ring are ACTIVE.
+          summary: Queries are failing, and too few ingesters in the ring are ACTIVE.
           runbook_url: SITE/learn/alerts.html#queries-failing
 
       - alert: LokiRingSplit

@@ -158,7 +158,7 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         && comparison.upgrade.strategy != RolloutStrategy::Operator
     {
         manual_steps.push(
-            "Apply the rollout operator’s custom resource definitions before you merge: Helm doesn’t do that in an upgrade."
+            "Apply the rollout operator’s custom resource definitions before you merge, because Helm doesn’t apply them during an upgrade."
                 .to_owned(),
         );
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);

@@ -15,7 +15,7 @@ use crate::terminal::Progress;
 
 /// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
 ///
-/// Values alone give an estimate. Rendered manifests, or values with --chart, show what Kubernetes gets.
+/// With only values files, the result is an estimate. Rendered manifests, or values with --chart, show what Kubernetes gets.
 ///
 /// Exit status: 0 safe, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]

@@ -185,7 +185,7 @@ fn describe_push_impact(comparison: &ClusterComparison, unwritable_share: f64) -
         - (0..streams_per_push)
             .fold(1.0, |success_probability, _| success_probability * (1.0 - unwritable_share));
     (streams_per_push > 1 && unwritable_share < 0.99).then(|| match failure_share {
-        0.99.. => format!("nearly every push of {streams_per_push} streams fails"),
+        0.99.. => format!("nearly every push that contains {streams_per_push} streams fails"),
         share => format!("{} of {streams_per_push} streams fail", describe_share(share, "pushes")),
     })
 }

@@ -258,7 +258,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     });
     WhatIfAnswer {
         headline,
-        detail: format!("This scenario was run with {} different settings: {title}", points.len()),
+        detail: format!("The scenario “{title}” was run with {} different settings.", points.len()),
         method: store_outage::describe_method(query),
         axis: "value",
         axis_words: settings::find(query.text_value("vary"))

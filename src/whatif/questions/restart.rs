@@ -371,7 +371,7 @@ fn describe_caveats(point: &DataPoint, plan: RestartPlan<'_>) -> String {
     }
     if plan.zone_count == 0 {
         caveats +=
-            " Requests that a Service sends to the restarting pod itself also fail, and aren’t counted.";
+            " Requests that a Service sends to the restarting pod itself also fail, but aren’t counted here.";
     }
     caveats
 }

@@ -103,7 +103,7 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
     let link = node_death_link(3, lifecycler, selected_point.estimate("noticed_after").high);
     WhatIfAnswer {
         headline: format!("A dead ingester is marked UNHEALTHY after {}. {pause_note}.", format_duration_prose(selected_point.value("noticed_after"))),
-        detail: "A longer timeout tolerates longer pauses, but also detects a dead ingester later. Until then, \
+        detail: "A longer timeout tolerates longer pauses, but a dead ingester also takes longer to detect. In the meantime, \
                  requests still go to it and fail: at once if the connection is refused, after a timeout if the \
                  machine is gone."
             .into(),

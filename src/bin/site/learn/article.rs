@@ -11,7 +11,10 @@ pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource
     let addresses = layout.addresses();
     let source_text = match &addresses.repository {
         Some(repository) => format!("The source is at <{repository}>."),
-        None => "This copy of the site doesn’t name its repository; the people who host it can tell you where it is.".to_owned(),
+        None => {
+            "This copy of the site doesn’t link to its source repository. Ask whoever hosts it for the URL."
+                .to_owned()
+        }
     };
     let render = |text: &str| {
         let text = text.replace("{=source}", &source_text);

@@ -57,7 +57,7 @@ fn legend() -> Markup {
     let rows = [
         (
             html! { (line("M2 16h18", "owner-3", 10)) (line("M20 16h18", "owner-4", 10)) (circle(20, 4.5, "owner-3", "ground")) },
-            "The band is the ring. A dot is a token, and its ingester owns the stretch before it.",
+            "The band is the ring. Each dot is a token, and its ingester owns the range leading up to that dot.",
         ),
         (
             html! { (circle(20, 9.0, "owner-3", "owner-3")) (line("M20 2a14 14 0 1 1-12 7", "owner-3", 2)) },

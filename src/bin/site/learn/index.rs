@@ -46,7 +46,7 @@ pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
                         a href="../#/drill" {
                             (cover(&Cover::Text(["03:12 LokiRequestErrors", "All queries fail."].map(String::from).into())))
                             strong { "Drills" }
-                            span { "An alert, a few clues and one decision. Could you handle it at night?" }
+                            span { "An alert, a few clues and one decision. Could you handle it in the middle of the night?" }
                         }
                     }
                 }

@@ -123,7 +123,7 @@ impl ErrorPage {
                 section id="check" {
                     h2 { "What to check" }
                     @if self.needs_ring {
-                        p { "Ask the pod that logged it for its ring:" }
+                        p { "Get the ring from the pod that logged the error:" }
                         pre { code class="language-sh" { (RING_COMMAND) } }
                     }
                     (paragraphs(&entry.check))
