@@ -4,6 +4,8 @@
 
 #[cfg(unix)]
 mod action;
+#[cfg(unix)]
+mod bundled;
 mod check;
 mod command;
 mod config;
