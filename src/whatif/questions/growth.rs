@@ -189,8 +189,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         ),
         detail: format!(
             "At {} of new logs, the busiest ingester {load_clause}, including replicas.{uneven_note} All other \
-             new logs go to the same ingesters as before. With plain hash-mod-N, {:.0}\u{202f}% would move. Existing logs \
-             stay where they are until they reach object storage, and queries ask every ingester.",
+             new logs go to the same ingesters as before. With plain hash-mod-N, {:.0}\u{202f}% of streams would move. \
+             Existing logs stay where they are until they reach object storage, and queries ask every ingester.",
             ChartUnit::BytesPerSecond.format(bytes_per_second),
             selected_point.value("hash_mod_n_moved") * 100.0
         ),

@@ -12,7 +12,7 @@ pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource
     let source_text = match &addresses.repository {
         Some(repository) => format!("The source is at <{repository}>."),
         None => {
-            "This copy of the site doesn’t link to its source repository. Ask whoever hosts it for the URL."
+            "This copy of the site doesn’t link to its source repository. Ask the people who host it for the URL."
                 .to_owned()
         }
     };
