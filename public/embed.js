@@ -51,6 +51,8 @@ addEventListener("message", async ({ data, source }) => {
   const answer = data.id ?? null;
   if (!VERBS.includes(data.do)) return tell({ answer, error: `there is no verb ${JSON.stringify(data.do)}; these are: ${VERBS.join(", ")}` });
   try {
+    // A message can arrive before ringside.js has run.
+    await customElements.whenDefined("ringside-figure");
     tell({ answer, value: (await run(data.do, data.with)) ?? null });
   } catch (error) {
     tell({ answer, error: String(error.message ?? error) });
