@@ -16,23 +16,26 @@
 //! | [`base`] | time, seeded random numbers, Go's formats, text |
 //! | `web` | the web UI, and the only module that uses the browser (feature `web`) |
 //!
+//! These modules keep working from release to release, and gain no items. The hidden `internal` modules, here
+//! and in `ringside_engine`, are for Ringside’s own programs, and may change at any time.
+//!
 //! ARCHITECTURE.md says which module may use which, and where to start reading.
 
-pub mod base;
 pub mod cluster;
 mod compat;
 pub mod doctor;
 pub mod draw;
 pub mod drill;
-pub mod dskit;
 pub mod figure;
-pub mod loki;
 pub mod plan;
-pub mod sim;
 pub mod simulator;
+#[cfg(test)]
+mod snapshots;
 #[cfg(feature = "web")]
 pub mod web;
 pub mod whatif;
 
 #[doc(hidden)]
 pub use compat::{diagnose, lab};
+#[doc(inline)]
+pub use ringside_engine::{base, dskit, loki, sim};

@@ -7,19 +7,22 @@
 
 #![allow(deprecated, reason = "this module is made of deprecated names")]
 
+#[macro_use]
+#[path = "../../engine/src/compat/macros.rs"]
+mod macros;
 mod kubectl_text;
 mod methods;
 mod removed;
+mod superseded;
 
 pub mod diagnose {
-
     pub mod case {
         pub use crate::doctor::case::{DetectedInput as TakenFor, UnusableInput as Unusable};
 
-        #[deprecated = "use `doctor::case::ClusterInputs`"]
-        pub type Case<'a> = crate::doctor::case::ClusterInputs<'a>;
-        #[deprecated = "use `doctor::case::CheckResult`"]
-        pub type Judged = crate::doctor::case::CheckResult;
+        renamed_types! {
+            Case<'a> = doctor::case::ClusterInputs;
+            Judged = doctor::case::CheckResult;
+        }
     }
 
     pub mod config {
@@ -31,28 +34,19 @@ pub mod diagnose {
             syntax_error_report as refused, without_password,
         };
 
-        #[deprecated = "use `doctor::config::ConfigChange`"]
-        pub type Change = crate::doctor::config::ConfigChange;
-        #[deprecated = "use `doctor::config::NamedConfigReport`"]
-        pub type ConfigPart = crate::doctor::config::NamedConfigReport;
-        #[deprecated = "use `doctor::config::EffectiveValue`"]
-        pub type EffectiveValue = crate::doctor::config::EffectiveValue;
-        #[deprecated = "use `doctor::config::ConfigReport`"]
-        pub type Examined = crate::doctor::config::ConfigReport;
-        #[deprecated = "use `doctor::config::ConfigFinding`"]
-        pub type Finding = crate::doctor::config::ConfigFinding;
-        #[deprecated = "use `doctor::config::Fix`"]
-        pub type Fix = crate::doctor::config::Fix;
-        #[deprecated = "use `doctor::config::ZoneMigration`"]
-        pub type Migration = crate::doctor::config::ZoneMigration;
-        #[deprecated = "use `doctor::config::ComponentReplicas`"]
-        pub type Replicas = crate::doctor::config::ComponentReplicas;
-        #[deprecated = "use `doctor::config::ConfigScenario`"]
-        pub type Simulated = crate::doctor::config::ConfigScenario;
-        #[deprecated = "use `doctor::config::Topology`"]
-        pub type Topology = crate::doctor::config::Topology;
-        #[deprecated = "use `doctor::config::RolloutSettings`"]
-        pub type Updates = crate::doctor::config::RolloutSettings;
+        renamed_types! {
+            Change = doctor::config::ConfigChange;
+            ConfigPart = doctor::config::NamedConfigReport;
+            EffectiveValue = doctor::config::EffectiveValue;
+            Examined = doctor::config::ConfigReport;
+            Finding = doctor::config::ConfigFinding;
+            Fix = doctor::config::Fix;
+            Migration = doctor::config::ZoneMigration;
+            Replicas = doctor::config::ComponentReplicas;
+            Simulated = doctor::config::ConfigScenario;
+            Topology = doctor::config::Topology;
+            Updates = doctor::config::RolloutSettings;
+        }
     }
 
     pub mod evidence {
@@ -61,16 +55,13 @@ pub mod diagnose {
             fetch_all_rings_step as ask_all, has_wrong_clock, process_states as processes,
         };
 
-        #[deprecated = "use `doctor::rings::RingAssumptions`"]
-        pub type Assumed = crate::doctor::rings::RingAssumptions;
-        #[deprecated = "use `doctor::rings::Finding`"]
-        pub type Finding = crate::doctor::rings::Finding;
-        #[deprecated = "use `doctor::rings::NextStep`"]
-        pub type First = crate::doctor::rings::NextStep;
-        #[deprecated = "use `doctor::rings::ClusterDiagnosis`"]
-        pub type Situation = crate::doctor::rings::ClusterDiagnosis;
-        #[deprecated = "use `doctor::rings::ProcessEvidence`"]
-        pub type Witness = crate::doctor::rings::ProcessEvidence;
+        renamed_types! {
+            Assumed = doctor::rings::RingAssumptions;
+            Finding = doctor::rings::Finding;
+            First = doctor::rings::NextStep;
+            Situation = doctor::rings::ClusterDiagnosis;
+            Witness = doctor::rings::ProcessEvidence;
+        }
 
         pub mod gather {
             pub use crate::doctor::rings::facts::gather::{
@@ -82,10 +73,10 @@ pub mod diagnose {
     pub mod finding {
         pub use crate::doctor::finding::{IncidentSection as Part, Severity, Urgency, Verdict};
 
-        #[deprecated = "use `doctor::finding::Finding`"]
-        pub type Finding = crate::doctor::finding::Finding;
-        #[deprecated = "use `doctor::finding::NextStep`"]
-        pub type First = crate::doctor::finding::NextStep;
+        renamed_types! {
+            Finding = doctor::finding::Finding;
+            First = doctor::finding::NextStep;
+        }
     }
 
     pub mod foreign {
@@ -108,32 +99,21 @@ pub mod diagnose {
             ConfigClue as Clue, LogEventKind as MomentKind, LogTime as Stamp, LoggedFailure as Failure,
         };
 
-        #[deprecated = "use `doctor::logs::LogAnalyzer`"]
-        pub type Decoder<'o> = crate::doctor::logs::LogAnalyzer<'o>;
-        #[deprecated = "use `doctor::logs::EvidenceLine`"]
-        pub type Evidence = crate::doctor::logs::EvidenceLine;
-        #[deprecated = "use `doctor::logs::RecentFailure`"]
-        pub type Failing = crate::doctor::logs::RecentFailure;
-        #[deprecated = "use `doctor::logs::Incident`"]
-        pub type Incident = crate::doctor::logs::Incident;
-        #[deprecated = "use `doctor::logs::Omissions`"]
-        pub type LeftOut = crate::doctor::logs::Omissions;
-        #[deprecated = "use `doctor::logs::LogEvent`"]
-        pub type Moment = crate::doctor::logs::LogEvent;
-        #[deprecated = "use `doctor::logs::PeerCount`"]
-        pub type Peer = crate::doctor::logs::PeerCount;
-        #[deprecated = "use `doctor::logs::LogReport`"]
-        pub type Reading = crate::doctor::logs::LogReport;
-        #[deprecated = "use `doctor::logs::RelatedLines`"]
-        pub type Related = crate::doctor::logs::RelatedLines;
-        #[deprecated = "use `doctor::logs::ObservedLine`"]
-        pub type Seen = crate::doctor::logs::ObservedLine;
-        #[deprecated = "use `doctor::logs::LogTotals`"]
-        pub type Totals = crate::doctor::logs::LogTotals;
-        #[deprecated = "use `doctor::logs::UnknownLine`"]
-        pub type UnknownLine = crate::doctor::logs::UnknownLine;
-        #[deprecated = "use `doctor::logs::LineVerdicts`"]
-        pub type Verdicts = crate::doctor::logs::LineVerdicts;
+        renamed_types! {
+            Decoder<'o> = doctor::logs::LogAnalyzer;
+            Evidence = doctor::logs::EvidenceLine;
+            Failing = doctor::logs::RecentFailure;
+            Incident = doctor::logs::Incident;
+            LeftOut = doctor::logs::Omissions;
+            Moment = doctor::logs::LogEvent;
+            Peer = doctor::logs::PeerCount;
+            Reading = doctor::logs::LogReport;
+            Related = doctor::logs::RelatedLines;
+            Seen = doctor::logs::ObservedLine;
+            Totals = doctor::logs::LogTotals;
+            UnknownLine = doctor::logs::UnknownLine;
+            Verdicts = doctor::logs::LineVerdicts;
+        }
 
         pub mod catalogue {
             pub use crate::doctor::logs::catalogue::{
@@ -141,14 +121,12 @@ pub mod diagnose {
                 LifecycleMark as Mark, LinePart as Part, Rating as Kind, Rating,
             };
 
-            #[deprecated = "use `doctor::logs::catalogue::Catalogue`"]
-            pub type Catalogue = crate::doctor::logs::catalogue::Catalogue;
-            #[deprecated = "use `doctor::logs::catalogue::RuleCondition`"]
-            pub type Condition = crate::doctor::logs::catalogue::RuleCondition;
-            #[deprecated = "use `doctor::logs::catalogue::CatalogueEntry`"]
-            pub type Entry = crate::doctor::logs::catalogue::CatalogueEntry;
-            #[deprecated = "use `doctor::logs::catalogue::RatingRule`"]
-            pub type Rule = crate::doctor::logs::catalogue::RatingRule;
+            renamed_types! {
+                Catalogue = doctor::logs::catalogue::Catalogue;
+                Condition = doctor::logs::catalogue::RuleCondition;
+                Entry = doctor::logs::catalogue::CatalogueEntry;
+                Rule = doctor::logs::catalogue::RatingRule;
+            }
         }
 
         pub mod reading {
@@ -157,26 +135,18 @@ pub mod diagnose {
                 ConfigClue as Clue, LogEventKind as MomentKind, LoggedFailure as Failure,
             };
 
-            #[deprecated = "use `doctor::logs::model::EvidenceLine`"]
-            pub type Evidence = crate::doctor::logs::model::EvidenceLine;
-            #[deprecated = "use `doctor::logs::model::RecentFailure`"]
-            pub type Failing = crate::doctor::logs::model::RecentFailure;
-            #[deprecated = "use `doctor::logs::model::Incident`"]
-            pub type Incident = crate::doctor::logs::model::Incident;
-            #[deprecated = "use `doctor::logs::model::Omissions`"]
-            pub type LeftOut = crate::doctor::logs::model::Omissions;
-            #[deprecated = "use `doctor::logs::model::LogEvent`"]
-            pub type Moment = crate::doctor::logs::model::LogEvent;
-            #[deprecated = "use `doctor::logs::model::PeerCount`"]
-            pub type Peer = crate::doctor::logs::model::PeerCount;
-            #[deprecated = "use `doctor::logs::model::LogReport`"]
-            pub type Reading = crate::doctor::logs::model::LogReport;
-            #[deprecated = "use `doctor::logs::model::RelatedLines`"]
-            pub type Related = crate::doctor::logs::model::RelatedLines;
-            #[deprecated = "use `doctor::logs::model::LogTotals`"]
-            pub type Totals = crate::doctor::logs::model::LogTotals;
-            #[deprecated = "use `doctor::logs::model::UnknownLine`"]
-            pub type UnknownLine = crate::doctor::logs::model::UnknownLine;
+            renamed_types! {
+                Evidence = doctor::logs::model::EvidenceLine;
+                Failing = doctor::logs::model::RecentFailure;
+                Incident = doctor::logs::model::Incident;
+                LeftOut = doctor::logs::model::Omissions;
+                Moment = doctor::logs::model::LogEvent;
+                Peer = doctor::logs::model::PeerCount;
+                Reading = doctor::logs::model::LogReport;
+                Related = doctor::logs::model::RelatedLines;
+                Totals = doctor::logs::model::LogTotals;
+                UnknownLine = doctor::logs::model::UnknownLine;
+            }
         }
 
         pub mod report {
@@ -187,8 +157,7 @@ pub mod diagnose {
     pub mod opened {
         pub use crate::doctor::input::file::{UnusableInput as Unusable, open};
 
-        #[deprecated = "use `doctor::input::file::OpenedFile`"]
-        pub type Opened<'r> = crate::doctor::input::file::OpenedFile<'r>;
+        renamed_types! { Opened<'r> = doctor::input::file::OpenedFile; }
     }
 
     pub mod prose {
@@ -196,8 +165,7 @@ pub mod diagnose {
         pub use crate::compat::removed::commands;
         pub use crate::doctor::finding::prose::{parse_sources as links, split_into_passages as passages};
 
-        #[deprecated = "use `doctor::finding::prose::Passage`"]
-        pub type Passage<'a> = crate::doctor::finding::prose::Passage<'a>;
+        renamed_types! { Passage<'a> = doctor::finding::prose::Passage; }
     }
 
     pub mod report {
@@ -206,21 +174,20 @@ pub mod diagnose {
             link_to_configs as explained, render_markdown as markdown,
         };
 
-        #[deprecated = "use `doctor::case::report::NamedConfigReport`"]
-        pub type ConfigPart = crate::doctor::case::report::NamedConfigReport;
-        #[deprecated = "use `doctor::case::report::InputsReport`"]
-        pub type Report = crate::doctor::case::report::InputsReport;
+        renamed_types! {
+            ConfigPart = doctor::case::report::NamedConfigReport;
+            Report = doctor::case::report::InputsReport;
+        }
     }
 
     pub mod together {
         pub use crate::doctor::case::cross_check::compare;
 
-        #[deprecated = "use `doctor::config::ConfigFinding`"]
-        pub type Contradiction = crate::doctor::config::ConfigFinding;
-        #[deprecated = "use `doctor::case::cross_check::LogFacts`"]
-        pub type LogFacts = crate::doctor::case::cross_check::LogFacts;
-        #[deprecated = "use `doctor::case::cross_check::RingObservation`"]
-        pub type Seen<'p> = crate::doctor::case::cross_check::RingObservation<'p>;
+        renamed_types! {
+            Contradiction = doctor::config::ConfigFinding;
+            LogFacts = doctor::case::cross_check::LogFacts;
+            Seen<'p> = doctor::case::cross_check::RingObservation;
+        }
     }
 
     pub mod unpack {
@@ -229,8 +196,7 @@ pub mod diagnose {
             is_archive as is_packed, is_kubernetes_list as is_list, unpack,
         };
 
-        #[deprecated = "use `doctor::input::archive::ArchivedFile`"]
-        pub type Inner = crate::doctor::input::archive::ArchivedFile;
+        renamed_types! { Inner = doctor::input::archive::ArchivedFile; }
     }
 
     pub mod with_configs {
@@ -244,51 +210,40 @@ pub mod lab {
         observe_ring as look_at_ring,
     };
 
-    #[deprecated = "use `simulator::PushOutcomeCache`"]
-    pub type AllPushes = crate::simulator::PushOutcomeCache;
-    #[deprecated = "use `simulator::RequestVerdict`"]
-    pub type Answer = crate::simulator::RequestVerdict;
-    #[deprecated = "use `simulator::Branch`"]
-    pub type Branch = crate::simulator::Branch;
-    #[deprecated = "use `simulator::PlaybackClock`"]
-    pub type Clock = crate::simulator::PlaybackClock;
-    #[deprecated = "use `simulator::SearchHit`"]
-    pub type Found = crate::simulator::SearchHit;
-    #[deprecated = "use `simulator::FrameResult`"]
-    pub type Frame = crate::simulator::FrameResult;
-    #[deprecated = "use `simulator::Simulator`"]
-    pub type Laboratory = crate::simulator::Simulator;
-    #[deprecated = "use `simulator::LogStore`"]
-    pub type LogStore = crate::simulator::LogStore;
-    #[deprecated = "use `simulator::RunRecord`"]
-    pub type Record = crate::simulator::RunRecord;
-    #[deprecated = "use `simulator::Sample`"]
-    pub type Sample = crate::simulator::Sample;
-    #[deprecated = "use `simulator::Series`"]
-    pub type Series = crate::simulator::Series;
-    #[deprecated = "use `simulator::Verdicts`"]
-    pub type Verdicts = crate::simulator::Verdicts;
+    renamed_types! {
+        AllPushes = simulator::PushOutcomeCache;
+        Answer = simulator::RequestVerdict;
+        Branch = simulator::Branch;
+        Clock = simulator::PlaybackClock;
+        Found = simulator::SearchHit;
+        Frame = simulator::FrameResult;
+        Laboratory = simulator::Simulator;
+        LogStore = simulator::LogStore;
+        Record = simulator::RunRecord;
+        Sample = simulator::Sample;
+        Series = simulator::Series;
+        Verdicts = simulator::Verdicts;
+    }
 
     pub mod chart {
         pub use crate::simulator::view::chart::{
             ChartSubject as Subject, Marker as Sign, marker_for as sign_of,
         };
 
-        #[deprecated = "use `simulator::view::chart::TimeChart`"]
-        pub type Chart = crate::simulator::view::chart::TimeChart;
-        #[deprecated = "use `simulator::view::chart::ChartLine`"]
-        pub type Line = crate::simulator::view::chart::ChartLine;
-        #[deprecated = "use `simulator::view::chart::LineStyle`"]
-        pub type Trace = crate::simulator::view::chart::LineStyle;
+        renamed_types! {
+            Chart = simulator::view::chart::TimeChart;
+            Line = simulator::view::chart::ChartLine;
+            Trace = simulator::view::chart::LineStyle;
+        }
     }
 
     pub mod cluster_picture {
         pub use crate::simulator::view::cluster_picture::min_flight_time as flight;
 
-        #[deprecated = "use `simulator::view::cluster_picture::ClusterDiagram`"]
-        pub type ClusterPicture = crate::simulator::view::cluster_picture::ClusterDiagram;
-        #[deprecated = "use `simulator::view::cluster_picture::PartitionGesture`"]
-        pub type Parted = crate::simulator::view::cluster_picture::PartitionGesture;
+        renamed_types! {
+            ClusterPicture = simulator::view::cluster_picture::ClusterDiagram;
+            Parted = simulator::view::cluster_picture::PartitionGesture;
+        }
     }
 
     pub mod compare {
@@ -298,21 +253,18 @@ pub mod lab {
     pub mod course {
         pub use crate::simulator::run::health_history::is_missing;
 
-        #[deprecated = "use `simulator::run::health_history::ClusterHealth`"]
-        pub type Condition = crate::simulator::run::health_history::ClusterHealth;
-        #[deprecated = "use `simulator::run::health_history::HealthHistory`"]
-        pub type Course = crate::simulator::run::health_history::HealthHistory;
-        #[deprecated = "use `simulator::run::health_history::Recovery`"]
-        pub type Recovery = crate::simulator::run::health_history::Recovery;
-        #[deprecated = "use `simulator::run::health_history::HealthProbe`"]
-        pub type Watch = crate::simulator::run::health_history::HealthProbe;
+        renamed_types! {
+            Condition = simulator::run::health_history::ClusterHealth;
+            Course = simulator::run::health_history::HealthHistory;
+            Recovery = simulator::run::health_history::Recovery;
+            Watch = simulator::run::health_history::HealthProbe;
+        }
     }
 
     pub mod demo {
         pub use crate::simulator::setup::demo::{PODS, ring_url as address};
 
-        #[deprecated = "use `simulator::setup::demo::DemoCluster`"]
-        pub type Demo = crate::simulator::setup::demo::DemoCluster;
+        renamed_types! { Demo = simulator::setup::demo::DemoCluster; }
     }
 
     pub mod drill {
@@ -320,18 +272,14 @@ pub mod lab {
             Action as Deed, Assessment as Call, Difficulty as Level, DrillLinkError as InvitationError,
         };
 
-        #[deprecated = "use `drill::Bookmark`"]
-        pub type Bookmark = crate::drill::Bookmark;
-        #[deprecated = "use `drill::Drill`"]
-        pub type Drill = crate::drill::Drill;
-        #[deprecated = "use `drill::DrillSet`"]
-        pub type Invitation = crate::drill::DrillSet;
-        #[deprecated = "use `drill::TrialOutcome`"]
-        pub type Outcome = crate::drill::TrialOutcome;
-        #[deprecated = "use `drill::DrillReview`"]
-        pub type Review = crate::drill::DrillReview;
-        #[deprecated = "use `drill::Trial`"]
-        pub type Trial = crate::drill::Trial;
+        renamed_types! {
+            Bookmark = drill::Bookmark;
+            Drill = drill::Drill;
+            Invitation = drill::DrillSet;
+            Outcome = drill::TrialOutcome;
+            Review = drill::DrillReview;
+            Trial = drill::Trial;
+        }
 
         pub mod deed {
             pub use crate::drill::action::Action as Deed;
@@ -340,46 +288,40 @@ pub mod lab {
         pub mod link {
             pub use crate::drill::link::{Difficulty as Level, DrillLinkError as InvitationError};
 
-            #[deprecated = "use `drill::link::DrillSet`"]
-            pub type Invitation = crate::drill::link::DrillSet;
+            renamed_types! { Invitation = drill::link::DrillSet; }
         }
 
         pub mod progress {
             pub use crate::drill::score::DrillProgress as Progress;
 
-            #[deprecated = "use `drill::score::DrillScore`"]
-            pub type Score = crate::drill::score::DrillScore;
+            renamed_types! { Score = drill::score::DrillScore; }
         }
 
         pub mod review {
             pub use crate::drill::review::{Assessment as Call, describe_outcome as told};
 
-            #[deprecated = "use `drill::review::DrillReview`"]
-            pub type Review = crate::drill::review::DrillReview;
+            renamed_types! { Review = drill::review::DrillReview; }
         }
 
         pub mod seen {
             pub use crate::compat::removed::short_age;
 
-            #[deprecated = "use `drill::evidence::Alert`"]
-            pub type Alert = crate::drill::evidence::Alert;
-            #[deprecated = "use `drill::evidence::RingRow`"]
-            pub type Entry = crate::drill::evidence::RingRow;
-            #[deprecated = "use `drill::evidence::LogGroup`"]
-            pub type Line = crate::drill::evidence::LogGroup;
-            #[deprecated = "use `drill::evidence::PodRow`"]
-            pub type PodRow = crate::drill::evidence::PodRow;
-            #[deprecated = "use `drill::evidence::PortCheck`"]
-            pub type Reach = crate::drill::evidence::PortCheck;
+            renamed_types! {
+                Alert = drill::evidence::Alert;
+                Entry = drill::evidence::RingRow;
+                Line = drill::evidence::LogGroup;
+                PodRow = drill::evidence::PodRow;
+                Reach = drill::evidence::PortCheck;
+            }
         }
 
         pub mod trial {
             pub use crate::drill::trial::TRIAL_SECS as WATCHED;
 
-            #[deprecated = "use `drill::trial::TrialOutcome`"]
-            pub type Outcome = crate::drill::trial::TrialOutcome;
-            #[deprecated = "use `drill::trial::Trial`"]
-            pub type Trial = crate::drill::trial::Trial;
+            renamed_types! {
+                Outcome = drill::trial::TrialOutcome;
+                Trial = drill::trial::Trial;
+            }
         }
     }
 
@@ -388,8 +330,7 @@ pub mod lab {
             description as about, for_finished_run as ending, for_scenario as of,
         };
 
-        #[deprecated = "use `simulator::narration::ending::ScenarioEnding`"]
-        pub type Ending = crate::simulator::narration::ending::ScenarioEnding;
+        renamed_types! { Ending = simulator::narration::ending::ScenarioEnding; }
     }
 
     pub mod figure {
@@ -398,18 +339,14 @@ pub mod lab {
             FigureProbe as Question, FigureProbeError as QuestionError, GoalError,
         };
 
-        #[deprecated = "use `figure::Figure`"]
-        pub type Figure = crate::figure::Figure;
-        #[deprecated = "use `figure::Goal`"]
-        pub type Goal = crate::figure::Goal;
-        #[deprecated = "use `figure::FigureOptions`"]
-        pub type Opening = crate::figure::FigureOptions;
-        #[deprecated = "use `figure::GoalProgress`"]
-        pub type Pursuit = crate::figure::GoalProgress;
-        #[deprecated = "use `figure::GoalReached`"]
-        pub type Reached = crate::figure::GoalReached;
-        #[deprecated = "use `figure::StatusBadge`"]
-        pub type Verdict = crate::figure::StatusBadge;
+        renamed_types! {
+            Figure = figure::Figure;
+            Goal = figure::Goal;
+            Opening = figure::FigureOptions;
+            Pursuit = figure::GoalProgress;
+            Reached = figure::GoalReached;
+            Verdict = figure::StatusBadge;
+        }
     }
 
     pub mod from_ring {
@@ -417,8 +354,7 @@ pub mod lab {
             FromRingError, MAX_INSTANCES as MOST_INSTANCES, scenario_from_ring,
         };
 
-        #[deprecated = "use `simulator::setup::from_ring::ScenarioAt`"]
-        pub type ScenarioAt = crate::simulator::setup::from_ring::ScenarioAt;
+        renamed_types! { ScenarioAt = simulator::setup::from_ring::ScenarioAt; }
     }
 
     pub mod inspect {
@@ -428,12 +364,11 @@ pub mod lab {
             summary_section as brief,
         };
 
-        #[deprecated = "use `simulator::view::inspect::InspectorRow`"]
-        pub type Fact = crate::simulator::view::inspect::InspectorRow;
-        #[deprecated = "use `simulator::view::inspect::InFlightMessage`"]
-        pub type InFlight = crate::simulator::view::inspect::InFlightMessage;
-        #[deprecated = "use `simulator::view::inspect::InspectorSection`"]
-        pub type Section = crate::simulator::view::inspect::InspectorSection;
+        renamed_types! {
+            Fact = simulator::view::inspect::InspectorRow;
+            InFlight = simulator::view::inspect::InFlightMessage;
+            Section = simulator::view::inspect::InspectorSection;
+        }
 
         pub mod pages {
             pub use crate::simulator::view::inspect::endpoints::{
@@ -445,14 +380,12 @@ pub mod lab {
     pub mod log_store {
         pub use crate::simulator::run::log_store::{MAX_LINES as MOST_LINES, highlight as marked};
 
-        #[deprecated = "use `simulator::run::log_store::LogFilter`"]
-        pub type Filter = crate::simulator::run::log_store::LogFilter;
-        #[deprecated = "use `simulator::run::log_store::StoredLogLine`"]
-        pub type Line = crate::simulator::run::log_store::StoredLogLine;
-        #[deprecated = "use `simulator::run::log_store::LogStore`"]
-        pub type LogStore = crate::simulator::run::log_store::LogStore;
-        #[deprecated = "use `simulator::run::log_store::LogView`"]
-        pub type View<'a> = crate::simulator::run::log_store::LogView<'a>;
+        renamed_types! {
+            Filter = simulator::run::log_store::LogFilter;
+            Line = simulator::run::log_store::StoredLogLine;
+            LogStore = simulator::run::log_store::LogStore;
+            View<'a> = simulator::run::log_store::LogView;
+        }
     }
 
     pub mod menu {
@@ -462,8 +395,7 @@ pub mod lab {
             primary_actions as usual,
         };
 
-        #[deprecated = "use `simulator::actions::menu::MenuItem`"]
-        pub type MenuItem = crate::simulator::actions::menu::MenuItem;
+        renamed_types! { MenuItem = simulator::actions::menu::MenuItem; }
     }
 
     pub mod moments {
@@ -471,8 +403,7 @@ pub mod lab {
             TimelineEventKind as Kind, timeline_events as moments, upcoming_events as coming,
         };
 
-        #[deprecated = "use `simulator::narration::event_list::TimelineEvent`"]
-        pub type Moment = crate::simulator::narration::event_list::TimelineEvent;
+        renamed_types! { Moment = simulator::narration::event_list::TimelineEvent; }
     }
 
     pub mod narration {
@@ -488,10 +419,10 @@ pub mod lab {
             refresh_ring, ring_seen_by as ring_of, take_sample as sample,
         };
 
-        #[deprecated = "use `simulator::view::snapshot::SnapshotBuilder`"]
-        pub type Observer = crate::simulator::view::snapshot::SnapshotBuilder;
-        #[deprecated = "use `simulator::view::snapshot::SnapshotRequest`"]
-        pub type SnapshotRequest = crate::simulator::view::snapshot::SnapshotRequest;
+        renamed_types! {
+            Observer = simulator::view::snapshot::SnapshotBuilder;
+            SnapshotRequest = simulator::view::snapshot::SnapshotRequest;
+        }
     }
 
     pub mod parting {
@@ -501,8 +432,7 @@ pub mod lab {
     pub mod parts {
         pub use crate::simulator::view::islands::find_islands as parts;
 
-        #[deprecated = "use `simulator::view::islands::Island`"]
-        pub type Part = crate::simulator::view::islands::Island;
+        renamed_types! { Part = simulator::view::islands::Island; }
     }
 
     pub mod plan {
@@ -515,16 +445,14 @@ pub mod lab {
     pub mod reach {
         pub use crate::simulator::health::reachability::missing_entry_points as unattended;
 
-        #[deprecated = "use `simulator::health::reachability::CutOffProcess`"]
-        pub type CutOff = crate::simulator::health::reachability::CutOffProcess;
+        renamed_types! { CutOff = simulator::health::reachability::CutOffProcess; }
     }
 
     pub mod remedy {
-
-        #[deprecated = "use `simulator::actions::remedy::Adviser`"]
-        pub type Adviser = crate::simulator::actions::remedy::Adviser;
-        #[deprecated = "use `simulator::actions::remedy::Remedy`"]
-        pub type Remedy = crate::simulator::actions::remedy::Remedy;
+        renamed_types! {
+            Adviser = simulator::actions::remedy::Adviser;
+            Remedy = simulator::actions::remedy::Remedy;
+        }
     }
 
     pub mod ring_view {
@@ -532,23 +460,21 @@ pub mod lab {
             colour_indices as colours, next_heartbeat, responding_instances as answering,
         };
 
-        #[deprecated = "use `simulator::view::ring_view::RingViewBuilder`"]
-        pub type RingObserver = crate::simulator::view::ring_view::RingViewBuilder;
-        #[deprecated = "use `simulator::view::ring_view::RequestStatus`"]
-        pub type Services = crate::simulator::view::ring_view::RequestStatus;
-        #[deprecated = "use `simulator::view::ring_view::StreamSelection`"]
-        pub type Traced = crate::simulator::view::ring_view::StreamSelection;
+        renamed_types! {
+            RingObserver = simulator::view::ring_view::RingViewBuilder;
+            Services = simulator::view::ring_view::RequestStatus;
+            Traced = simulator::view::ring_view::StreamSelection;
+        }
     }
 
     pub mod rolling {
         pub use crate::sim::experiment::rolling_update::RequestKind as What;
 
-        #[deprecated = "use `sim::experiment::rolling_update::FailurePeriod`"]
-        pub type Failing = crate::sim::experiment::rolling_update::FailurePeriod;
-        #[deprecated = "use `sim::experiment::rolling_update::RolloutOutcome`"]
-        pub type Outcome = crate::sim::experiment::rolling_update::RolloutOutcome;
-        #[deprecated = "use `sim::experiment::rolling_update::RolloutRun`"]
-        pub type Rolling = crate::sim::experiment::rolling_update::RolloutRun;
+        renamed_types! {
+            Failing = sim::experiment::rolling_update::FailurePeriod;
+            Outcome = sim::experiment::rolling_update::RolloutOutcome;
+            Rolling = sim::experiment::rolling_update::RolloutRun;
+        }
     }
 
     pub mod settings {
@@ -559,12 +485,11 @@ pub mod lab {
             live_command, remove_group, search, set, with_ingesters, with_zones,
         };
 
-        #[deprecated = "use `simulator::setup::settings::SettingChange`"]
-        pub type Change = crate::simulator::setup::settings::SettingChange;
-        #[deprecated = "use `simulator::setup::settings::IngesterLayout`"]
-        pub type Front = crate::simulator::setup::settings::IngesterLayout;
-        #[deprecated = "use `simulator::setup::settings::Setting`"]
-        pub type Setting = crate::simulator::setup::settings::Setting;
+        renamed_types! {
+            Change = simulator::setup::settings::SettingChange;
+            Front = simulator::setup::settings::IngesterLayout;
+            Setting = simulator::setup::settings::Setting;
+        }
     }
 
     pub mod share {
@@ -575,16 +500,13 @@ pub mod lab {
             standalone_html as one_file,
         };
 
-        #[deprecated = "use `simulator::share::FigureAssets`"]
-        pub type Program<'a> = crate::simulator::share::FigureAssets<'a>;
-        #[deprecated = "use `simulator::share::Permalink`"]
-        pub type Shared = crate::simulator::share::Permalink;
-        #[deprecated = "use `simulator::share::EmbedSnippets`"]
-        pub type Snippets = crate::simulator::share::EmbedSnippets;
-        #[deprecated = "use `simulator::share::LinkTooLong`"]
-        pub type TooLong = crate::simulator::share::LinkTooLong;
-        #[deprecated = "use `simulator::share::EmbedOptions`"]
-        pub type Wish = crate::simulator::share::EmbedOptions;
+        renamed_types! {
+            Program<'a> = simulator::share::FigureAssets;
+            Shared = simulator::share::Permalink;
+            Snippets = simulator::share::EmbedSnippets;
+            TooLong = simulator::share::LinkTooLong;
+            Wish = simulator::share::EmbedOptions;
+        }
     }
 
     pub mod story {
@@ -599,33 +521,26 @@ pub mod lab {
             MAX_SEARCH_TIME as LONGEST, SearchProgress as Progress, StopCondition as Until,
         };
 
-        #[deprecated = "use `simulator::playback::run_until::SearchHit`"]
-        pub type Found = crate::simulator::playback::run_until::SearchHit;
-        #[deprecated = "use `simulator::playback::run_until::ConditionSearch`"]
-        pub type Search = crate::simulator::playback::run_until::ConditionSearch;
-        #[deprecated = "use `simulator::playback::run_until::ParseConditionError`"]
-        pub type UntilError = crate::simulator::playback::run_until::ParseConditionError;
+        renamed_types! {
+            Found = simulator::playback::run_until::SearchHit;
+            Search = simulator::playback::run_until::ConditionSearch;
+            UntilError = simulator::playback::run_until::ParseConditionError;
+        }
     }
 
     pub mod upgrade {
         pub use crate::plan::{PatchError, PlanError, PlanVerdict as Verdict, respond};
 
-        #[deprecated = "use `plan::PlanRequest`"]
-        pub type Asked = crate::plan::PlanRequest;
-        #[deprecated = "use `plan::Assumption`"]
-        pub type Assumption = crate::plan::Assumption;
-        #[deprecated = "use `plan::PlanFile`"]
-        pub type File = crate::plan::PlanFile;
-        #[deprecated = "use `plan::Plan`"]
-        pub type Plan = crate::plan::Plan;
-        #[deprecated = "use `plan::Remedy`"]
-        pub type Remedy = crate::plan::Remedy;
-        #[deprecated = "use `plan::RolloutSummary`"]
-        pub type Rollout = crate::plan::RolloutSummary;
-        #[deprecated = "use `plan::PlanRow`"]
-        pub type Row = crate::plan::PlanRow;
-        #[deprecated = "use `plan::PlanFailurePeriod`"]
-        pub type Stretch = crate::plan::PlanFailurePeriod;
+        renamed_types! {
+            Asked = plan::PlanRequest;
+            Assumption = plan::Assumption;
+            File = plan::PlanFile;
+            Plan = plan::Plan;
+            Remedy = plan::Remedy;
+            Rollout = plan::RolloutSummary;
+            Row = plan::PlanRow;
+            Stretch = plan::PlanFailurePeriod;
+        }
     }
 
     pub mod verdicts {
@@ -634,12 +549,11 @@ pub mod lab {
             query_label as query_word,
         };
 
-        #[deprecated = "use `simulator::health::verdicts::PushOutcomeCache`"]
-        pub type AllPushes = crate::simulator::health::verdicts::PushOutcomeCache;
-        #[deprecated = "use `simulator::health::verdicts::RequestVerdict`"]
-        pub type Answer = crate::simulator::health::verdicts::RequestVerdict;
-        #[deprecated = "use `simulator::health::verdicts::Verdicts`"]
-        pub type Verdicts = crate::simulator::health::verdicts::Verdicts;
+        renamed_types! {
+            AllPushes = simulator::health::verdicts::PushOutcomeCache;
+            Answer = simulator::health::verdicts::RequestVerdict;
+            Verdicts = simulator::health::verdicts::Verdicts;
+        }
     }
 
     pub mod whatif {
@@ -648,26 +562,18 @@ pub mod lab {
             SITE_PLACEHOLDER as SITE, WhatifError, respond,
         };
 
-        #[deprecated = "use `whatif::WhatIfAnswer`"]
-        pub type Answer = crate::whatif::WhatIfAnswer;
-        #[deprecated = "use `whatif::WhatIfQuery`"]
-        pub type Asked = crate::whatif::WhatIfQuery;
-        #[deprecated = "use `whatif::Estimate`"]
-        pub type Estimate = crate::whatif::Estimate;
-        #[deprecated = "use `whatif::SecondAxis`"]
-        pub type Grid = crate::whatif::SecondAxis;
-        #[deprecated = "use `whatif::WhatIfJob`"]
-        pub type Job = crate::whatif::WhatIfJob;
-        #[deprecated = "use `whatif::Parameter`"]
-        pub type Knob = crate::whatif::Parameter;
-        #[deprecated = "use `whatif::SuggestedValue`"]
-        pub type Offer = crate::whatif::SuggestedValue;
-        #[deprecated = "use `whatif::DataPoint`"]
-        pub type Point = crate::whatif::DataPoint;
-        #[deprecated = "use `whatif::Question`"]
-        pub type Question = crate::whatif::Question;
-        #[deprecated = "use `whatif::Samples`"]
-        pub type Samples = crate::whatif::Samples;
+        renamed_types! {
+            Answer = whatif::WhatIfAnswer;
+            Asked = whatif::WhatIfQuery;
+            Estimate = whatif::Estimate;
+            Grid = whatif::SecondAxis;
+            Job = whatif::WhatIfJob;
+            Knob = whatif::Parameter;
+            Offer = whatif::SuggestedValue;
+            Point = whatif::DataPoint;
+            Question = whatif::Question;
+            Samples = whatif::Samples;
+        }
     }
 
     pub mod yaml {
@@ -675,41 +581,7 @@ pub mod lab {
     }
 }
 
-pub(crate) mod in_base_encoding {
-    pub use crate::base::encoding::to_plain_utf8 as text;
-
-    #[deprecated = "use `base::encoding::Utf16Decoder`"]
-    pub type Wide = crate::base::encoding::Utf16Decoder;
-}
-
-pub(crate) mod in_base_json {
-    pub use crate::base::json::{parse as read, top_level_keys as keys};
-}
-
-pub(crate) mod in_base_markdown {
-    pub use crate::base::markdown::{code_block as block, escape as words, inline_code as code};
-}
-
-pub(crate) mod in_base_query {
-    pub use crate::base::query::{decode as read, encode as write};
-}
-
-pub(crate) mod in_base_text {
-    pub use crate::base::text::{
-        capitalize as capital, ellipsize as cut, fill_template as fill, format_bytes as bytes,
-        format_count as count, format_fixed_percent as share, format_hex as hex, format_list as list,
-        format_percent as percent, format_short_list as short_list, format_short_percent as short_percent,
-        format_signed_percent as signed_percent, is_or_are as are, join_sentences as sentences,
-        plural_without_separators as plain_plural, spell_number as number, split_name_tail as name_and_tail,
-    };
-}
-
-pub(crate) mod in_base_time {
-    pub use crate::base::time::format_age as age_text;
-}
-
 pub(crate) mod in_cluster {
-
     pub mod cors {
         pub use crate::cluster::access::cors::{
             ALLOWED_HEADERS, ALLOWED_HOSTS as HOSTS, LISTEN_ADDRESS as LISTEN, MAX_AGE_SECONDS,
@@ -718,8 +590,7 @@ pub(crate) mod in_cluster {
             tunnel_snippet as tunnel,
         };
 
-        #[deprecated = "use `cluster::access::cors::ProxySnippet`"]
-        pub type Snippet = crate::cluster::access::cors::ProxySnippet;
+        renamed_types! { Snippet = cluster::access::cors::ProxySnippet; }
     }
 
     pub mod endpoint {
@@ -735,41 +606,38 @@ pub(crate) mod in_cluster {
             BrowserPermission as Permission, FetchFailure as Failure, host_of, is_local_address,
         };
 
-        #[deprecated = "use `cluster::access::failure::FailedRequest`"]
-        pub type Asked = crate::cluster::access::failure::FailedRequest;
-        #[deprecated = "use `cluster::access::failure::ProbeResults`"]
-        pub type Probes = crate::cluster::access::failure::ProbeResults;
+        renamed_types! {
+            Asked = cluster::access::failure::FailedRequest;
+            Probes = cluster::access::failure::ProbeResults;
+        }
     }
 
     pub mod memberlist_page {
         pub use crate::cluster::endpoints::memberlist::{is_memberlist_unused as is_unused, parse};
 
-        #[deprecated = "use `cluster::endpoints::memberlist::Member`"]
-        pub type Member = crate::cluster::endpoints::memberlist::Member;
-        #[deprecated = "use `cluster::endpoints::memberlist::MemberlistPage`"]
-        pub type MemberlistPage = crate::cluster::endpoints::memberlist::MemberlistPage;
+        renamed_types! {
+            Member = cluster::endpoints::memberlist::Member;
+            MemberlistPage = cluster::endpoints::memberlist::MemberlistPage;
+        }
     }
 
     pub mod metrics_page {
         pub use crate::cluster::endpoints::metrics::parse;
 
-        #[deprecated = "use `cluster::endpoints::metrics::MetricsPage`"]
-        pub type MetricsPage = crate::cluster::endpoints::metrics::MetricsPage;
+        renamed_types! { MetricsPage = cluster::endpoints::metrics::MetricsPage; }
     }
 
     pub mod origin {
         pub use crate::cluster::access::origin::OriginError;
         pub use crate::compat::removed::without_user;
 
-        #[deprecated = "use `cluster::access::origin::Origin`"]
-        pub type Origin = crate::cluster::access::origin::Origin;
+        renamed_types! { Origin = cluster::access::origin::Origin; }
     }
 
     pub mod partition_page {
         pub use crate::cluster::endpoints::partition_ring::{parse, try_parse as read};
 
-        #[deprecated = "use `cluster::endpoints::partition_ring::Partition`"]
-        pub type Partition = crate::cluster::endpoints::partition_ring::Partition;
+        renamed_types! { Partition = cluster::endpoints::partition_ring::Partition; }
     }
 
     pub mod paths {
@@ -778,8 +646,7 @@ pub(crate) mod in_cluster {
             rings_and_memberlist,
         };
 
-        #[deprecated = "use `cluster::endpoints::paths::EndpointPath`"]
-        pub type RingPath = crate::cluster::endpoints::paths::EndpointPath;
+        renamed_types! { RingPath = cluster::endpoints::paths::EndpointPath; }
     }
 
     pub mod place {
@@ -787,8 +654,7 @@ pub(crate) mod in_cluster {
             PlatformCli as Tool, is_valid_namespace as is_namespace, is_valid_pod_name as is_pod,
         };
 
-        #[deprecated = "use `cluster::platform::Platform`"]
-        pub type Place = crate::cluster::platform::Platform;
+        renamed_types! { Place = cluster::platform::Platform; }
     }
 
     pub mod ready_page {
@@ -802,22 +668,19 @@ pub(crate) mod in_cluster {
             KUBECTL_ERROR_PREFIX as KUBECTL_FAILS, split_responses as each,
         };
 
-        #[deprecated = "use `cluster::endpoints::response::SavedResponse`"]
-        pub type Saved<'t> = crate::cluster::endpoints::response::SavedResponse<'t>;
+        renamed_types! { Saved<'t> = cluster::endpoints::response::SavedResponse; }
     }
 
     pub mod ring_page {
         pub use crate::cluster::endpoints::ring::{MAX_PAGE_BYTES, PageError, parse};
 
-        #[deprecated = "use `cluster::endpoints::ring::RingPage`"]
-        pub type RingPage = crate::cluster::endpoints::ring::RingPage;
+        renamed_types! { RingPage = cluster::endpoints::ring::RingPage; }
     }
 
     pub mod which_ring {
         pub use crate::cluster::ring_kind::{detect as of, from_address as at};
 
-        #[deprecated = "use `cluster::ring_kind::OtherRing`"]
-        pub type OtherRing = crate::cluster::ring_kind::OtherRing;
+        renamed_types! { OtherRing = cluster::ring_kind::OtherRing; }
     }
 }
 
@@ -826,29 +689,23 @@ pub(crate) mod in_cluster_compare {
         CopyDifference as Difference, HEARTBEAT_TOLERANCE as HEARTBEAT_SLACK, newest_entries as newest,
     };
 
-    #[deprecated = "use `cluster::compare::NewestEntry`"]
-    pub type Newest = crate::cluster::compare::NewestEntry;
+    renamed_types! { Newest = cluster::compare::NewestEntry; }
 }
 
 pub(crate) mod in_cluster_history {
     pub use crate::cluster::history::changes_between as between;
 
-    #[deprecated = "use `cluster::history::InstanceChange`"]
-    pub type Change = crate::cluster::history::InstanceChange;
-    #[deprecated = "use `cluster::history::RosterEntry`"]
-    pub type Entry = crate::cluster::history::RosterEntry;
-    #[deprecated = "use `cluster::history::RingFrame`"]
-    pub type Frame = crate::cluster::history::RingFrame;
-    #[deprecated = "use `cluster::history::SourceHistory`"]
-    pub type History = crate::cluster::history::SourceHistory;
-    #[deprecated = "use `cluster::history::FailedPoll`"]
-    pub type Miss = crate::cluster::history::FailedPoll;
+    renamed_types! {
+        Change = cluster::history::InstanceChange;
+        Entry = cluster::history::RosterEntry;
+        Frame = cluster::history::RingFrame;
+        History = cluster::history::SourceHistory;
+        Miss = cluster::history::FailedPoll;
+    }
 }
 
 pub(crate) mod in_cluster_pasted {
-
-    #[deprecated = "use `cluster::pasted::ProcessPages`"]
-    pub type Pages = crate::cluster::pasted::ProcessPages;
+    renamed_types! { Pages = cluster::pasted::ProcessPages; }
 }
 
 pub(crate) mod in_cluster_pod_list {
@@ -865,14 +722,11 @@ pub(crate) mod in_cluster_recording {
         looks_like_recording as is_one, parse as read, to_json as write, to_json_with_partitions as write_all,
     };
 
-    #[deprecated = "use `cluster::recording::RecordedSource`"]
-    pub type Recorded = crate::cluster::recording::RecordedSource;
+    renamed_types! { Recorded = cluster::recording::RecordedSource; }
 }
 
 pub(crate) mod in_cluster_settings {
-
-    #[deprecated = "use `cluster::settings::RingSettings`"]
-    pub type Settings = crate::cluster::settings::RingSettings;
+    renamed_types! { Settings = cluster::settings::RingSettings; }
 }
 
 pub(crate) mod in_cluster_watch {
@@ -884,10 +738,10 @@ pub(crate) mod in_cluster_watch {
 pub(crate) mod in_draw {
     pub use crate::draw::{RealRingTarget as Target, summarize_nodes as nodes_text};
 
-    #[deprecated = "use `draw::RealRingFocus`"]
-    pub type Focus = crate::draw::RealRingFocus;
-    #[deprecated = "use `draw::RealRingDiagram`"]
-    pub type Picture = crate::draw::RealRingDiagram;
+    renamed_types! {
+        Focus = draw::RealRingFocus;
+        Picture = draw::RealRingDiagram;
+    }
 
     pub mod mark {
         pub use crate::draw::state_style::{
@@ -903,9 +757,7 @@ pub(crate) mod in_draw {
     }
 
     pub mod partitions {
-
-        #[deprecated = "use `draw::real::partitions::PartitionsView`"]
-        pub type PartitionsView = crate::draw::real::partitions::PartitionsView;
+        renamed_types! { PartitionsView = draw::real::partitions::PartitionsView; }
     }
 }
 
@@ -914,15 +766,13 @@ pub(crate) mod in_draw_beliefs {
         describe_cell as describe, describe_matrix as summary, describe_wrong_beliefs as disagreements,
     };
 
-    #[deprecated = "use `draw::beliefs::BeliefMatrix`"]
-    pub type BeliefPicture = crate::draw::beliefs::BeliefMatrix;
+    renamed_types! { BeliefPicture = draw::beliefs::BeliefMatrix; }
 }
 
 pub(crate) mod in_draw_geometry {
     pub use crate::draw::geometry::{KEY_COUNT as KEYS, key_at_angle as key_at};
 
-    #[deprecated = "use `draw::geometry::KeySpan`"]
-    pub type Span = crate::draw::geometry::KeySpan;
+    renamed_types! { Span = draw::geometry::KeySpan; }
 }
 
 pub(crate) mod in_draw_palette {
@@ -938,30 +788,20 @@ pub(crate) mod in_draw_ring {
     };
     pub use crate::draw::snapshot::ProcessState as Process;
 
-    #[deprecated = "use `draw::ring::Rect`"]
-    pub type Area = crate::draw::ring::Rect;
-    #[deprecated = "use `draw::ring::RingInteraction`"]
-    pub type Attention = crate::draw::ring::RingInteraction;
-    #[deprecated = "use `draw::ring::RingCut`"]
-    pub type Cut = crate::draw::ring::RingCut;
-    #[deprecated = "use `draw::ring::FlightTiming`"]
-    pub type Flight = crate::draw::ring::FlightTiming;
-    #[deprecated = "use `draw::ring::FollowedHeartbeat`"]
-    pub type Followed = crate::draw::ring::FollowedHeartbeat;
-    #[deprecated = "use `draw::ring::IngesterView`"]
-    pub type Ingester = crate::draw::ring::IngesterView;
-    #[deprecated = "use `draw::ring::RingLayout`"]
-    pub type Layout = crate::draw::ring::RingLayout;
-    #[deprecated = "use `draw::ring::FaultyLink`"]
-    pub type Link = crate::draw::ring::FaultyLink;
-    #[deprecated = "use `draw::ring::OtherProcess`"]
-    pub type Outsider = crate::draw::ring::OtherProcess;
-    #[deprecated = "use `draw::ring::ButtonPlacer`"]
-    pub type Room = crate::draw::ring::ButtonPlacer;
-    #[deprecated = "use `draw::ring::TracedStream`"]
-    pub type Stream = crate::draw::ring::TracedStream;
-    #[deprecated = "use `draw::ring::HeartbeatHop`"]
-    pub type Way = crate::draw::ring::HeartbeatHop;
+    renamed_types! {
+        Area = draw::ring::Rect;
+        Attention = draw::ring::RingInteraction;
+        Cut = draw::ring::RingCut;
+        Flight = draw::ring::FlightTiming;
+        Followed = draw::ring::FollowedHeartbeat;
+        Ingester = draw::ring::IngesterView;
+        Layout = draw::ring::RingLayout;
+        Link = draw::ring::FaultyLink;
+        Outsider = draw::ring::OtherProcess;
+        Room = draw::ring::ButtonPlacer;
+        Stream = draw::ring::TracedStream;
+        Way = draw::ring::HeartbeatHop;
+    }
 }
 
 pub(crate) mod in_draw_snapshot {
@@ -977,213 +817,32 @@ pub(crate) mod in_draw_table {
         InstanceColumn as Column, filter_and_sort as arrange, natural_cmp as natural,
     };
 
-    #[deprecated = "use `draw::table::SortOrder`"]
-    pub type Order = crate::draw::table::SortOrder;
-    #[deprecated = "use `draw::table::InstanceRow`"]
-    pub type Row = crate::draw::table::InstanceRow;
-    #[deprecated = "use `draw::table::RowWindow`"]
-    pub type Window = crate::draw::table::RowWindow;
+    renamed_types! {
+        Order = draw::table::SortOrder;
+        Row = draw::table::InstanceRow;
+        Window = draw::table::RowWindow;
+    }
 }
 
 pub(crate) mod in_draw_timeline {
     pub use crate::draw::Hover as TimelineTarget;
     pub use crate::draw::timeline::describe_timeline as summary;
 
-    #[deprecated = "use `draw::timeline::TimelineDiagram`"]
-    pub type TimelinePicture = crate::draw::timeline::TimelineDiagram;
+    renamed_types! { TimelinePicture = draw::timeline::TimelineDiagram; }
 }
 
-pub(crate) mod in_dskit_kv {
-    pub use crate::dskit::kv::{
-        CasAttempt as Attempt, CasDecision as Answer, DescView as View, count_tombstones as tombstones,
-    };
-
-    #[deprecated = "use `dskit::kv::ProcessClock`"]
-    pub type Clock = crate::dskit::kv::ProcessClock;
-    #[deprecated = "use `dskit::kv::ContestedTokens`"]
-    pub type Contested = crate::dskit::kv::ContestedTokens;
-    #[deprecated = "use `dskit::kv::MessageDigest`"]
-    pub type Digest = crate::dskit::kv::MessageDigest;
-    #[deprecated = "use `dskit::kv::RingEdit`"]
-    pub type Edit = crate::dskit::kv::RingEdit;
-    #[deprecated = "use `dskit::kv::KvStore`"]
-    pub type Store = crate::dskit::kv::KvStore;
-    #[deprecated = "use `dskit::kv::StateTransition`"]
-    pub type Transition = crate::dskit::kv::StateTransition;
-    #[deprecated = "use `dskit::kv::MessageRegistry`"]
-    pub type Updates = crate::dskit::kv::MessageRegistry;
-    #[deprecated = "use `dskit::kv::StoredRing`"]
-    pub type Value = crate::dskit::kv::StoredRing;
+pub(crate) mod in_simulator_health_verdicts {
+    pub use super::superseded::compute_verdicts;
 }
 
-pub(crate) mod in_dskit_lifecycle {
-    pub use crate::dskit::lifecycle::{CasKind as Cas, LifecyclerTimer as Timer, StartMode as Starter};
-
-    #[deprecated = "use `dskit::lifecycle::LifecyclerContext`"]
-    pub type Context<'a> = crate::dskit::lifecycle::LifecyclerContext<'a>;
-    #[deprecated = "use `dskit::lifecycle::InstanceIdentity`"]
-    pub type Identity = crate::dskit::lifecycle::InstanceIdentity;
-    #[deprecated = "use `dskit::lifecycle::ResumeState`"]
-    pub type Past = crate::dskit::lifecycle::ResumeState;
+pub(crate) mod in_simulator_setup_from_ring {
+    pub use super::superseded::scenario_from_ring;
 }
 
-pub(crate) mod in_dskit_memberlist {
-    pub use crate::dskit::memberlist::{
-        MemberState as State, MemberUpdate as Rumour, MemberlistTimer as Timer, NodeEvent as Note,
-        NodeName as Name, NodeOutput as Output, ProbeMessage as Head,
-    };
-
-    #[deprecated = "use `dskit::memberlist::NodeMeta`"]
-    pub type Meta = crate::dskit::memberlist::NodeMeta;
-    #[deprecated = "use `dskit::memberlist::BroadcastBatch`"]
-    pub type Sent<M> = crate::dskit::memberlist::BroadcastBatch<M>;
+pub(crate) mod in_doctor_rings {
+    pub use super::superseded::{diagnose, diagnose_all};
 }
 
-pub(crate) mod in_dskit_ring {
-    pub use crate::dskit::ring::{
-        BatchOutcome as Decision, DisplayedState as ShownState, InstanceResponse as Answer,
-        SkipReason as Skip,
-    };
-
-    #[deprecated = "use `dskit::ring::MergeResult`"]
-    pub type Applied = crate::dskit::ring::MergeResult;
-    #[deprecated = "use `dskit::ring::WalkStep`"]
-    pub type Step = crate::dskit::ring::WalkStep;
-    #[deprecated = "use `dskit::ring::TombstoneCounts`"]
-    pub type Tombstones = crate::dskit::ring::TombstoneCounts;
-    #[deprecated = "use `dskit::ring::WalkTrace`"]
-    pub type Walk = crate::dskit::ring::WalkTrace;
-}
-
-pub(crate) mod in_dskit_settings {
-    pub use crate::dskit::settings::{
-        KVSTORE_KEYS as KVSTORE, OTHER_SETTINGS as OTHERS, RingSchema as RingForm, ValueKind as Kind,
-        default_bool as is_on, default_count as count, default_duration as span,
-    };
-
-    #[deprecated = "use `dskit::settings::RingSection`"]
-    pub type RingPlace = crate::dskit::settings::RingSection;
-    #[deprecated = "use `dskit::settings::ConfigSection`"]
-    pub type Section = crate::dskit::settings::ConfigSection;
-    #[deprecated = "use `dskit::settings::RingToggle`"]
-    pub type Switch = crate::dskit::settings::RingToggle;
-}
-
-pub(crate) mod in_loki_odds {
-    pub use crate::loki::odds::{
-        failed_fraction_with_replicas as streams_refused_of, failed_push_fraction as streams_refused,
-    };
-}
-
-pub(crate) mod in_loki_partitions {
-    pub use crate::loki::partitions::{
-        OwnerSkipReason as NotAsked, QUERY_INGESTERS_WITHIN as QUERIED_WITHIN,
-        extract_partition_id as partition_of, owner_instance_id as instance_of, partition_readers as readers,
-        unreadable_partitions as unread,
-    };
-
-    #[deprecated = "use `loki::partitions::IngesterRingAt`"]
-    pub type Ingesters<'r> = crate::loki::partitions::IngesterRingAt<'r>;
-    #[deprecated = "use `loki::partitions::PartitionReader`"]
-    pub type Reader = crate::loki::partitions::PartitionReader;
-}
-
-pub(crate) mod in_loki_service {
-    pub use crate::loki::service::{
-        Availability as Service, describe_failures as failing, predict_push as push, predict_query as query,
-    };
-
-    #[deprecated = "use `loki::service::RequestPrediction`"]
-    pub type Outlook = crate::loki::service::RequestPrediction;
-}
-
-pub(crate) mod in_loki_tally {
-    pub use crate::loki::tally::{
-        KEY_SPACE_SIZE as ALL_KEYS, estimate_write_stats as estimated_writes, instance_stats as shares,
-        write_stats as writes,
-    };
-
-    #[deprecated = "use `loki::tally::ReadStats`"]
-    pub type Reads = crate::loki::tally::ReadStats;
-    #[deprecated = "use `loki::tally::InstanceStats`"]
-    pub type Share = crate::loki::tally::InstanceStats;
-    #[deprecated = "use `loki::tally::RingStats`"]
-    pub type Tally = crate::loki::tally::RingStats;
-    #[deprecated = "use `loki::tally::WriteStats`"]
-    pub type Writes = crate::loki::tally::WriteStats;
-}
-
-pub(crate) mod in_loki_trace {
-    pub use crate::loki::trace::UnhealthyReason as Unhealthy;
-}
-
-pub(crate) mod in_sim {
-    pub use crate::sim::{
-        AdvanceResult as Advance, DialResult as Dial, ExitReason as Exit, GoDuration as Span,
-        MAX_MEGABYTES as MOST_MEGABYTES, MAX_PODS as MOST_PODS, RingRole as Work, SETTLE_TIME as SETTLING,
-        first_difference_time as first_difference, http_get as page, member_state_label as state_name,
-    };
-
-    #[deprecated = "use `sim::PacketArrival`"]
-    pub type Arrival = crate::sim::PacketArrival;
-    #[deprecated = "use `sim::CentralStore`"]
-    pub type Central = crate::sim::CentralStore;
-    #[deprecated = "use `sim::CentralStoreOptions`"]
-    pub type CentralOptions = crate::sim::CentralStoreOptions;
-    #[deprecated = "use `sim::InvariantChecker`"]
-    pub type Checker = crate::sim::InvariantChecker;
-    #[deprecated = "use `sim::JournalEntry`"]
-    pub type Entry = crate::sim::JournalEntry;
-    #[deprecated = "use `sim::PodGroup`"]
-    pub type Group = crate::sim::PodGroup;
-    #[deprecated = "use `sim::TracedHeartbeat`"]
-    pub type Heartbeat = crate::sim::TracedHeartbeat;
-    #[deprecated = "use `sim::HeartbeatDelivery`"]
-    pub type News = crate::sim::HeartbeatDelivery;
-    #[deprecated = "use `sim::DueEvent`"]
-    pub type Planned<E> = crate::sim::DueEvent<E>;
-    #[deprecated = "use `sim::IngesterPush`"]
-    pub type PushIn = crate::sim::IngesterPush;
-    #[deprecated = "use `sim::RequestState`"]
-    pub type Requests = crate::sim::RequestState;
-    #[deprecated = "use `sim::ModuleInstance`"]
-    pub type Running = crate::sim::ModuleInstance;
-    #[deprecated = "use `sim::TrafficTotals`"]
-    pub type Sent = crate::sim::TrafficTotals;
-    #[deprecated = "use `sim::StreamReply`"]
-    pub type StreamBack = crate::sim::StreamReply;
-    #[deprecated = "use `sim::StreamRequest`"]
-    pub type StreamIn = crate::sim::StreamRequest;
-    #[deprecated = "use `sim::RequestTotals`"]
-    pub type Tally = crate::sim::RequestTotals;
-    #[deprecated = "use `sim::WriterPool`"]
-    pub type Writers = crate::sim::WriterPool;
-}
-
-pub(crate) mod in_sim_experiment {
-
-    #[deprecated = "use `sim::experiment::ExpectationResult`"]
-    pub type Checked = crate::sim::experiment::ExpectationResult;
-    #[deprecated = "use `sim::experiment::ScenarioReport`"]
-    pub type Report = crate::sim::experiment::ScenarioReport;
-}
-
-pub(crate) mod in_sim_experiment_convergence {
-    pub use crate::sim::experiment::convergence::ConvergenceMetric as Metric;
-
-    #[deprecated = "use `sim::experiment::convergence::KsComparison`"]
-    pub type Comparison = crate::sim::experiment::convergence::KsComparison;
-    #[deprecated = "use `sim::experiment::convergence::ReferenceData`"]
-    pub type Reference = crate::sim::experiment::convergence::ReferenceData;
-    #[deprecated = "use `sim::experiment::convergence::Percentiles`"]
-    pub type Summary = crate::sim::experiment::convergence::Percentiles;
-}
-
-pub(crate) mod in_sim_experiment_swarm {
-    pub use crate::sim::experiment::swarm::{
-        generate_scenario as scenario, run_scenario as examine, run_seed as run,
-    };
-
-    #[deprecated = "use `sim::experiment::swarm::SwarmOutcome`"]
-    pub type Outcome = crate::sim::experiment::swarm::SwarmOutcome;
+pub(crate) mod in_doctor_case_cross_check {
+    pub use super::superseded::compare;
 }

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 
 const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 

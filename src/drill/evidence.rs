@@ -4,10 +4,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::internal::capitalize_ascii;
+
 use super::Drill;
 use crate::base::go::duration;
 use crate::base::logfmt::{Level, LogLine};
-use crate::base::text::{capitalize_ascii, format_short_percent};
+use crate::base::text::format_short_percent;
 use crate::base::time::{Instant, WallTime, format_age};
 use crate::cluster::endpoints::ring;
 use crate::dskit::ring::DisplayedState;

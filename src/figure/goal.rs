@@ -3,9 +3,11 @@
 
 use std::str::FromStr;
 
+use ringside_engine::internal::parse_number;
+
 use super::Figure;
 use super::probe::{FigureProbe, FigureProbeError, ProbeValue};
-use crate::base::text::{format_list, parse_number, plural_without_separators};
+use crate::base::text::{format_list, plural_without_separators};
 use crate::base::time::Instant;
 use crate::loki::service::Availability;
 use crate::sim::Command;

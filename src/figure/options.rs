@@ -1,7 +1,8 @@
 //! The options of a figure, and their parsing from the attributes of its HTML element.
 
+use ringside_engine::internal::parse_number;
+
 use crate::base::query;
-use crate::base::text::parse_number;
 use crate::loki::{Labels, LabelsError};
 use crate::simulator::clock::Speed;
 use crate::simulator::run::ownership::CloudMode;

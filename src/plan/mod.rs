@@ -48,9 +48,9 @@ use settings::PlanSettings;
 #[cfg(feature = "cli")]
 pub use values::derive::{ChartRelease, derive_chart_facts};
 
-use crate::base::version::Version;
 use crate::cluster::endpoints::ring;
 use crate::cluster::endpoints::ring::PageError;
+use crate::cluster::version::Version;
 use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour, ConfigReport};
 use crate::sim::OptionsError;
 use crate::simulator::share::LinkError;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::PlanError;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 
 /// The numeric settings, each with its maximum.
 const NUMERIC_SETTINGS: [(&str, u32); 5] = [

@@ -3,10 +3,10 @@
 use std::fmt::Write as _;
 
 use super::*;
-use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::sim::Simulation;
 use crate::simulator::share::Permalink;
+use crate::snapshots::assert_snapshots;
 
 const SCALABLE_VALUES: &str = "deploymentMode: SimpleScalable
 loki:

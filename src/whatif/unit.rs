@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use crate::base::text::{format_short_number, format_short_percent};
+use ringside_engine::internal::format_short_number;
+
+use crate::base::text::format_short_percent;
 use crate::base::time::DurationStyle;
 
 /// Assumes a month of 30 days.

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::Files;
 use crate::lexer::{Token, tokenize};
+use crate::{Files, source_path};
 
 /// The segments of a path from the crate's root, such as `["dskit", "ring", "desc"]`.
 pub(crate) type ModulePath<'a> = Vec<&'a str>;
@@ -16,7 +16,7 @@ pub(crate) type DependencyGraph<'a> = BTreeMap<ModulePath<'a>, BTreeSet<ModulePa
 const MAX_REEXPORT_DEPTH: usize = 4;
 
 pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
-    let path = file.trim_start_matches("src/").trim_end_matches(".rs");
+    let path = source_path(file).unwrap_or(file).trim_end_matches(".rs");
     path.trim_end_matches("/mod").trim_end_matches("/main").split('/').collect()
 }
 
@@ -33,12 +33,12 @@ pub(crate) fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(
     })
 }
 
-/// The dependencies between the files of `src/`, without those of unit tests. A use of a re-exported item
+/// The dependencies between the files of both crates, without those of unit tests. A use of a re-exported item
 /// counts as a dependency on the file that defines the item.
 pub(crate) fn file_graph(files: &Files) -> DependencyGraph<'_> {
     let modules: BTreeMap<_, _> = files
         .iter()
-        .filter(|(path, _)| path.starts_with("src/") && !path.starts_with("src/compat/"))
+        .filter(|(path, _)| source_path(path).is_some_and(|path| !path.starts_with("compat/")))
         .map(|(path, text)| (module_of(path), tokenize(without_unit_tests(text))))
         .collect();
     let mut reexports = BTreeMap::new();

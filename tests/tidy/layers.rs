@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::imports::{DependencyGraph, ModulePath, crate_paths, file_graph, module_of, without_unit_tests};
 use crate::lexer::tokenize;
-use crate::{Files, assert_no_violations, fake_files, rust_files};
+use crate::{Files, assert_no_violations, fake_files, rust_files, source_path};
 
 /// Each top-level module with its direct dependencies. A module may also use its transitive dependencies.
 const LAYERS: [(&str, &[&str]); 13] = [
@@ -39,10 +39,10 @@ fn no_files_or_folders_form_a_cycle() {
 #[test]
 fn a_path_to_a_forbidden_layer_is_caught_however_it_is_written() {
     for (path, text) in [
-        ("src/dskit/ring/desc.rs", "\nuse crate::draw::Band;"),
-        ("src/dskit/ring/desc.rs", "\nuse crate::{base::rand, loki::{Stream}};"),
-        ("src/dskit/desc.rs", "\nfn f() { super::super::cluster::page() }"),
-        ("src/base/time.rs", "\nuse super::super::dskit;"),
+        ("engine/src/dskit/ring/desc.rs", "\nuse crate::draw::Band;"),
+        ("engine/src/dskit/ring/desc.rs", "\nuse crate::{base::rand, loki::{Stream}};"),
+        ("engine/src/dskit/desc.rs", "\nfn f() { super::super::cluster::page() }"),
+        ("engine/src/base/time.rs", "\nuse super::super::dskit;"),
         ("src/drill/trial.rs", "\nuse crate::doctor::case::Case;"),
         ("src/web/figure/mod.rs", "\nuse crate::doctor::case::Case;"),
         ("src/web/app.rs", "\nuse crate::lab::Branch;"),
@@ -56,10 +56,13 @@ fn a_path_to_a_forbidden_layer_is_caught_however_it_is_written() {
 #[test]
 fn a_path_to_the_same_layer_or_a_lower_one_is_allowed() {
     for (path, text) in [
-        ("src/dskit/ring/desc.rs", "use crate::{base::{rand, time}, base::Instant}; use crate::dskit::kv;"),
-        ("src/dskit/ring/desc.rs", "mod tests { use super::super::tokens::Tokens; }"),
         (
-            "src/loki/stream.rs",
+            "engine/src/dskit/ring/desc.rs",
+            "use crate::{base::{rand, time}, base::Instant}; use crate::dskit::kv;",
+        ),
+        ("engine/src/dskit/ring/desc.rs", "mod tests { use super::super::tokens::Tokens; }"),
+        (
+            "engine/src/loki/stream.rs",
             "//! See [`crate::plan`].\nconst NOTE: &str = r#\"crate::plan\"#; // crate::web",
         ),
         ("src/web/app.rs", "use crate::doctor::case; use leptos::prelude::*;"),
@@ -102,8 +105,8 @@ fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
 
 fn layer_violations(file: &str, text: &str) -> Vec<String> {
     let module = module_of(file);
-    if !file.starts_with("src/")
-        || matches!(module[0], "bin" | "compat" | "lib" | "main")
+    if source_path(file).is_none()
+        || matches!(module[0], "bin" | "compat" | "internal" | "lib" | "main" | "snapshots")
         || module.contains(&"tests")
     {
         return Vec::new();
@@ -115,6 +118,8 @@ fn layer_violations(file: &str, text: &str) -> Vec<String> {
     };
     let is_allowed = |path: &ModulePath| match path[..] {
         ["compat", compat_module, ..] => compat_module.starts_with("in_"),
+        // Only tests have this module.
+        ["snapshots", ..] => true,
         [target, ..] => target == module[0] || may_depend_on(layer, target),
         [] => true,
     };

@@ -6,6 +6,7 @@ mod dependencies;
 mod imports;
 mod layers;
 mod lexer;
+mod public_items;
 mod rules;
 mod wording;
 
@@ -18,9 +19,15 @@ type Files = BTreeMap<String, String>;
 
 fn rust_files() -> Files {
     let is_source = |path: &str| {
-        path.ends_with(".rs") && ["src/", "tests/", "benches/"].iter().any(|folder| path.starts_with(folder))
+        path.ends_with(".rs")
+            && ["src/", "engine/", "tests/", "benches/"].iter().any(|folder| path.starts_with(folder))
     };
     text_files().into_iter().filter(|(path, _)| is_source(path)).collect()
+}
+
+/// The path of a file below `src/` of either crate, or `None` for tests and benchmarks.
+fn source_path(path: &str) -> Option<&str> {
+    path.trim_start_matches("engine/").strip_prefix("src/")
 }
 
 /// Every text file that git doesn't ignore.

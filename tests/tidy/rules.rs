@@ -3,7 +3,7 @@
 
 use crate::imports::module_of;
 use crate::lexer::{is_identifier_char, tokenize};
-use crate::{Files, assert_no_violations, fake_files, rust_files, text_files};
+use crate::{Files, assert_no_violations, fake_files, rust_files, source_path, text_files};
 
 /// Prefixes of the names of crates that need a browser.
 const BROWSER_CRATES: [&str; 5] = ["gloo", "js_sys", "leptos", "wasm_bindgen", "web_sys"];
@@ -52,7 +52,7 @@ fn a_browser_crate_is_caught_outside_the_web_ui() {
 #[test]
 fn inexact_float_is_caught_outside_drawing_code_and_an_integer_is_not() {
     let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
-    assert_eq!(find_inexact_floats("src/dskit/ring/desc.rs", text).len(), 2);
+    assert_eq!(find_inexact_floats("engine/src/dskit/ring/desc.rs", text).len(), 2);
     assert_no_violations(find_inexact_floats("src/draw/band.rs", text));
 }
 
@@ -79,7 +79,7 @@ fn machine_specific_path_is_caught() {
 }
 
 fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
-    if !path.starts_with("src/")
+    if source_path(path).is_none()
         || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer"])
     {
         return Vec::new();
@@ -92,7 +92,7 @@ fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
 }
 
 fn find_inexact_floats(path: &str, text: &str) -> Vec<String> {
-    if !path.starts_with("src/") || matches!(module_of(path)[0], "draw" | "web") {
+    if source_path(path).is_none() || matches!(module_of(path)[0], "draw" | "web") {
         return Vec::new();
     }
     tokenize(text)

@@ -3,7 +3,7 @@ use std::io::Write;
 use std::process::Stdio;
 
 use super::{Action, Command, Environment, Runtime, fill_commands};
-use crate::base::snapshots::assert_snapshots;
+use crate::snapshots::assert_snapshots;
 
 const RUNTIMES: [(&str, Option<Runtime>); 7] = [
     ("kubernetes", Some(Runtime::Kubernetes)),

@@ -4,6 +4,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use ringside_engine::internal::parse_go_time;
+
 use crate::base::time::WallTime;
 
 /// A table row, keyed by column header.
@@ -59,20 +61,6 @@ pub(crate) fn parse_tokens<'t>(text: &'t str, heading_prefixes: &[&str]) -> BTre
 /// Parses the `Current time:` line, which has the process's clock at the time of the response.
 pub(crate) fn parse_current_time(text: &str) -> Option<WallTime> {
     text.lines().find_map(|line| parse_go_time(line.trim().strip_prefix("Current time: ")?))
-}
-
-/// Parses a time in Go's default format, which older status pages use: `2021-03-01 10:00:00.5 +0000 UTC`. A
-/// zone name without a numeric offset is only accepted if it is UTC or GMT, since the offsets of other zones
-/// are unknown.
-pub(crate) fn parse_go_time(text: &str) -> Option<WallTime> {
-    let mut fields = text.split_whitespace();
-    let (date, time, offset) = (fields.next()?, fields.next()?, fields.next()?);
-    let (hours, minutes) = match offset {
-        "UTC" | "GMT" => ("+00", "00"),
-        offset => offset.split_at_checked(3)?,
-    };
-    let minutes = if minutes.is_empty() { "00" } else { minutes };
-    WallTime::parse_rfc3339(&format!("{date}T{time}{hours}:{minutes}")).ok()
 }
 
 fn html_to_text(html: &str) -> String {

@@ -6,15 +6,13 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::internal::{OrNull, PartitionStateJson, parse_go_time, parse_partition_state};
+use serde::Deserialize;
 use serde::de::{Deserializer, Error as _};
-use serde::ser::Serializer;
-use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::page_text::{self, TableRow, parse_go_time};
-use super::ring::{OrNull, PageError, UnixSeconds, to_page_error};
+use super::page_text::{self, TableRow};
+use super::ring::{PageError, to_page_error};
 use crate::base::json;
-use crate::base::text::ellipsize;
 use crate::base::time::WallTime;
 pub use crate::dskit::ring::Partition;
 use crate::dskit::ring::{PartitionState, add_missing_tokens};
@@ -66,94 +64,6 @@ impl<'de> Deserialize<'de> for UniquePartitions {
     }
 }
 
-/// A partition in the JSON response of `/partition-ring`.
-#[derive(Deserialize)]
-struct PartitionJson {
-    id: i32,
-    #[serde(default)]
-    state: StateJson,
-    #[serde(default)]
-    state_timestamp: UnixSeconds,
-    #[serde(default)]
-    state_change_locked: OrNull<bool>,
-    #[serde(default)]
-    owner_ids: Option<Vec<String>>,
-    #[serde(default)]
-    tokens: OrNull<Vec<u32>>,
-}
-
-impl<'de> Deserialize<'de> for Partition {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let entry = PartitionJson::deserialize(deserializer)?;
-        if entry.id < 0 {
-            return Err(D::Error::custom(format!("{} is not the number of a partition", entry.id)));
-        }
-        Ok(Self {
-            id: entry.id,
-            state: entry.state.0,
-            state_timestamp: entry.state_timestamp.0,
-            state_change_locked: entry.state_change_locked.0,
-            owner_ids: entry.owner_ids,
-            tokens: entry.tokens.0.into(),
-        })
-    }
-}
-
-impl Serialize for Partition {
-    /// Serializes in the JSON format of `/partition-ring`.
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        #[derive(Serialize)]
-        struct PartitionOutput<'p> {
-            id: i32,
-            corrupted: bool,
-            state: u8,
-            state_timestamp: String,
-            state_change_locked: bool,
-            owner_ids: &'p Option<Vec<String>>,
-            tokens: &'p [u32],
-        }
-
-        PartitionOutput {
-            id: self.id,
-            corrupted: !self.exists(),
-            state: self.state as u8,
-            state_timestamp: WallTime::from_unix_secs(self.state_timestamp).to_rfc3339(),
-            state_change_locked: self.state_change_locked,
-            owner_ids: &self.owner_ids,
-            tokens: &self.tokens,
-        }
-        .serialize(serializer)
-    }
-}
-
-/// A partition state, which is encoded as a number. Early dskit versions wrote its name instead.
-#[derive(Default)]
-struct StateJson(PartitionState);
-
-impl<'de> Deserialize<'de> for StateJson {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let value = Value::deserialize(deserializer)?;
-        let state = match &value {
-            Value::Number(number) => {
-                PartitionState::ALL.into_iter().find(|state| number.as_u64() == Some(*state as u64))
-            }
-            Value::String(name) => state_from_name(name),
-            _ => None,
-        };
-        state.map(Self).ok_or_else(|| {
-            D::Error::custom(format!(
-                "{} is not the state of a partition; expected 1 (pending), 2 (active) or 3 (inactive)",
-                ellipsize(&value.to_string(), 40)
-            ))
-        })
-    }
-}
-
-fn state_from_name(name: &str) -> Option<PartitionState> {
-    let name = name.trim_start_matches("Partition");
-    PartitionState::ALL.into_iter().find(|state| state.name().eq_ignore_ascii_case(name))
-}
-
 /// The partition ring's raw value in the key-value store. Go omits zero values.
 #[derive(Deserialize)]
 struct StoredRing {
@@ -168,7 +78,7 @@ struct StoredPartition {
     #[serde(default)]
     tokens: OrNull<Vec<u32>>,
     #[serde(default)]
-    state: StateJson,
+    state: PartitionStateJson,
     #[serde(default)]
     state_timestamp: i64,
     #[serde(default)]
@@ -222,7 +132,7 @@ fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
     let starts_row = |line: &str| {
         let mut cells = line.split('\t').map(str::trim);
         let is_number = cells.next().is_some_and(|id| id.parse::<i32>().is_ok());
-        is_number && cells.next().and_then(state_from_name).is_some()
+        is_number && cells.next().and_then(parse_partition_state).is_some()
     };
     let mut rows = Vec::<String>::new();
     for line in rest.lines() {
@@ -238,7 +148,7 @@ fn parse_rendered(text: &str) -> Option<Vec<Partition>> {
         let owners: Vec<_> = cell("Owners").split_whitespace().map(str::to_owned).collect();
         Some(Partition {
             id: cell("Partition ID").parse().ok()?,
-            state: state_from_name(cell("State"))?,
+            state: parse_partition_state(cell("State"))?,
             state_timestamp: parse_go_time(cell("State updated at")).map_or(0, WallTime::unix_secs),
             // A locked partition shows the button that unlocks it.
             state_change_locked: row.contains("Unlock State Change"),

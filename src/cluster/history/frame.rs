@@ -43,7 +43,7 @@ impl Roster {
     pub(super) fn unshared_bytes(&self, other: Option<&Self>) -> usize {
         let is_shared = |entry: &RosterEntry| {
             let counterpart = other.and_then(|other| Some(&other.0[other.index_of(&entry.id)?]));
-            counterpart.is_some_and(|other| other.tokens.shares_storage(&entry.tokens))
+            counterpart.is_some_and(|other| std::ptr::eq(other.tokens.as_slice(), entry.tokens.as_slice()))
         };
         let entry_bytes = |entry: &RosterEntry| {
             size_of::<RosterEntry>() + if is_shared(entry) { 0 } else { entry.tokens.len() * 4 + 96 }

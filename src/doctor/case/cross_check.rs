@@ -75,19 +75,6 @@ pub(crate) fn comparable_configs(configs: &[NamedConfigReport]) -> Vec<NamedConf
         .collect()
 }
 
-/// Cross-checks one config, ring and log. Returns the most severe findings first.
-pub fn compare(
-    config: Option<&ConfigReport>,
-    ring: Option<RingObservation<'_>>,
-    log: Option<&LogFacts>,
-) -> Vec<ConfigFinding> {
-    let config = config.map(|config| (config, None));
-    let mut findings = ring.map_or_else(Vec::new, |ring| compare_with_ring(config.as_slice(), ring, log));
-    findings.extend(config.zip(log).and_then(|(config, log)| check_cluster_label(config, log)));
-    findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
-    findings
-}
-
 /// Compares a ring with configs and a log. Each rule reports at most one config.
 pub(crate) fn compare_with_ring(
     configs: &[NamedConfig<'_>],
@@ -309,12 +296,15 @@ pub(crate) fn check_cluster_label(named_config: NamedConfig<'_>, log: &LogFacts)
     })
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_doctor_case_cross_check::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::snapshots::assert_snapshots;
     use crate::cluster::endpoints::ring;
     use crate::doctor::config::examine;
+    use crate::snapshots::assert_snapshots;
 
     const HEALTHY_PAGE: &str = include_str!("../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");
     const RESTARTED_PAGE: &str =

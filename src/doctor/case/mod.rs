@@ -3,7 +3,7 @@
 
 pub mod config_causes;
 pub mod cross_check;
-mod diagnosis;
+pub(crate) mod diagnosis;
 #[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod followed;
 mod live;

@@ -188,7 +188,7 @@ impl ConfigReport {
     }
 
     /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
-    pub(super) fn weigh(&self, finding: &ConfigFinding) -> (Finding, Certainty) {
+    pub(crate) fn weigh(&self, finding: &ConfigFinding) -> (Finding, Certainty) {
         (finding.to_finding(FindingKind::Config), rules::certainty(finding, self.flavour))
     }
 

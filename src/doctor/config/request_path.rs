@@ -1,12 +1,13 @@
 //! Reads the settings of what stands between a client and the ingesters: the Services, the pods behind them,
 //! and the query frontend's retries.
 
+use ringside_engine::internal::DEFAULT_TRIES;
+
 use super::source::file::ConfigFile;
 use super::syntax::yaml::MapEntry;
 use super::value::parse_bool;
 use super::{ComponentReplicas, ConfigReport, Topology};
-use crate::base::version::Version;
-use crate::loki::query_retry::DEFAULT_TRIES;
+use crate::cluster::version::Version;
 use crate::sim::Target;
 
 /// From this chart version on, the default image is Loki 3.

@@ -28,12 +28,11 @@ mod wording;
 
 use std::time::Duration;
 
-use facts::background::{Background, KafkaUse, PodCensus};
+use facts::background::{Background, PodCensus};
 use facts::names::PodNames;
 use facts::overview::ClusterEvidence;
 pub use facts::overview::process_states;
 
-use super::config::ConfigReport;
 use super::finding::{Certainty, FindingKind, scenarios};
 pub use super::finding::{Finding, IncidentSection, NextStep, Verdict};
 use super::logs::LogReport;
@@ -139,36 +138,15 @@ pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
     !heartbeats::clock::find_skews(processes, &facts::view::collect_views(processes)).is_empty()
 }
 
-/// Diagnoses a cluster from the responses of its processes alone.
-pub fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
-    diagnose_all(processes, assumptions, None, &[])
-}
-
-/// Diagnoses a cluster from endpoint responses, logs and configs. Prefer `case::ClusterInputs`, which also
-/// knows the pod lists and cross-checks the inputs against each other.
-pub fn diagnose_all(
-    processes: &[ProcessEvidence],
-    assumptions: &RingAssumptions,
-    log_report: Option<&LogReport>,
-    configs: &[&ConfigReport],
-) -> ClusterDiagnosis {
-    let config_findings =
-        configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
-    let config_findings = config_findings.filter(|(finding, _)| finding.verdict == Verdict::Act);
-    let background = Background { kafka: KafkaUse::from_configs(configs), ..Background::default() };
-    DiagnosisBuilder::new(processes, assumptions, log_report, background)
-        .conclude(configs.len(), config_findings)
-}
-
 /// The findings from endpoint responses, before those from logs and configs are added.
-pub(super) struct DiagnosisBuilder<'w> {
+pub(crate) struct DiagnosisBuilder<'w> {
     evidence: ClusterEvidence<'w>,
     log_report: Option<&'w LogReport>,
     findings: Vec<Finding>,
 }
 
 impl<'w> DiagnosisBuilder<'w> {
-    pub(super) fn new(
+    pub(crate) fn new(
         processes: &'w [ProcessEvidence],
         assumptions: &'w RingAssumptions,
         log_report: Option<&'w LogReport>,
@@ -188,7 +166,7 @@ impl<'w> DiagnosisBuilder<'w> {
 
     /// Adds the findings from the log and the configs, sorts by urgency, and takes the headline from the most
     /// urgent finding.
-    pub(super) fn conclude(
+    pub(crate) fn conclude(
         self,
         config_count: usize,
         config_findings: impl IntoIterator<Item = (Finding, Certainty)>,
@@ -428,3 +406,6 @@ fn describe_sources(
     }
     format!("{basis} {without_ring} responded without a ring, as ingesters do before Loki 3.3.")
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_doctor_rings::*;

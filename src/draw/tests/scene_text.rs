@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::base::snapshots::assert_snapshot;
 use crate::draw::scene::{Image, Scene};
+use crate::snapshots::assert_snapshot;
 
 /// Lists every layer with its role, style, opacity and shapes, then every label. Coordinates are rounded to
 /// whole pixels.

@@ -1,6 +1,6 @@
 //! The reasons why values alone don't settle a plan.
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::BlindSpot;
 use crate::plan::gate::Scope;
 

@@ -1,7 +1,7 @@
 //! Finds what a comparison of values can't know. Without these doubts, the plan would take what it doesn't
 //! understand for harmless.
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::{
     BlindSpot, CHART_KEY, ChartValues, ConfigFlavour, ConfigValue, DeploymentMode, known_component,
 };

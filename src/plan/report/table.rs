@@ -3,11 +3,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::format_whole_percent;
 use serde::Serialize;
 
 use super::format::describe_share;
 use super::side_effects::describe_gaps;
-use crate::base::text::format_whole_percent;
 use crate::base::time::DurationStyle;
 use crate::doctor::config::{ConfigValue, EffectiveValue};
 use crate::plan::comparison::ClusterComparison;

@@ -1,8 +1,10 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
+use ringside_engine::internal::format_whole_percent;
+
 use super::side_effects::{describe_availability, describe_client_retries};
 use super::table;
-use crate::base::text::{capitalize, format_whole_percent, join_sentences, plural_without_separators};
+use crate::base::text::{capitalize, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;

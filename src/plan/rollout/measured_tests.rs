@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
 use serde::Deserialize;
 
 use super::service_gaps;
-use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::plan::{Plan, PlanRequest, PlanVerdict};
 use crate::sim::Scenario;
 use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome, RolloutRun};
@@ -113,7 +113,7 @@ fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
         {"name":"querier","count":1,"target":"querier"}]},
         "steps":[{"at":"5s","do":{"terminate":{"pod":"ingester-1"}}},{"at":"83s","do":{"start":{"pod":"ingester-1"}}}]}"#;
     let mut outcome = RolloutRun::new(Scenario::parse(scenario).unwrap()).run(1).unwrap();
-    let slow = outcome.apply_query_retries(DEFAULT_TRIES);
+    let slow = apply_query_retries(&mut outcome, DEFAULT_TRIES);
     let predicted = count_requests(&outcome, slow, &[]);
     let measured = Counts { seconds: 117, pushes: 80, queries: 63, slow: 14 };
     let row = table_row("1 of 2 ingesters gone for 78 s", &predicted, &measured);

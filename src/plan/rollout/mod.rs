@@ -7,6 +7,8 @@ pub(super) mod service_gaps;
 
 use std::time::Duration;
 
+use ringside_engine::internal::apply_query_retries;
+
 use super::deployment::{DeployedCluster, request_path_groups};
 use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
@@ -277,7 +279,7 @@ impl Upgrade {
         let keeps_frontend = new.options.groups.iter().any(|group| !group.target.has_ingester())
             || self.ingester_counts.0.min(self.ingester_counts.1) > 1;
         let tries = old.request_path.query_tries.min(new.request_path.query_tries);
-        let slow_queries = outcome.apply_query_retries(if keeps_frontend { tries } else { 1 });
+        let slow_queries = apply_query_retries(&mut outcome, if keeps_frontend { tries } else { 1 });
         Some(SimulatedUpgrade { outcome, slow_queries, simulator_link })
     }
 

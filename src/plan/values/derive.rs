@@ -14,7 +14,7 @@ use super::facts::{
     ChartFacts, Effect, IMAGE_TAG_KEY, Layout, OTHER_KEYS, SWITCHES, Span, SpansByKey, key_and_sections,
 };
 use super::probe::{Filler, base_values, changed, get, keys_below, merge, nest, switched};
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::ConfigError;
 use crate::plan::kubernetes::observation::{Variation, observe, parse_values};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::facts::{AUTOSCALERS, Effect, FACTS, IMAGE_TAG_KEY, Layout, SWITCHES, key_and_sections};
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::{
     CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
 };

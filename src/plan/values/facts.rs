@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::sim::Target;
 
 /// Stands for the keys of a section that the chart's values.yaml doesn't list.

@@ -1,5 +1,5 @@
 use super::facts::{ChartFacts, Effect, FACTS, Layout};
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::plan::{PlanRequest, PlanVerdict};
 use crate::sim::Target;
 

@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::capitalize_ascii;
+
 use super::reachability::pod_name;
 use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
-use crate::base::text::{capitalize_ascii, common_prefix, format_list, is_or_are, plural};
+use crate::base::text::{common_prefix, format_list, is_or_are, plural};
 use crate::base::time::DurationStyle;
 use crate::draw::snapshot::Phase;
 use crate::sim::Simulation;

@@ -6,16 +6,15 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::capitalize_ascii;
+
 use crate::base::go::duration;
-use crate::base::text::{self, capitalize_ascii, plural_without_separators};
+use crate::base::text::{self, plural_without_separators};
 use crate::base::time::{WallTime, format_age};
 use crate::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
-use crate::loki::Labels;
 use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::tally::{self, KEY_SPACE_SIZE, WriteStats};
-use crate::loki::trace::{
-    Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read, trace_stream,
-};
+use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read};
 
 /// What an observer's copy of the ring means for clients and starting ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,7 +85,7 @@ impl PushOutcomeCache {
         AffectedStreams::of(self.write_stats(ring, now, responds))
     }
 
-    pub(super) fn write_stats(
+    pub(crate) fn write_stats(
         &mut self,
         ring: &Ring,
         now: WallTime,
@@ -136,28 +135,6 @@ pub fn query_label(query: &RequestPrediction) -> &'static str {
         Availability::Fails => "queries fail",
         Availability::NoSpare => "queries work, no spare",
         Availability::Works => "queries work",
-    }
-}
-
-/// The verdicts for a ring at `now`, by the observer's clock. A `ring` of `None` means that the ring's key
-/// doesn't exist in the KV store. Labels are hashed as given. `responds` says whether an instance's process
-/// accepts requests, regardless of its ring entry. Reuse `cache` between calls.
-pub fn compute_verdicts(
-    ring: Option<&Ring>,
-    now: WallTime,
-    tenant: &str,
-    labels: &Labels,
-    responds: impl Fn(u32) -> bool,
-    cache: &mut PushOutcomeCache,
-) -> Verdicts {
-    let Some(ring) = ring else { return verdicts_without_ring() };
-    let trace = trace_stream(ring, tenant, labels, now);
-    let stats = cache.write_stats(ring, now, &responds);
-    Verdicts {
-        write: push_verdict(ring, now, trace.key, stats, &responds),
-        read: query_verdict(ring, now, &service::predict_query(ring, now, &responds), &responds),
-        ready: ready_verdict(ring, now),
-        trace: Some(trace),
     }
 }
 
@@ -421,11 +398,15 @@ fn format_failure_count(count: usize) -> String {
     if count == 0 { "no failure".to_owned() } else { plural_without_separators(count, "failure") }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_simulator_health_verdicts::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::snapshots::assert_snapshots;
     use crate::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
+    use crate::loki::Labels;
+    use crate::snapshots::assert_snapshots;
 
     const NOW: i64 = 1_000_000;
 

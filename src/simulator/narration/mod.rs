@@ -11,6 +11,7 @@ pub mod overview;
 use std::time::Duration;
 
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
+use ringside_engine::internal::capitalize_ascii;
 
 use super::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, describe_unheard};
 use super::health::status::{Cause, ClientRequest, ServiceStatus};
@@ -20,7 +21,7 @@ use super::story::phrases::{command_clause, describe_command, store_name};
 use super::story::sentences::{Phrase, Sentences};
 use super::story::{ingester_names, main_events};
 use super::view::cluster_picture::ClusterDiagram;
-use crate::base::text::{capitalize_ascii, is_or_are, join_sentences};
+use crate::base::text::{is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, Instant};
 use crate::draw::ring::StreamCloud;
 use crate::draw::ring::{FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, RingEntry, RingView};

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use super::*;
-use crate::base::snapshots::assert_snapshots;
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::simulator::Simulator;
 use crate::simulator::tests::{finish_pending_work, go_to};
 use crate::simulator::view::ring_view::StreamSelection;
+use crate::snapshots::assert_snapshots;
 
 fn instant_at_secs(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::sort;
+use ringside_engine::internal::sort;
+
 use crate::base::time::Instant;
 use crate::draw::ring::{Assignment, RingView, StreamCloud};
 use crate::draw::table::natural_cmp;

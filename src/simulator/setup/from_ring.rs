@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::base::time::{Instant, WallTime};
-use crate::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
+use crate::base::time::Instant;
+use crate::dskit::ring::{InstanceDesc, ReplicationStrategy, Ring};
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 
 /// The time at which lost instances are killed.
@@ -51,22 +51,6 @@ pub(crate) struct RealIngester {
     pub(crate) zone: String,
     pub(crate) tokens: Vec<u32>,
     pub(crate) is_lost: bool,
-}
-
-/// Builds the cluster for `ring` as seen at `now`. What a ring doesn't show gets Loki's defaults.
-pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
-    let (config, health) = (ring.config(), ring.health_at(now));
-    let ingesters = list_ingesters(ring, |_, instance| {
-        let state = DisplayedState::from_instance(instance, health);
-        matches!(state, DisplayedState::Unhealthy | DisplayedState::LEAVING)
-    })?;
-    let mut options = Options {
-        replication_factor: config.replication_factor,
-        zone_awareness_enabled: config.zone_awareness_enabled,
-        ..Options::default()
-    };
-    options.lifecycler.heartbeat_timeout = GoDuration(config.heartbeat_timeout);
-    Ok(scenario_from_ingesters(&ingesters, options))
 }
 
 /// The instances of `ring`, by StatefulSet and ordinal.
@@ -209,9 +193,13 @@ fn guess_target(ingesters: &[RealIngester]) -> Target {
     }
 }
 
+#[doc(hidden)]
+pub use crate::compat::in_simulator_setup_from_ring::*;
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::time::WallTime;
     use crate::cluster::endpoints::ring;
     use crate::dskit::ring::RingConfig;
     use crate::loki::tally::{InstanceStats, RingStats};

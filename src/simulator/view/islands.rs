@@ -1,9 +1,10 @@
 //! Finds the islands of a cluster: groups of processes that each have their own ring, because the network is
 //! partitioned, because they haven't heard from each other since it was, or because they never met.
 
+use ringside_engine::internal::sort;
+
 use super::healing::Healing;
 use super::snapshot::RingCopy;
-use crate::base::sort;
 use crate::sim::{Pod, Simulation};
 
 /// A group of processes that share a ring.

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::sort;
+
 use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring, refresh_ring_from};
-use crate::base::sort;
 use crate::draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
     Store, TracedStream, Walk,

@@ -6,6 +6,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::internal::shares_entries;
+
 use super::series::Sample;
 use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
@@ -546,7 +548,7 @@ fn count_agreeing(simulation: &Simulation, compares_heartbeats: bool) -> (u32, u
             Some(RingCopy::Watched(desc)) => DescView::new(desc).first_difference(true_view).is_none(),
             Some(RingCopy::Gossiped(value)) => {
                 let cached =
-                    previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
+                    previous.filter(|(other, _)| shares_entries(value, other)).map(|(_, agrees)| agrees);
                 let agrees = cached.unwrap_or_else(|| {
                     DescView::from_stored_ring(value).first_difference(true_view).is_none()
                 });

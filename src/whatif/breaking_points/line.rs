@@ -1,8 +1,9 @@
 //! One line of the card, and the words for what fails.
 
+use ringside_engine::internal::format_whole_percent;
 use serde::{Deserialize, Serialize};
 
-use crate::base::text::{format_count, format_whole_percent};
+use crate::base::text::format_count;
 use crate::plan::tolerance::LossImpact;
 use crate::sim::{Command, GoDuration};
 

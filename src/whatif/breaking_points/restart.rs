@@ -6,6 +6,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
+
 use super::cluster::RealCluster;
 use super::line::{
     Fault, Line, OPENS_AFTER, Outlook, describe_impact, describe_pushes, describe_streams, fails,
@@ -14,7 +16,6 @@ use super::losses::impact_with;
 use super::settings::Strategy;
 use crate::base::text::plural;
 use crate::base::time::DurationStyle;
-use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::plan::tolerance::Rings;
 use crate::sim::experiment::rolling_update::{RequestKind, RolloutRun};
 use crate::sim::{Command, GoDuration};
@@ -175,7 +176,7 @@ fn simulate(cluster: &RealCluster, strategy: Strategy) -> Option<Cost> {
         .first()
         .map(|period| (period.from + OPENS_AFTER.0.min((period.to - period.from) / 2)).saturating_sub(wait));
     // The query frontend of a single process stops with it.
-    let slow = outcome.apply_query_retries(if cluster.ingesters.len() > 1 { DEFAULT_TRIES } else { 1 });
+    let slow = apply_query_retries(&mut outcome, if cluster.ingesters.len() > 1 { DEFAULT_TRIES } else { 1 });
     let scale = |time: Duration| time * batches / sampled_batches;
     let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);
     Some(Cost {

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use super::*;
 use crate::base::prng::Prng;
-use crate::base::snapshots::assert_snapshots;
 use crate::base::time::{Instant, WallTime};
 use crate::doctor::config::{build_scenario, examine};
 use crate::doctor::rings::RingAssumptions;
@@ -15,6 +14,7 @@ use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
 use crate::sim::{GoDuration, Simulation};
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::share::{MAX_LINK_BYTES, Permalink};
+use crate::snapshots::assert_snapshots;
 
 const NOW: i64 = 1_000_000;
 const ZONE_AWARE: &str =

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
 use serde_json::{Value, json};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::time::DurationStyle;
-use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::sim::Scenario;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutRun};
 use crate::whatif::counting::replica_sets::share_without_replicas;
@@ -82,7 +82,7 @@ pub(crate) fn simulate_rollout(
     run_index: u32,
 ) -> Result<Vec<f64>, WhatifError> {
     let mut outcome = rollout.run(seed.wrapping_add(u64::from(run_index)))?;
-    let slow_queries = outcome.apply_query_retries(DEFAULT_TRIES);
+    let slow_queries = apply_query_retries(&mut outcome, DEFAULT_TRIES);
     let duration_secs = outcome.lasts.as_secs_f64().max(1.0);
     let failure_seconds = |kind: RequestKind| {
         let periods = outcome.failing.iter().filter(|period| period.what == kind);

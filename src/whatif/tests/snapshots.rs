@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::{query_on_ring, query_with};
-use crate::base::snapshots::assert_snapshots;
+use crate::snapshots::assert_snapshots;
 use crate::whatif::{WhatIfAnswer, WhatIfQuery};
 
 // Results in the format of `ScenarioJob::run`: the shares of failed pushes and queries, the seconds until the

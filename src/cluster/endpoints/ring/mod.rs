@@ -11,14 +11,13 @@ mod rendered;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::internal::{OptionalTime, OrNull, UnixSeconds};
 use serde::Deserialize;
-use serde::de::{Deserializer, Error as _, IgnoredAny, Visitor};
+use serde::de::{Deserializer, Error as _, IgnoredAny};
 
-use super::page_text::parse_go_time;
 use super::response::SavedResponse;
 use crate::base::json::{self, JsonError};
 use crate::base::redact::redact;
@@ -381,16 +380,6 @@ struct StoredEntry<'a> {
     read_only_updated_timestamp: i64,
 }
 
-/// Accepts `null`, which Go writes for an empty list or map.
-#[derive(Default)]
-pub(crate) struct OrNull<T>(pub(crate) T);
-
-impl<'de, T: Deserialize<'de> + Default> Deserialize<'de> for OrNull<T> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Ok(Self(Option::deserialize(deserializer)?.unwrap_or_default()))
-    }
-}
-
 /// Wraps the field's value in `Some`, so that a `null` field can be distinguished from a missing one.
 fn deserialize_some<'de, T: Deserialize<'de>, D: Deserializer<'de>>(
     deserializer: D,
@@ -407,66 +396,6 @@ impl<'de> Deserialize<'de> for StateNumber {
         let number = i64::deserialize(deserializer)?;
         let state = InstanceState::ALL.into_iter().find(|state| *state as i64 == number);
         state.map(Self).ok_or_else(|| D::Error::custom(format!("{number} is not a state; expected 0 to 4")))
-    }
-}
-
-/// An RFC 3339 time, parsed into Unix seconds. Go's zero time, an empty string and `null` give 0.
-#[derive(Default)]
-pub(crate) struct UnixSeconds(pub(crate) i64);
-
-/// Go's `time.Time{}`: 0001-01-01T00:00:00Z.
-const GO_ZERO_TIME_SECS: i64 = -62_135_596_800;
-
-impl<'de> Deserialize<'de> for UnixSeconds {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let seconds = OptionalTime::deserialize(deserializer)?.0.map_or(0, WallTime::unix_secs);
-        Ok(Self(if seconds == GO_ZERO_TIME_SECS { 0 } else { seconds }))
-    }
-}
-
-/// An optional time, given in RFC 3339, in Go's default format, or as Unix seconds.
-#[derive(Default)]
-struct OptionalTime(Option<WallTime>);
-
-impl<'de> Deserialize<'de> for OptionalTime {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct TimeVisitor;
-
-        impl Visitor<'_> for TimeVisitor {
-            type Value = OptionalTime;
-
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a time such as \"2026-08-22T10:11:12Z\"")
-            }
-
-            fn visit_unit<E>(self) -> Result<OptionalTime, E> {
-                Ok(OptionalTime(None))
-            }
-
-            fn visit_i64<E>(self, seconds: i64) -> Result<OptionalTime, E> {
-                Ok(OptionalTime(Some(WallTime::from_unix_secs(seconds))))
-            }
-
-            fn visit_u64<E: serde::de::Error>(self, seconds: u64) -> Result<OptionalTime, E> {
-                i64::try_from(seconds)
-                    .map_err(|_| E::custom("too many seconds"))
-                    .and_then(|seconds| self.visit_i64(seconds))
-            }
-
-            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<OptionalTime, E> {
-                match text {
-                    "" => Ok(OptionalTime(None)),
-                    text => match WallTime::parse_rfc3339(text) {
-                        Ok(time) => Ok(OptionalTime(Some(time))),
-                        Err(error) => parse_go_time(text)
-                            .map(|time| OptionalTime(Some(time)))
-                            .ok_or_else(|| E::custom(error)),
-                    },
-                }
-            }
-        }
-
-        deserializer.deserialize_any(TimeVisitor)
     }
 }
 

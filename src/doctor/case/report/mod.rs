@@ -7,14 +7,10 @@ pub(crate) mod markdown;
 pub use markdown::{describe_origin, render_markdown};
 
 use super::config_causes;
-use super::diagnosis::{CheckResult, check_all};
-use crate::base::time::WallTime;
 pub use crate::doctor::config::NamedConfigReport;
 use crate::doctor::config::{ConfigFinding, Severity};
 pub use crate::doctor::finding::Urgency;
 use crate::doctor::logs::LogReport;
-use crate::doctor::rings::facts::background::PodCensus;
-use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 
 /// The analysed logs and configs of a cluster, and the contradictions between them and the rings.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -24,24 +20,6 @@ pub struct InputsReport {
     pub configs: Vec<NamedConfigReport>,
     /// Contradictions between endpoint responses, logs and configs, most severe first.
     pub together: Vec<ConfigFinding>,
-}
-
-impl InputsReport {
-    /// Cross-checks logs and configs with the responses of these processes. A `/ring` response without a
-    /// timestamp is assumed to be from `now`.
-    pub fn new(
-        log: Option<LogReport>,
-        processes: &[ProcessEvidence],
-        configs: Vec<NamedConfigReport>,
-        now: WallTime,
-    ) -> Self {
-        let log = log.map(|log| link_to_configs(log, &configs));
-        let assumptions =
-            RingAssumptions::from_evidence(configs.iter().map(|config| &config.examined), processes);
-        let CheckResult { together: contradictions, .. } =
-            check_all(processes, &assumptions, log.as_ref(), &configs, PodCensus::default(), now);
-        Self { log, configs, together: contradictions }
-    }
 }
 
 /// Extends a log report with the config setting that caused its first incident, if there is one.
@@ -67,6 +45,7 @@ pub fn format_finding_counts(findings: &[ConfigFinding]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::time::WallTime;
     use crate::doctor::config::examine;
     use crate::doctor::logs::LogAnalyzer;
     use crate::doctor::rings::facts::gather;

@@ -14,7 +14,7 @@ use versions::ComponentSpec;
 
 use super::syntax::yaml::{Node, Subtree};
 use super::value::parse_bool;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::sim::Target;
 
 /// The chart's `deploymentMode`.

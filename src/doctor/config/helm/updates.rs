@@ -1,7 +1,7 @@
 //! The Helm values that decide how an upgrade restarts ingesters, and whether their data survives it.
 
 use super::versions;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::syntax::yaml::Subtree;
 use crate::doctor::config::value::parse_bool;
 use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::sim::Target;
 
 const RELEASES_JSON: &str = include_str!("releases.json");

@@ -3,7 +3,7 @@
 
 use super::{RuleContext, build_finding};
 use crate::base::text::plural_without_separators;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::Severity::{Act, Look};
 use crate::doctor::config::syntax::indent::IndentError;
 use crate::doctor::config::syntax::paste;

@@ -284,7 +284,7 @@ fn check_max_unavailable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::version::Version;
+    use crate::cluster::version::Version;
 
     #[test]
     fn every_built_in_validation_has_a_check() {

@@ -2,7 +2,7 @@
 
 use super::file::ConfigFile;
 use super::product::LEGACY_CHARTS;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::edit::changes::may_be_secret;
 use crate::doctor::config::helm::{self, versions};
 use crate::doctor::config::syntax::yaml::{MapEntry, Node};

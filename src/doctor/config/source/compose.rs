@@ -1,6 +1,6 @@
 //! Finds health checks in a Docker Compose file that keep Loki from starting.
 
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::rules::build_finding;
 use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};

@@ -8,7 +8,7 @@ use super::wrapper::{ChartRef, ConfigLocation};
 use super::{layers, product, recognise, wrapper};
 use crate::base::redact::redact;
 use crate::base::text::format_list;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::helm::{Topology, versions};
 use crate::doctor::config::syntax::error::MAX_BYTES;
 use crate::doctor::config::syntax::paste;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::file::ConfigFile;
 use super::wrapper::ChartRef;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::ConfigFlavour;
 use crate::doctor::config::edit::changes::{CHART_KEY, ConfigChange, YamlDiffer, may_be_secret};
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};

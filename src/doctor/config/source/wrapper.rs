@@ -6,7 +6,7 @@
 
 use super::product::{self, LEGACY_CHARTS};
 use super::recognise;
-use crate::base::version::Version;
+use crate::cluster::version::Version;
 use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour};

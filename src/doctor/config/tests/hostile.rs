@@ -1,7 +1,7 @@
 //! Tests with inputs that aren't configurations, are malformed or oversized, or contain secrets.
 
-use crate::base::snapshots::assert_snapshot;
 use crate::doctor::config::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
+use crate::snapshots::assert_snapshot;
 
 fn error_message(text: &str) -> String {
     examine(text).unwrap_err().to_string()

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
-use crate::base::snapshots::assert_snapshots;
 use crate::doctor::config::{ConfigFinding, build_scenario, compare, examine};
+use crate::snapshots::assert_snapshots;
 
 /// Inputs that `examine` rejects, each for a different reason.
 const REJECTED_INPUTS: &[&str] = &[

@@ -1,8 +1,8 @@
 //! Tests configurations that are pasted inside manifests, emails, Markdown or command lines.
 
 use super::effective_text;
-use crate::base::snapshots::assert_snapshot;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, Product, Severity, examine};
+use crate::snapshots::assert_snapshot;
 
 const REPLICATION_FACTOR_KEY: &str = "common.replication_factor";
 

@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 
 use serde::Deserialize;
 
-use crate::base::snapshots::assert_snapshots;
 use crate::base::text::join_sentences;
 use crate::doctor::finding::format_follow_up;
 use crate::doctor::logs::LogAnalyzer;
+use crate::snapshots::assert_snapshots;
 
 /// Real log lines, by the ID of their catalogue entry.
 const SAMPLE_LINES_JSON: &str =

@@ -425,7 +425,7 @@ mod tests {
     use std::fmt::Write as _;
 
     use super::*;
-    use crate::base::snapshots::assert_snapshots;
+    use crate::snapshots::assert_snapshots;
 
     /// Covers every combination of outcomes and of the processes through which requests fail.
     #[test]

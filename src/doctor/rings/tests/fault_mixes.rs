@@ -10,8 +10,8 @@ use super::situations::{
     unresponsive_process, with_members,
 };
 use super::snapshots::{diagnose, format_finding_details, without_digits};
-use crate::base::snapshots::assert_snapshots;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
+use crate::snapshots::assert_snapshots;
 
 struct IngesterCondition {
     name: &'static str,

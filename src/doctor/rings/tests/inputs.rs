@@ -8,10 +8,10 @@ use std::fs;
 use super::recorded::incidents::render_diagnosis;
 use super::situations::{NOW, finding_keys};
 use super::snapshots::{file_name, fixtures_path, sorted_entries};
-use crate::base::snapshots::assert_snapshots;
 use crate::base::time::WallTime;
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::rings::Verdict;
+use crate::snapshots::assert_snapshots;
 
 /// A test case together with its diagnosis.
 struct DiagnosedInput {

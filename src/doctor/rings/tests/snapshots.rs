@@ -10,13 +10,13 @@ use super::recorded::capture::read_replay;
 use super::recorded::replay;
 use super::simulated::{assumptions_for, harmless_advice, query_pods};
 use crate::base::prng::Prng;
-use crate::base::snapshots::assert_snapshots;
 use crate::base::time::{Instant, WallTime};
 use crate::doctor::case::ClusterInputs;
 use crate::doctor::logs::{LogAnalyzer, LogReport};
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, ProcessEvidence, RingAssumptions};
 use crate::sim::{Simulation, WorkloadOptions};
+use crate::snapshots::assert_snapshots;
 
 pub(super) fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
     diagnose_with_log(processes, assumptions, None)

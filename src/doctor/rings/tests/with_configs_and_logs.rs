@@ -7,12 +7,12 @@ use super::situations::{
     HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring,
     unresponsive_process,
 };
-use crate::base::snapshots::assert_snapshot;
 use crate::base::time::WallTime;
 use crate::doctor::config;
 use crate::doctor::rings::{
     ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose, diagnose_all,
 };
+use crate::snapshots::assert_snapshot;
 
 #[test]
 fn config_is_only_reported_if_it_needs_action() {

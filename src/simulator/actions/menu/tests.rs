@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::base::snapshots::assert_snapshots;
 use crate::base::time::Instant;
 use crate::sim::{Scenario, Timeline};
+use crate::snapshots::assert_snapshots;
 
 fn healthy_timeline() -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"groups": [{"zones": ["a", "b", "c"]}]}}"#;

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_engine::internal::trace_position;
 
-use crate::loki::trace::{trace_position, trace_stream};
+use crate::loki::trace::trace_stream;
 use crate::loki::{Labels, with_service_name};
 use crate::simulator::view::traced_stream::key_in_adjacent_slice;
 use crate::web::doctor::session::ClusterSession;

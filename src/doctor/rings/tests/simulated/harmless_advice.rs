@@ -4,6 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ringside_engine::internal::serves_http;
+
 use super::{OBSERVATION_SECS, RequestResults, assumptions_for, observe_requests, query_pods};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -116,7 +118,7 @@ fn check_forget_advice(
     let pods_to_forget = simulation.pods.iter().filter(|pod| ids.iter().any(|id| **id == *pod.name));
     let pods_to_forget: Vec<_> = pods_to_forget.into_iter().collect();
     let is_alive =
-        |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || process.serves_http());
+        |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || serves_http(process));
     if let Some(pod) = pods_to_forget.iter().find(is_alive) {
         return Err(format!("{} lives", pod.name));
     }

@@ -1,0 +1,17 @@
+//! Utilities that don't depend on Loki: time, random numbers, log lines, Go's formats, number formatting.
+
+pub(crate) mod bit_set;
+pub mod document;
+pub mod encoding;
+pub mod go;
+pub mod json;
+pub mod logfmt;
+pub mod markdown;
+pub(crate) mod numbers;
+pub(crate) mod prefetch;
+pub mod prng;
+pub mod query;
+pub mod redact;
+pub(crate) mod sort;
+pub mod text;
+pub mod time;

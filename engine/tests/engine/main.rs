@@ -1,0 +1,17 @@
+//! The engine's integration tests: replays of real processes, conformance with the Go code, merge laws and
+//! reference models.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
+
+mod behaviour;
+mod captures;
+mod cluster;
+mod conformance;
+mod convergence;
+mod fast_paths;
+mod merge_laws;
+mod models;
+mod restarts;
+mod settled;
+mod swarm;
+mod timelines;

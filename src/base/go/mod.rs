@@ -1,5 +1,0 @@
-//! The parts of Go's standard library whose exact behaviour is visible in Loki's output.
-
-pub mod duration;
-pub mod rand;
-pub mod strconv;
