@@ -5,6 +5,8 @@
 
 #[allow(clippy::too_many_lines, reason = "it is one generated list")]
 mod api;
+#[allow(clippy::too_many_lines, reason = "it is one generated list")]
+mod api_0_2;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
