@@ -14,7 +14,7 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v5
       - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
-      - run: make test ADDRESS="${{ steps.pages.outputs.base_url }}/" REPOSITORY="${{ github.server_url }}/${{ github.repository }}"
+      - run: make test lint ADDRESS="${{ steps.pages.outputs.base_url }}/" REPOSITORY="${{ github.server_url }}/${{ github.repository }}"
       - uses: actions/upload-pages-artifact@v3
         with: { path: dist }
       - id: deploy

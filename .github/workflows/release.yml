@@ -17,7 +17,7 @@ jobs:
       - name: Compare the tag with the version
         run: grep -qxF "version = \"${TAG#v}\"" Cargo.toml
       - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
-      - run: make test site-archive package
+      - run: make test lint site-archive package
         env:
           ADDRESS: ${{ vars.ADDRESS }}
       - uses: actions/upload-artifact@v4

@@ -1,7 +1,6 @@
 //! The Helm mode of `ringside plan`, with the chart in tests/fixtures/chart.
 
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
@@ -13,15 +12,6 @@ fn folder_with(name: &str, files: &[(&str, &str)]) -> PathBuf {
     fs::create_dir_all(&folder).unwrap();
     files.iter().for_each(|(name, text)| fs::write(folder.join(name), text).unwrap());
     folder
-}
-
-/// Whether Helm is installed. If it isn't, says so past the test harness, which hides `eprintln!`.
-fn has_helm(test: &str) -> bool {
-    let is_installed = Command::new("helm").arg("version").output().is_ok();
-    if !is_installed {
-        let _ = writeln!(std::io::stderr(), "Skipped, because Helm is missing (make helm): {test}");
-    }
-    is_installed
 }
 
 fn plan(folder: &Path, arguments: &[&str]) -> Command {
@@ -46,10 +36,8 @@ fn flux_release(version: &str, rest: &str) -> String {
 }
 
 #[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn layers_apply_to_both_sides_in_their_order() {
-    if !has_helm("layers of values") {
-        return;
-    }
     let files = [
         ("old.yaml", "password: plantedA"),
         ("new.yaml", "password: plantedB\nsize: 20Gi"),
@@ -74,10 +62,8 @@ fn layers_apply_to_both_sides_in_their_order() {
 }
 
 #[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn helms_refusal_is_the_answer() {
-    if !has_helm("Helm's refusal") {
-        return;
-    }
     let folder = folder_with("refusal", &[("old.yaml", "copies: 3"), ("new.yaml", "copies: 7")]);
     assert_answer(&mut plan(&folder, &["--chart", CHART]), 1, "copies may be at most 5");
     assert_answer(
@@ -88,10 +74,8 @@ fn helms_refusal_is_the_answer() {
 }
 
 #[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn each_side_is_rendered_with_the_version_that_its_file_names() {
-    if !has_helm("versions of the chart") {
-        return;
-    }
     let folder = folder_with(
         "versions",
         &[("old.yaml", &flux_release("1.0.0", "")), ("new.yaml", &flux_release("1.1.0", ""))],

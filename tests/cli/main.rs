@@ -11,6 +11,8 @@ mod command;
 mod config;
 mod credentials;
 mod helm;
+#[cfg(unix)]
+mod install;
 mod plan;
 mod plan_values;
 mod reference;

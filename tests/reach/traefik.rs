@@ -38,7 +38,7 @@ fn send(proxy: &Proxy, request_line: &str, extra_headers: &[(&str, &str)]) -> Ra
 }
 
 #[test]
-#[ignore = "`make test-traefik` installs Traefik"]
+#[ignore = "skipped: it needs Traefik, which `make test-traefik` installs"]
 fn traefik_proxies_reads_of_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
     let proxy = start_traefik(&upstream.origin);

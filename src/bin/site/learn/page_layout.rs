@@ -1,7 +1,7 @@
 //! The HTML layout that all generated pages share: the `<head>`, the header and the footer. The home page has
 //! the same header and footer.
 
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 /// The HTML that surrounds a page's main content.
 #[derive(Debug)]
@@ -80,8 +80,7 @@ pub(crate) struct PageHead<'p> {
 
 /// The style sheets that the static pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 3] = ["tokens", "main", "site"];
-/// The empty elements in `index.html` that are replaced with the header and the footer.
-const HEADER_PLACEHOLDER: &str = "<header class=\"top\"></header>";
+/// The empty element in `index.html` that is replaced with the footer.
 const FOOTER_PLACEHOLDER: &str = "<footer class=\"bottom\"></footer>";
 
 impl PageLayout {
@@ -133,7 +132,7 @@ impl PageLayout {
                     script src="../theme.js" {}
                     @for script in ["search.js"].iter().chain(scripts) { script type="module" src={ "../" (script) } {} }
                 }
-                body { (site_header(Some(self.section.tab()))) (main_html) (self.site_footer("../")) }
+                body { (site_header(self.section.tab())) (main_html) (self.site_footer("../")) }
             }
         };
         page.into_string() + "\n"
@@ -154,10 +153,9 @@ impl PageLayout {
         }
     }
 
-    /// Adds the header and the footer to the home page, and the link preview tags if the site’s URL is known. A second call
+    /// Adds the footer to the home page, and the link preview tags if the site’s URL is known. A second call
     /// changes nothing.
     pub(crate) fn complete_home_page(&self, index_html: &str) -> String {
-        let index_html = index_html.replacen(HEADER_PLACEHOLDER, &site_header(None).0, 1);
         let index_html = index_html.replacen(FOOTER_PLACEHOLDER, &self.site_footer("").0, 1);
         if self.addresses.site.is_none() || index_html.contains("og:title") {
             return index_html;
@@ -190,49 +188,20 @@ impl PageLayout {
     }
 }
 
-/// Renders the site header for a page in `section`, or for the home page if `section` is `None`.
-fn site_header(section: Option<Section>) -> Markup {
-    // On the home page, URL fragments are routes of the web UI, so the skip link can't use `#main`.
-    let (root, skip_target) = if section.is_some() { ("../", "#main") } else { ("", "#/") };
-    let aria_current = |linked_section: Section| (section == Some(linked_section)).then_some("page");
-    html! {
-        header class="top" {
-            a class="skip" href=(skip_target) { "Skip to the content" }
-            a class="brand" href={ (root) "#/" } {
-                svg viewBox="0 0 24 24" width="22" height="22" fill="none" stroke-width="4" aria-hidden="true" {
-                    path d="M12 3.5 A8.5 8.5 0 0 1 19.4 16.3" stroke="var(--owner-1)" {}
-                    path d="M19.4 16.3 A8.5 8.5 0 0 1 4.6 16.3" stroke="var(--owner-5)" {}
-                    path d="M4.6 16.3 A8.5 8.5 0 0 1 12 3.5" stroke="var(--owner-2)" {}
-                }
-                "Ringside"
-            }
-            nav aria-label="Pages" {
-                a href={ (root) "learn/index.html" } id="nav-learn" aria-current=[aria_current(Section::Learn)] { "Learn" }
-                a href={ (root) "#/simulate" } id="nav-simulate" { "Simulate" }
-                a href={ (root) "whatif/index.html" } id="nav-whatif" aria-current=[aria_current(Section::WhatIf)] { "What if" }
-                a href={ (root) "#/drill" } id="nav-drill" { "Drills" }
-                a href={ (root) "#/cluster" } id="nav-cluster" { "My cluster" }
-            }
-            form class="site-search" role="search" {
-                input id="search" type="search" role="combobox" aria-label="Search errors, lessons and scenarios"
-                    placeholder="Search the site" aria-expanded="false" aria-controls="search-results" aria-keyshortcuts="/"
-                    autocomplete="off" autocapitalize="off" spellcheck="false";
-                kbd aria-hidden="true" { "/" }
-                div id="search-panel" hidden {
-                    div id="search-results" role="listbox" aria-label="Results" {}
-                    p id="nothing-found" {
-                        "Nothing found. Try fewer words, browse " a href={ (root) "learn/messages.html" } { "all errors" }
-                        ", or paste your log into " a href={ (root) "#/cluster" } { "My cluster" } "."
-                    }
-                }
-                p id="search-status" class="unseen" role="status" {}
-            }
-            button id="theme-switch" class="quiet" type="button" {
-                span id="theme-word" { "Dark" }
-                span class="unseen" { " theme" }
-            }
-        }
-    }
+/// The home page's header, with its links adapted for a page in `section`. It is written out in `index.html` so
+/// that `make serve` has it before this program is built.
+fn site_header(section: Section) -> Markup {
+    const INDEX_HTML: &str = include_str!("../../../../index.html");
+
+    let (_, rest) = INDEX_HTML.split_once("<header").expect("index.html has a header");
+    let (header, _) = rest.split_once("</header>").expect("index.html closes its header");
+    let tab = format!("id=\"nav-{}\"", section.folder());
+    let header = header
+        .replace("href=\"", "href=\"../")
+        // On the home page, URL fragments are routes of the web UI, so its skip link can't use `#main`.
+        .replace("class=\"skip\" href=\"../#/\"", "class=\"skip\" href=\"#main\"")
+        .replace(&tab, &format!("{tab} aria-current=\"page\""));
+    PreEscaped(format!("<header{header}</header>"))
 }
 
 #[cfg(test)]
@@ -264,14 +233,11 @@ mod tests {
     }
 
     #[test]
-    fn the_home_page_gets_its_header_and_preview_once() {
+    fn the_home_page_gets_its_footer_and_preview_once() {
         let index = include_str!("../../../../index.html");
         let layout = PageLayout::from_index(index, &addresses(), Section::Learn);
         let home = layout.complete_home_page(index);
-        assert!(
-            home.contains("<a href=\"#/simulate\" id=\"nav-simulate\">") && home.contains("og:image"),
-            "{home}"
-        );
+        assert!(home.contains("<a href=\"manual/index.html\">") && home.contains("og:image"), "{home}");
         assert_eq!(layout.complete_home_page(&home), home);
     }
 }
