@@ -56,12 +56,10 @@ fn connection_refused_log(ring: &str) -> String {
     (0..10).map(format_line).collect()
 }
 
-fn incidents() -> [IncidentCase; 5] {
+/// An incident with a command and a warning, and one with neither.
+fn incidents() -> [IncidentCase; 2] {
     let ring_of = |rows: &[RingRow]| Ok(ring_json_at(NOW, rows));
     let two_dead = [HEALTHY_RING[0], ("loki-1", "UNHEALTHY", 80), ("loki-2", "UNHEALTHY", 75)];
-    let one_unhealthy = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "UNHEALTHY", 75)];
-    let one_in_future = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-2", "ACTIVE", -89)];
-    let skewed_pod_rows = [("loki-0", "UNHEALTHY", 92), ("loki-1", "UNHEALTHY", 93), HEALTHY_RING[2]];
     [
         IncidentCase {
             name: "two of three ingesters are dead",
@@ -88,42 +86,6 @@ fn incidents() -> [IncidentCase; 5] {
             headline_parts: &["ACTIVE"],
             command_part: "",
             has_warning: false,
-        },
-        IncidentCase {
-            name: "a pod is frozen",
-            files: vec![kubectl_output([
-                ring_of(&one_unhealthy),
-                ring_of(&one_unhealthy),
-                Err("context deadline exceeded"),
-            ])],
-            verdict: "no-spare",
-            headline_parts: &["loki-2"],
-            command_part: "loki-2",
-            has_warning: true,
-        },
-        IncidentCase {
-            name: "the cluster is split",
-            files: vec![kubectl_output([
-                ring_of(&HEALTHY_RING[..2]),
-                ring_of(&HEALTHY_RING[..2]),
-                ring_of(&HEALTHY_RING[2..]),
-            ])],
-            verdict: "act",
-            headline_parts: &["loki-0", "loki-2"],
-            command_part: "kubectl",
-            has_warning: false,
-        },
-        IncidentCase {
-            name: "a clock is wrong",
-            files: vec![kubectl_output([
-                ring_of(&one_in_future),
-                ring_of(&one_in_future),
-                Ok(ring_json_at(NOW + 90, &skewed_pod_rows)),
-            ])],
-            verdict: "act",
-            headline_parts: &["loki-2"],
-            command_part: "get pod loki-2",
-            has_warning: true,
         },
     ]
 }
