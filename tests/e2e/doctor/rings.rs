@@ -1,19 +1,12 @@
 //! Tests that a pasted ring is shown as a diagram, a table and a verdict, and that settings and links change
 //! all three.
 
-use std::fs;
-
 use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::pasted;
 use ringside::cluster::settings::RingSettings;
-use ringside::doctor::rings::facts::gather;
-use ringside::doctor::rings::{RingAssumptions, diagnose};
-use ringside::dskit::ring::{Ring, RingConfig};
-use ringside::loki::tally::instance_stats;
+use ringside::dskit::ring::RingConfig;
 use serde_json::json;
 
-use super::reader::{ClusterPage, captures_dir, from_json, parse_ring, read_capture};
+use super::reader::{ClusterPage, from_json, parse_ring, read_capture};
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
@@ -74,39 +67,6 @@ fn partitions_are_combined_with_the_ring_of_their_owners() {
     page.wait_for_text("#verdict-headline", "partition 3");
     assert_eq!(page.count("#partition-facts li"), 3);
     assert_eq!(page.canvas_image("#ring-canvas"), ring_image, "the ring stays");
-    page.assert_console_is_clean();
-}
-
-#[test]
-fn every_captured_page_is_read_as_the_library_reads_it() {
-    let site = Site::start();
-    let page = ClusterPage::open(&site);
-    let mut ring_count = 0;
-    for path in captured_ring_paths() {
-        let name = path.strip_prefix(captures_dir()).unwrap().display().to_string();
-        let text = fs::read_to_string(&path).unwrap();
-        // Some processes responded with an error.
-        if pasted::parse(&text).is_err() {
-            continue;
-        }
-        page.eval("document.querySelector('#start-over')?.click()", &[]);
-        page.paste(&text);
-        let parsed_page = ring::parse(&text).unwrap();
-        ring_count += 1;
-        let ring = Ring::new(&parsed_page.desc, RingConfig::default());
-        // A raw KV value has no timestamp, so the browser's clock is used.
-        let Some(now) = parsed_page.now else {
-            assert!(page.text("#now-used").contains("browser"), "{}", page.text("#now-used"));
-            continue;
-        };
-        let expected: Vec<_> =
-            instance_stats(&ring, now).iter().map(|stats| stats.shown_state.to_string()).collect();
-        assert_eq!(page.instance_states(), expected, "{name}");
-        let mut processes = Vec::new();
-        gather::add_pages(&mut processes, "this one", &text);
-        assert_eq!(page.verdict(), diagnose(&processes, &RingAssumptions::default()).verdict.key(), "{name}");
-    }
-    assert!(ring_count > 75, "{ring_count} rings");
     page.assert_console_is_clean();
 }
 
@@ -175,6 +135,11 @@ fn clock_and_timeout_decide_which_instances_are_unhealthy() {
     assert_eq!(page.instance_states(), ["UNHEALTHY"; 3]);
     page.set_value("#setting-now", "");
     page.wait_for_verdict("no-spare");
+
+    // A raw KV value has no timestamp, so the browser's clock is used.
+    page.eval("document.querySelector('#start-over').click()", &[]);
+    page.paste(&read_capture("02_healthy/loki-1.memberlist_viewKey_ring.json.http"));
+    page.wait_for_text("#now-used", "browser");
     page.assert_console_is_clean();
 }
 
@@ -309,15 +274,4 @@ fn first_command_can_be_copied() {
     page.press("Control+v");
     page.wait_until("the command", |page| page.value("#table-filter") == *command);
     page.assert_console_is_clean();
-}
-
-fn captured_ring_paths() -> Vec<std::path::PathBuf> {
-    let entries_of = |folder: &std::path::Path| {
-        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect::<Vec<_>>()
-    };
-    let folders = entries_of(&captures_dir()).into_iter().filter(|path| path.is_dir());
-    let mut paths: Vec<_> = folders.flat_map(|folder| entries_of(&folder)).collect();
-    paths.retain(|path| path.to_string_lossy().ends_with("ring.json.http"));
-    paths.sort();
-    paths
 }

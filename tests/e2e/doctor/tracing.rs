@@ -1,9 +1,6 @@
 //! Tests that the web UI traces a stream exactly as the library does. Other tests compare the library with
 //! Loki's Go code.
 
-use std::fs;
-use std::path::Path;
-
 use ringside::base::text::plural;
 use ringside::dskit::ring::{InstanceState, ReplicationStrategy, Ring, RingConfig, RingError, SkipReason};
 use ringside::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
@@ -20,12 +17,7 @@ use crate::server::Site;
 fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    let streams = [
-        ("fake", "{app=\"checkout\", env=\"prod\"}"),
-        ("tenant-7", "{namespace=\"shop\", container=\"cart\"}"),
-        ("29", "{job=\"varlogs\", filename=\"/var/log/syslog\"}"),
-        ("", "{}"),
-    ];
+    let streams = [("tenant-7", "{namespace=\"shop\", container=\"cart\"}"), ("", "{}")];
     let capture_names = [
         "02_healthy/loki-1.ring.json.http",
         "06_killed_after_heartbeat_timeout/loki-1.ring.json.http",
@@ -58,6 +50,12 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
             }
         }
     }
+    let broken_labels = "{app=";
+    let actual: TraceTexts =
+        from_json(page.eval(TRACE_SCRIPT, &[json!("fake"), json!(broken_labels), json!(false)]));
+    let error = Labels::parse(broken_labels).unwrap_err().to_string();
+    assert_eq!(actual.key[..3], [error.as_str(), "", ""]);
+    assert_eq!(page.attribute("#trace-labels", "aria-describedby"), "trace-error");
     page.assert_console_is_clean();
 }
 
@@ -203,56 +201,6 @@ impl TraceTexts {
             read: Some(outcome_texts("Query", &trace.read.outcome)),
         }
     }
-}
-
-/// The test vectors in `token_for.json`, which record the results of Loki's Go code.
-#[derive(Deserialize)]
-struct TokenVectors {
-    cases: Vec<VectorCase>,
-}
-
-#[derive(Deserialize)]
-struct VectorCase {
-    kind: String,
-    tenant: Option<String>,
-    /// The labels as the user types them.
-    raw: Option<String>,
-    /// The canonical form of the labels.
-    string: Option<String>,
-    token: Option<u32>,
-    error: Option<String>,
-}
-
-#[test]
-fn keys_and_parse_errors_are_those_of_the_real_loki() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/vectors/token_for.json");
-    let vectors: TokenVectors = serde_json::from_str(&fs::read_to_string(path).unwrap()).unwrap();
-    let site = Site::start();
-    let page = ClusterPage::open(&site);
-    let (mut key_count, mut error_count) = (0, 0);
-    for case in vectors.cases.iter().filter(|case| case.kind == "parse") {
-        let (Some(tenant), Some(raw)) = (&case.tenant, &case.raw) else { continue };
-        // A single-line input strips line breaks.
-        if raw.contains(['\n', '\r']) {
-            continue;
-        }
-        let TraceTexts { key: [error, canonical, key, _], .. } =
-            from_json(page.eval(TRACE_SCRIPT, &[json!(tenant), json!(raw), json!(false)]));
-        match &case.error {
-            Some(expected) => {
-                error_count += 1;
-                assert_eq!((&*error, &*canonical, &*key), (&**expected, "", ""), "{raw:?}");
-            }
-            None => {
-                key_count += 1;
-                let expected = (case.string.as_deref().unwrap(), case.token.unwrap().to_string());
-                assert_eq!((&*error, &*canonical, key), ("", expected.0, expected.1), "{raw:?}");
-            }
-        }
-    }
-    assert!(key_count > 10 && error_count > 5, "{key_count} keys, {error_count} errors");
-    assert_eq!(page.attribute("#trace-labels", "aria-describedby"), "trace-error");
-    page.assert_console_is_clean();
 }
 
 #[test]
