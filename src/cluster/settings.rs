@@ -200,6 +200,12 @@ mod tests {
         assert!(error.replication_factor.unwrap().contains("from 1"));
         assert!(error.heartbeat_timeout.unwrap().contains("15s, 1m"));
         assert!(error.now.unwrap().contains("RFC 3339"));
+        for text in ["three", "99999999999999999999"] {
+            let settings = RingSettings { replication_factor: text.to_owned(), ..RingSettings::default() };
+            let (config, _, error) = settings.to_config();
+            assert_eq!(config, RingConfig::default());
+            assert!(error.replication_factor.unwrap().contains(text));
+        }
     }
 
     #[test]

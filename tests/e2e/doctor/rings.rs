@@ -148,15 +148,7 @@ fn an_invalid_setting_shows_an_error_and_the_default_is_used() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
     let before = page.ring_snapshot();
-    let invalid_values = [
-        ("rf", "0"),
-        ("rf", "three"),
-        ("rf", "99999999999999999999"),
-        ("timeout", "1"),
-        ("timeout", "-1m"),
-        ("now", "noon"),
-        ("now", "<img src=x onerror=alert(1)>"),
-    ];
+    let invalid_values = [("rf", "0"), ("timeout", "-1m"), ("now", "<img src=x onerror=alert(1)>")];
     for (name, value) in invalid_values {
         let (field_selector, error_selector) = (format!("#setting-{name}"), format!("#setting-{name}-error"));
         let valid_value = page.value(&field_selector);

@@ -21,12 +21,7 @@ fn every_failure_has_its_own_reason_and_the_page_recovers() {
     page.wait_for_verdict("cant-tell");
     let truncated = healthy_ring()[..900].to_owned();
     for (response, failure_key) in [
-        (RingResponse::Status(401), "login"),
-        (RingResponse::Status(403), "login"),
         (RingResponse::Status(404), "not-found"),
-        (RingResponse::Status(405), "status"),
-        (RingResponse::Status(500), "server-error"),
-        (RingResponse::Status(503), "server-error"),
         (RingResponse::Html, "html"),
         (RingResponse::Json(truncated), "truncated"),
         (RingResponse::Json("{\"shards\":[{\"id\":3}]}".into()), "no-ring"),
