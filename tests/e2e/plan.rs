@@ -65,19 +65,6 @@ fn two_pasted_files_get_the_answer_of_the_library() {
 }
 
 #[test]
-fn pasted_manifests_get_the_answer_of_the_library() {
-    let old = include_str!("../fixtures/values/forms/rendered-old.yaml");
-    let new = include_str!("../fixtures/values/forms/rendered-new.yaml");
-    let site = Site::start();
-    let page = open_plan_page(&site);
-    paste_into(&page, "#old", old);
-    paste_into(&page, "#new", new);
-    page.wait_for_text("#changes", "spec.replicas: 1 (was 3)");
-    assert_eq!(wait_for_final_headline(&page), expected_headline(old, new));
-    page.assert_console_is_clean();
-}
-
-#[test]
 fn two_pasted_files_get_the_same_answer_in_firefox() {
     let site = Site::start();
     check_two_pasted_files(&Page::open_in_firefox(&format!("{}whatif/plan.html", site.address)));

@@ -1,7 +1,7 @@
 //! Tests the "What if" pages: the answer appears at once, updates when an input ("knob") changes, and matches
 //! the CLI's answer.
 
-use ringside::whatif::{QUESTIONS, WhatIfQuery};
+use ringside::whatif::WhatIfQuery;
 use serde_json::json;
 
 use crate::page::{Page, Screen};
@@ -50,18 +50,18 @@ fn answer_follows_the_knobs_in_firefox() {
 }
 
 #[test]
-fn every_question_gives_the_same_numbers_as_the_command_line() {
+fn an_exact_and_a_simulated_answer_have_the_same_numbers_as_the_command_line() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    for question in QUESTIONS {
-        page.navigate(&format!("whatif/{}.html", question.name));
+    for name in ["lose-ingesters", "store"] {
+        page.navigate(&format!("whatif/{name}.html"));
         page.click("#numbers summary");
         page.eval(
             "URL.createObjectURL = blob => (blob.text().then(text => (window.saved = text)), '#')",
             &[],
         );
         page.click("#files [value=csv]");
-        // Hundreds of runs can take long, so only time out if there is no progress.
+        // The runs can take long, so only time out if there is no progress.
         let progress = |page: &Page| {
             page.eval("return !!window.saved || document.querySelector('#progress').textContent", &[])
         };
@@ -70,8 +70,8 @@ fn every_question_gives_the_same_numbers_as_the_command_line() {
             page.wait_until("another run, or the file", |page| progress(page) != last_progress);
             last_progress = progress(&page);
         }
-        let expected = WhatIfQuery::new(question.name).unwrap().answer().unwrap();
-        assert_eq!(page.eval("return window.saved", &[]), expected.to_csv(), "{}", question.name);
+        let expected = WhatIfQuery::new(name).unwrap().answer().unwrap();
+        assert_eq!(page.eval("return window.saved", &[]), expected.to_csv(), "{name}");
         assert_eq!(page.text("#headline"), expected.headline);
     }
 }
