@@ -90,6 +90,12 @@ impl Page {
         expect_ok(self.session.post("/url", json!({ "url": format!("{}{route}", self.address) })));
     }
 
+    /// Reloads the page, and waits until the new document has loaded.
+    #[track_caller]
+    pub(crate) fn reload(&self) {
+        expect_ok(self.session.post("/refresh", json!({})));
+    }
+
     /// Emulates another screen.
     #[track_caller]
     pub(crate) fn set_screen(&self, Screen { width, height, scheme }: Screen) {
@@ -118,8 +124,9 @@ impl Page {
         let script = "const it = document.querySelector(arguments[0]);
             const cards = '.chip-card', own = it?.closest(cards);
             for (const card of document.querySelectorAll(cards)) if (card !== own) card.open = false;
-            if (own && it.tagName !== 'SUMMARY') own.open = true;";
-        self.eval(script, &[json!(selector)]);
+            if (own && it.tagName !== 'SUMMARY') own.open = true;
+            return it !== null";
+        self.wait_until(selector, |page| page.eval(script, &[json!(selector)]) == true);
     }
 
     /// Replaces a field's content by typing `text`.
@@ -142,13 +149,14 @@ impl Page {
     /// Selects the option of a `<select>` that has this value.
     #[track_caller]
     pub(crate) fn select_option(&self, selector: &str, value: &str) {
-        let chosen = self.eval(
-            "const list = document.querySelector(arguments[0]);
-             list.value = arguments[1]; list.dispatchEvent(new Event('change', { bubbles: true }));
-             return list.value",
-            &[selector.into(), value.into()],
-        );
-        assert_eq!(chosen, value, "{selector} has no such entry");
+        let script = "const [selector, value] = arguments, list = document.querySelector(selector);
+            if (![...list?.options ?? []].some(option => option.value === value)) return false;
+            list.value = value;
+            list.dispatchEvent(new Event('change', { bubbles: true }));
+            return true";
+        self.wait_until(&format!("the entry {value:?} of {selector}"), |page| {
+            page.eval(script, &[selector.into(), value.into()]) == true
+        });
     }
 
     pub(crate) fn count(&self, selector: &str) -> usize {
@@ -189,6 +197,30 @@ impl Page {
         retry(|| match self.text(selector) {
             actual if actual.contains(text) => Ok(()),
             actual => Err(format!("{selector:?} never showed {text:?}; last it was {actual:?}")),
+        });
+    }
+
+    /// Records every text that an element has from now on, until another document loads. Polling would miss a
+    /// text that is only shown for a moment.
+    #[track_caller]
+    pub(crate) fn record_texts(&self, selector: &str) {
+        let script = "const selector = arguments[0], root = document.documentElement;
+            let last;
+            new MutationObserver(() => {
+                const text = document.querySelector(selector)?.textContent;
+                if (text && text !== last) root.dataset.recorded = `${root.dataset.recorded ?? ''}${text}\\n`;
+                last = text;
+            }).observe(root, { subtree: true, childList: true, characterData: true })";
+        self.eval(script, &[selector.into()]);
+    }
+
+    /// Waits until an element that was given to [`Self::record_texts`] has shown `text`.
+    #[track_caller]
+    pub(crate) fn wait_for_recorded_text(&self, text: &str) {
+        retry(|| {
+            let recorded = self.eval("return document.documentElement.dataset.recorded ?? ''", &[]);
+            let was_shown = recorded.as_str().is_some_and(|recorded| recorded.contains(text));
+            if was_shown { Ok(()) } else { Err(format!("{text:?} was never shown, only {recorded}")) }
         });
     }
 

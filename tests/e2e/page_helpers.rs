@@ -65,7 +65,12 @@ fn console_reports_errors_and_cors_violations() {
     for (path, title, line_count) in [("/open", "read", 0), ("/closed", "forbidden", 2)] {
         page.eval(fetch_script, &[format!("{other_host}{path}").into()]);
         page.wait_until(title, |page| page.eval("return document.title", &[]) == title);
-        assert_eq!(page.take_console_messages().len(), line_count, "{path}");
+        let mut lines = Vec::new();
+        page.wait_until("the console's messages", |page| {
+            lines.extend(page.take_console_messages());
+            lines.len() >= line_count
+        });
+        assert_eq!(lines.len(), line_count, "{path}");
     }
     page.eval("console.error('wrong')", &[]);
     assert!(page.take_console_messages()[0].contains("wrong"));

@@ -165,6 +165,8 @@ impl ClusterPage {
     #[track_caller]
     pub(crate) fn show_sample(&self, key: &str, instance_count: usize) {
         self.click(&format!("#example-{key}"));
+        // Until the example has been fetched, the table is that of the previous ring, and its count may match.
+        self.wait_until("the example", |page| page.location_hash().contains(&format!("sample={key}")));
         self.wait_for_text("#table-count", &format!("of {instance_count}"));
         self.expand_and_paint();
     }

@@ -10,9 +10,11 @@ const SPEED_LABEL: &str = "[data-testid=speed-name]";
 /// restored each time.
 fn check_heartbeat_following(page: &Page) {
     let is_slow = |page: &Page| page.text(SPEED_LABEL).starts_with("1/");
+    page.record_texts("[data-testid=caption]");
+    page.record_texts(SPEED_LABEL);
     page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=ingester-2");
-    page.wait_for_text("[data-testid=caption]", "Time is slowed down.");
-    page.wait_until("time is slow", is_slow);
+    page.wait_for_recorded_text("Time is slowed down.");
+    page.wait_for_recorded_text("\n1/");
     page.wait_for_text("[data-testid=caption]", "All 6 have heard it, ");
     page.wait_until("time is no longer slow", |page| !is_slow(page));
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Play");

@@ -101,8 +101,9 @@ fn kill_and_seek_work_by_touch_on_a_phone() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?scenario=healthy-3&t=1m", Screen::PHONE);
     page.wait_until("it is there", |page| page.cursor_secs() >= HEALTHY_AT_SECS);
+    page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     page.click_node("healthy-3", 1);
-    assert_eq!(page.count("[data-testid=menu] .lab-usual button"), 4);
+    page.wait_until("four actions", |page| page.count("[data-testid=menu] .lab-usual button") == 4);
     page.click("[data-testid=menu] [data-testid=usual-k]");
     page.wait_for_text("[data-testid=verdict-1]", "queries work, no spare");
     page.scrub_to(HEALTHY_AT_SECS - 10.0);

@@ -32,10 +32,11 @@ fn focus_canvas(page: &Page, pane_test_id: &str) {
 /// Checks that a link to a scenario plays from shortly before the first kill, and offers a remedy for the
 /// dead ingester.
 fn check_autoplay(page: &Page) {
+    page.record_texts(CAPTION_SELECTOR);
     page.navigate("#/simulate?scenario=second-ghost");
-    page.wait_for_text(CAPTION_SELECTOR, "ingester-4 is killed.");
-    page.wait_for_text(CAPTION_SELECTOR, "ingester-4 was killed ");
-    page.wait_for_text(CAPTION_SELECTOR, "The ring still shows it as ACTIVE for another ");
+    page.wait_for_recorded_text("ingester-4 is killed.");
+    page.wait_for_recorded_text("ingester-4 was killed ");
+    page.wait_for_recorded_text("The ring still shows it as ACTIVE for another ");
     // The ingester's node is lost for good, so the remedy is to forget its entry.
     page.wait_for_text(REMEDY_SELECTOR, "Forget the entry of ingester-4");
     page.click(REMEDY_SELECTOR);

@@ -56,7 +56,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
         page.texts("#two-instants-table tbody th").iter().any(|name| name == "loki-1")
     });
     page.wait_until("the timeline has its lanes", |page| {
-        page.attributes("[data-testid=canvas-timeline]", "aria-label")[0].contains("3 instances")
+        page.attributes("[data-testid=canvas-timeline]", "aria-label").concat().contains("3 instances")
     });
     page.assert_console_is_clean();
 }

@@ -149,7 +149,7 @@ fn two_pods_that_disagree_are_compared() {
     );
     assert!(disagreements[1].starts_with("loki-1 on loki-2"), "{disagreements:?}");
     page.wait_until("the picture tells", |page| {
-        page.attributes("[data-testid=canvas-beliefs]", "aria-label")[0].contains("1 of 2")
+        page.attributes("[data-testid=canvas-beliefs]", "aria-label").concat().contains("1 of 2")
     });
     page.wait_until("its members", |page| page.texts("[data-testid=source]")[0].contains("1 member"));
     page.click("[data-testid=use-rf]");

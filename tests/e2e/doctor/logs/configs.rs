@@ -23,6 +23,7 @@ fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
     assert_eq!(page.texts(&format!("{finding_selector} .plus")), ["+    heartbeat_timeout: 4m0s\n"]);
 
     page.click("[data-testid=config-part] .fold:has([data-testid=values-filter]) > summary");
+    page.wait_for_any_text("[data-testid=value]");
     let rows = page.texts("[data-testid=value]");
     assert!(
         rows.iter().any(|row| row.contains("common.replication_factor") && row.contains("line 6")),

@@ -3,46 +3,52 @@
 use serde_json::json;
 
 use super::FAST_JOIN_LOG;
-use crate::doctor::reader::{ClusterPage, from_json};
+use crate::doctor::reader::ClusterPage;
 use crate::page::{Page, Screen};
 use crate::server::{Site, serve_as_static_host};
 
-/// A script that drops a log of the given size in megabytes, and starts counting animation frames. It builds
-/// the log in the browser, because sending the log there would take longer than decoding it.
-const DROP_LARGE_LOG_SCRIPT: &str = "
-    const [lines, megabytes] = arguments;
-    const block = lines.repeat(Math.ceil(1e6 / lines.length));
-    const dataTransfer = new DataTransfer();
-    dataTransfer.items.add(new File(Array(megabytes).fill(block), 'large.log'));
-    window.__frames = 0;
-    const count = () => { window.__frames += 1; requestAnimationFrame(count); };
-    requestAnimationFrame(count);
-    document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));";
+/// Drops a log of 60 MB that repeats `lines`, and cancels once the page has read `share` of it and then drawn
+/// `frames` more frames.
+///
+/// The log is built in the browser, because sending it there would take longer than decoding it. The same
+/// script cancels, because the page could finish between two commands of the driver.
+#[track_caller]
+fn drop_large_log_and_cancel(page: &ClusterPage, lines: &str, share: f64, frames: u32) {
+    let script = "let [lines, share, frames] = arguments;
+        const block = lines.repeat(Math.ceil(1e6 / lines.length));
+        const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File(Array(60).fill(block), 'large.log'));
+        document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+        const onFrame = () => {
+            const box = document.querySelector('#doctor-progress'), cancel = box?.querySelector('#doctor-cancel');
+            const isReading = box?.innerText.includes('of 60') && box.querySelector('progress').value >= share;
+            if (isReading && frames-- < 0 && cancel.checkVisibility()) cancel.click();
+            else requestAnimationFrame(onFrame);
+        };
+        requestAnimationFrame(onFrame)";
+    page.eval(script, &[json!(lines), json!(share), json!(frames)]);
+    page.wait_for_any_text("#doctor-cancelled");
+}
 
-fn frame_count(page: &ClusterPage) -> u64 {
-    from_json(page.eval("return window.__frames", &[]))
+/// Opens My cluster in a document that has run `script` before its own scripts.
+#[track_caller]
+fn open_after_script(site: &Site, script: &str) -> ClusterPage {
+    let page = ClusterPage::open_empty(site);
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
+    page.reload();
+    page.wait_until("the field", |page| page.count("#take") == 1);
+    page
 }
 
 #[test]
 fn large_log_shows_progress_can_be_cancelled_and_keeps_the_page_responsive() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.wait_until("the field", |page| page.texts("#take").len() == 1);
     let lines = format!(
         "{FAST_JOIN_LOG}{}",
         "level=info ts=2026-01-01T00:01:00Z caller=metrics.go:1 msg=\"nothing of interest\"\n".repeat(80)
     );
-    page.eval(DROP_LARGE_LOG_SCRIPT, &[json!(lines), json!(60)]);
-    page.wait_for_text("#doctor-progress", "of 60");
-    page.wait_until("it gets on", |page| {
-        let progress =
-            page.eval("return document.querySelector('#doctor-progress progress')?.value ?? 0", &[]);
-        progress.as_f64().unwrap() > 0.05
-    });
-    let frames_before = frame_count(&page);
-    page.wait_until("frames pass", |page| frame_count(page) > frames_before + 5);
-    page.click("#doctor-cancel");
-    page.wait_for_any_text("#doctor-cancelled");
+    drop_large_log_and_cancel(&page, &lines, 0.05, 5);
     assert_eq!(page.texts("#doctor-totals"), [""; 0]);
 
     page.click("#doctor-cancelled button");
@@ -74,10 +80,7 @@ fn without_a_worker_logs_are_decoded_on_the_main_thread_with_a_notice() {
             "its script could not be loaded",
         ),
     ] {
-        let page = ClusterPage::visit(&site, "#/", Screen::DESKTOP);
-        page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
-        page.eval("location.hash = '#/cluster'; location.reload()", &[]);
-        page.wait_until("the page is new", |page| !page.texts("#take").is_empty());
+        let page = open_after_script(&site, script);
         page.paste(FAST_JOIN_LOG);
         page.wait_for_verdict("cant-tell");
         page.wait_for_text("#doctor-on-page", reason);
@@ -87,15 +90,6 @@ fn without_a_worker_logs_are_decoded_on_the_main_thread_with_a_notice() {
 #[test]
 fn decoding_without_a_worker_can_be_cancelled() {
     let site = Site::start();
-    let page = ClusterPage::visit(&site, "#/", Screen::DESKTOP);
     let script = "window.Worker = class { constructor() { throw new Error('not here') } }";
-    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
-    page.eval("location.hash = '#/cluster'; location.reload()", &[]);
-    page.wait_until("the page is new", |page| !page.texts("#take").is_empty());
-    page.eval(DROP_LARGE_LOG_SCRIPT, &[json!(FAST_JOIN_LOG), json!(60)]);
-    page.wait_for_text("#doctor-progress", "of 60");
-    let frames_before = frame_count(&page);
-    page.wait_until("frames pass", |page| frame_count(page) > frames_before + 2);
-    page.click("#doctor-cancel");
-    page.wait_for_any_text("#doctor-cancelled");
+    drop_large_log_and_cancel(&open_after_script(&site, script), FAST_JOIN_LOG, 0.0, 2);
 }
