@@ -127,6 +127,32 @@ impl ClusterPage {
         self.watch(address);
     }
 
+    /// Stops the clock by which the page polls and ages its responses. Call this before watching a pod: then
+    /// no request is due until the test lets time pass.
+    #[track_caller]
+    pub(crate) fn stop_clock(&self) {
+        self.eval("const now = Math.ceil(performance.now()); performance.now = () => now", &[]);
+    }
+
+    /// Advances the stopped clock, and waits until the page has sent the requests that are due.
+    #[track_caller]
+    pub(crate) fn advance_clock(&self, seconds: u32) {
+        // The page looks for due requests every 250 ms, and timers fire in order.
+        let script = "const now = performance.now() + arguments[0] * 1000;
+            performance.now = () => now;
+            return new Promise(done => setTimeout(done, 300))";
+        self.eval(script, &[json!(seconds)]);
+    }
+
+    /// Lets the stopped clock run on from where it is.
+    #[track_caller]
+    pub(crate) fn resume_clock(&self) {
+        let script = "const realNow = () => Performance.prototype.now.call(performance);
+            const offset = performance.now() - realNow();
+            performance.now = () => realNow() + offset";
+        self.eval(script, &[]);
+    }
+
     /// Drops several binary files at once.
     #[track_caller]
     pub(crate) fn drop_bytes(&self, files: &[(&str, &[u8])]) {

@@ -109,15 +109,26 @@ fn missing_response_times_out_and_repeated_failures_back_off() {
     let pod = MockPod::start(&healthy_ring(), &site.address);
     let page = ClusterPage::open_empty(&site);
     pod.set_response(RingResponse::Never);
+    page.stop_clock();
+    // The first request's timeout of 15 s passes early.
+    let shorten_timeout_script = "const original = window.setTimeout;
+        window.setTimeout = (callback, delay, ...rest) => {
+            if (delay === 15000) window.setTimeout = original;
+            return original.call(window, callback, delay === 15000 ? 500 : delay, ...rest);
+        }";
+    page.eval(shorten_timeout_script, &[]);
     page.watch(&pod.address);
     page.wait_for_source_status("slow");
     pod.set_response(RingResponse::Status(500));
     page.click("[data-testid=failure-again]");
     page.wait_for_source_status("server-error");
     pod.take_requests();
-    std::thread::sleep(std::time::Duration::from_secs(8));
+    for _ in 0..8 {
+        page.advance_clock(1);
+    }
     let request_count = pod.take_requests().len();
     assert!((1..=4).contains(&request_count), "{request_count} requests in 8 s, at an interval of 1 s");
+    page.resume_clock();
     pod.set_ring(&healthy_ring());
     page.retry_source();
     page.wait_for_source_status("fine");

@@ -63,6 +63,8 @@ fn demo_cluster_loses_an_ingester_while_it_is_watched() {
     page.click("#example-demo");
     page.wait_for_verdict("healthy");
     assert_eq!(page.texts("[data-testid=source]").len(), 3, "examples are not mixed");
+    // The demo follows the wall clock, and kills its first pod after 15 s.
+    page.eval("const realNow = Date.now; Date.now = () => realNow() + 12000", &[]);
     page.wait_for_verdict("no-spare");
     page.wait_for_text("#verdict-headline", "loki-2");
     page.assert_console_is_clean();

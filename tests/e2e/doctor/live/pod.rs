@@ -78,8 +78,9 @@ impl MockPod {
         let requests = Arc::new(Mutex::new(Vec::new()));
         let (shared_behaviour, request_log) = (Arc::clone(&behaviour), Arc::clone(&requests));
         let router = Router::new().fallback(move |request: Request<Body>| {
-            request_log.lock().unwrap().push(format!("{} {}", request.method(), request.uri()));
             let (response, never_responds) = respond(&shared_behaviour.lock().unwrap(), &request);
+            // Logged last, so that a test that has seen a request can no longer change its response.
+            request_log.lock().unwrap().push(format!("{} {}", request.method(), request.uri()));
             async move {
                 if never_responds {
                     tokio::time::sleep(Duration::from_secs(3600)).await;

@@ -87,22 +87,27 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view()
     let site = Site::start();
     let pod = MockPod::start(&ring_json(&[("a", "ACTIVE", 1)]), &site.address);
     let page = ClusterPage::open_empty(&site);
+    page.stop_clock();
     page.watch(&pod.address);
     page.wait_for_source_status("fine");
     page.click("[data-testid=source-pause]");
     page.wait_for_source_status("paused");
-    std::thread::sleep(Duration::from_millis(400));
     pod.take_requests();
-    std::thread::sleep(Duration::from_millis(2_500));
+    page.advance_clock(2);
+    page.advance_clock(2);
     assert_eq!(pod.take_requests(), [""; 0], "paused");
     page.click("[data-testid=source-refresh]");
     page.wait_until("it is asked by hand", |_| pod.take_requests().len() == 1);
 
     pod.set_response(RingResponse::Never);
     page.click("[data-testid=source-pause]");
+    page.advance_clock(2);
     page.wait_until("it is asked", |_| !pod.take_requests().is_empty());
-    std::thread::sleep(Duration::from_millis(2_500));
+    page.advance_clock(2);
+    page.advance_clock(2);
     assert_eq!(pod.take_requests(), [""; 0], "the answer is still to come");
+    // The simulator needs a running clock.
+    page.resume_clock();
     // Leaving My cluster cancels the request, and returning starts a new one.
     page.eval("location.hash = '#/simulate'", &[]);
     page.wait_until("the simulator", |page| !page.texts(".lab-canvas").is_empty());
@@ -117,9 +122,11 @@ fn a_ring_that_stops_updating_is_marked_stale() {
     let site = Site::start();
     let pod = MockPod::start(&ring_json(&[("a", "ACTIVE", 1)]), &site.address);
     let page = ClusterPage::open_empty(&site);
+    page.stop_clock();
     page.watch(&pod.address);
     page.wait_for_source_status("fine");
     page.click("[data-testid=source-pause]");
+    page.advance_clock(11);
     page.wait_for_text("#stage-notice", "11s");
     page.click("[data-testid=source-pause]");
     page.wait_until("it is fresh again", |page| page.texts("#stage-notice").is_empty());
@@ -169,8 +176,11 @@ fn a_link_with_addresses_sends_no_request_by_itself() {
     let link = format!("#/cluster?url={}&every=2s&rf=1", pod.ring_url().replace('/', "%2F"));
     let page = ClusterPage::visit(&site, &link, Screen::DESKTOP);
     page.wait_for_source_status("paused");
-    std::thread::sleep(Duration::from_millis(1_500));
+    page.stop_clock();
+    page.advance_clock(3);
+    page.advance_clock(3);
     assert_eq!(pod.take_requests(), [""; 0]);
+    page.resume_clock();
     page.click("#ask-all");
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.eval("return document.querySelector('#live-interval').value", &[]), "2");
