@@ -1,6 +1,6 @@
 //! Checks every page with axe-core, in the light and the dark theme.
 
-use super::screens::ROUTES;
+use super::screens::{ROUTES, open_route};
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen};
 use crate::server::Site;
@@ -19,8 +19,7 @@ fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
     for (route, _) in ROUTES {
         for screen in [Screen::DESKTOP, Screen::DESKTOP.dark(), Screen::PHONE, Screen::PHONE.dark()] {
             page.set_screen(screen);
-            page.navigate("");
-            page.navigate(route);
+            open_route(&page, route);
             page.wait_until("there is a page", |page| {
                 page.eval("return document.querySelector('main h1') !== null", &[]) == true
             });

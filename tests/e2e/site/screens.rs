@@ -103,12 +103,21 @@ fn a_run_for_those_who_have_not_opened_it() {
     }
 }
 
+/// Opens a route in a new document.
+#[track_caller]
+pub(super) fn open_route(page: &Page, route: &str) {
+    // A change of the fragment alone would keep the old one.
+    if route.starts_with('#') {
+        page.navigate("");
+    }
+    page.navigate(route);
+}
+
 fn assert_routes_fit(routes: &[(String, String)]) {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     for (route, name) in routes {
-        page.navigate("");
-        page.navigate(route);
+        open_route(&page, route);
         page.wait_until("there is a page", |page| {
             page.eval("return document.querySelector('main h1') !== null", &[]) == true
         });
@@ -127,11 +136,14 @@ fn assert_routes_fit(routes: &[(String, String)]) {
     }
 }
 
-/// Saves a screenshot, and fails if the page is wider than the screen.
+/// Fails if the page is wider than the screen. For `make screenshots`, which includes the ignored tests, also
+/// saves a screenshot.
 #[track_caller]
 pub(crate) fn assert_fits(page: &Page, name: &str, Screen { width, height, scheme }: Screen) {
     let file = format!("{name}-{width}x{height}-{}.png", scheme.name());
-    page.save_screenshot(&artefact_dir("screenshots").join(&file));
+    if std::env::args().any(|argument| argument.ends_with("-ignored")) {
+        page.save_screenshot(&artefact_dir("screenshots").join(&file));
+    }
     let scroll_width = page.eval("return document.documentElement.scrollWidth", &[]).as_u64().unwrap();
     assert!(scroll_width <= u64::from(width), "{file} needs {scroll_width} pixels");
 }

@@ -26,10 +26,7 @@ fn check_layout(page: &ClusterPage, name: &str) {
 fn axe_finds_no_violation_in_a_report_of_all_parts() {
     let site = Site::start();
     for screen in [Screen::DESKTOP, Screen::PHONE.dark()] {
-        let page = ClusterPage::visit(&site, "", Screen::DESKTOP);
-        page.set_screen(screen);
-        page.navigate("");
-        page.navigate("#/cluster");
+        let page = ClusterPage::visit(&site, "#/cluster", screen);
         let ring = read_capture("06_killed_after_heartbeat_timeout/loki-1.ring.json.http");
         page.drop_bytes(&[
             ("loki-0.log", DEAD_JOIN_LIST_LOG.as_bytes()),
