@@ -442,6 +442,7 @@ fn long_heartbeat_period_is_reported_at_the_first_timeout() {
     let processes = ["loki-1", "loki-2", "loki-3"].map(|name| process_with_ring(name, &rows));
     let diagnosis = assert_diagnosis(&processes, Verdict::Act, ("unheard", &["loki-3"]), &[FORGET_KEY]);
     assert!(diagnosis.findings[0].why.contains("heartbeat_period"), "{diagnosis:#?}");
+    assert!(diagnosis.avoid.is_some(), "{diagnosis:#?}");
 }
 
 #[test]

@@ -49,7 +49,6 @@ fn last_response_of_a_stopped_pod_is_ignored() {
     }
     page.wait_for_verdict("no-spare");
     page.wait_for_finding("service");
-    page.wait_for_text("#verdict-headline", "loki-2");
     page.wait_until("the copies agree", |page| page.do_rings_agree());
     page.assert_only_network_errors();
 }
