@@ -65,7 +65,7 @@ fn console_reports_errors_and_cors_violations() {
     for (path, title, line_count) in [("/open", "read", 0), ("/closed", "forbidden", 2)] {
         page.eval(fetch_script, &[format!("{other_host}{path}").into()]);
         page.wait_until(title, |page| page.eval("return document.title", &[]) == title);
-        let mut lines = Vec::new();
+        let mut lines: Vec<String> = Vec::new();
         page.wait_until("the console's messages", |page| {
             lines.extend(page.take_console_messages());
             lines.len() >= line_count

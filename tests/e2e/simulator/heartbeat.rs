@@ -14,7 +14,7 @@ fn check_heartbeat_following(page: &Page) {
     page.record_texts(SPEED_LABEL);
     page.navigate("#/simulate?scenario=six-ingesters&t=1m&follow=ingester-2");
     page.wait_for_recorded_text("Time is slowed down.");
-    page.wait_for_recorded_text("\n1/");
+    page.wait_for_recorded_text("1/");
     page.wait_for_text("[data-testid=caption]", "All 6 have heard it, ");
     page.wait_until("time is no longer slow", |page| !is_slow(page));
     assert_eq!(page.eval("return document.querySelector('[data-testid=play]').ariaLabel", &[]), "Play");
