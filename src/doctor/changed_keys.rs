@@ -13,7 +13,7 @@ use crate::cluster::version::Version;
 
 const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct KeyChangeTable {
     removed: Vec<KeyChange>,
@@ -53,7 +53,7 @@ impl KeyChange {
 }
 
 static KEY_CHANGES: LazyLock<KeyChangeTable> =
-    LazyLock::new(|| serde_json::from_str(CHANGED_KEYS_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(CHANGED_KEYS_JSON).expect("changed_keys.json is valid"));
 
 fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
     table.iter().find(|change| change.key == key && type_name.starts_with(&change.of))

@@ -9,7 +9,7 @@ use serde::Deserialize;
 const KEYS_JSON: &str = include_str!("keys.json");
 
 /// The contents of `keys.json`. Some entries are dotted paths, such as `storage.trace`.
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct KeyLists {
     /// All top-level sections of any Loki version.
@@ -57,7 +57,7 @@ pub(super) struct KeyLists {
 }
 
 pub(super) static KEY_LISTS: LazyLock<KeyLists> =
-    LazyLock::new(|| serde_json::from_str(KEYS_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(KEYS_JSON).expect("keys.json is valid"));
 
 /// Returns the name of the flag that sets a key, without the leading dash.
 pub(super) fn flag_name(key: &str) -> String {

@@ -103,7 +103,7 @@ pub(super) struct ChartFacts {
 }
 
 pub(super) static FACTS: LazyLock<ChartFacts> =
-    LazyLock::new(|| serde_json::from_str(include_str!("facts.json")).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(include_str!("facts.json")).expect("facts.json is valid"));
 
 fn value_at<T>(spans: &[Span<T>], release: Version) -> Option<&T> {
     spans.iter().find(|Span(first, last, _)| (*first..=*last).contains(&release)).map(|span| &span.2)

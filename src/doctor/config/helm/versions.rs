@@ -12,7 +12,7 @@ use crate::sim::Target;
 
 const RELEASES_JSON: &str = include_str!("releases.json");
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartTables {
     /// The newest chart version that the tables cover.
@@ -113,7 +113,7 @@ struct ChartValidation {
 }
 
 static TABLES: LazyLock<ChartTables> =
-    LazyLock::new(|| serde_json::from_str(RELEASES_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(RELEASES_JSON).expect("releases.json is valid"));
 
 /// The default for `until`: a version that is later than any real one.
 const fn unbounded_version() -> Version {

@@ -47,7 +47,8 @@ pub(crate) struct ConfigRule {
     fix: BTreeMap<String, Option<String>>,
 }
 
-static RULES: LazyLock<Vec<ConfigRule>> = LazyLock::new(|| parse_table(RULES_JSON).unwrap_or_default());
+static RULES: LazyLock<Vec<ConfigRule>> =
+    LazyLock::new(|| parse_table(RULES_JSON).expect("rules.json is valid"));
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
 pub(crate) fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {

@@ -490,7 +490,7 @@ impl Catalogue {
     /// Returns the built-in catalogue. Tests ensure that it parses.
     pub fn embedded() -> &'static Self {
         static CATALOGUE: LazyLock<Catalogue> =
-            LazyLock::new(|| Catalogue::parse(CATALOGUE_JSON).unwrap_or_default());
+            LazyLock::new(|| Catalogue::parse(CATALOGUE_JSON).expect("catalogue.json is valid"));
         &CATALOGUE
     }
 

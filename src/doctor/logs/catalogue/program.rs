@@ -19,7 +19,7 @@ struct Signature {
 /// The order matters: the first signature that matches wins, and the lines of Loki's clients and sibling
 /// projects may also mention Loki.
 static SIGNATURES: LazyLock<Vec<Signature>> =
-    LazyLock::new(|| serde_json::from_str(PROGRAM_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(PROGRAM_JSON).expect("program.json is valid"));
 
 pub(crate) const DOCKER: &str = "Docker";
 pub(crate) const ALLOY: &str = "Alloy";

@@ -10,7 +10,7 @@ use crate::base::text::fill_template;
 
 const MEANINGS_JSON: &str = include_str!("meanings.json");
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct MeaningsFile {
     errors: Vec<ErrorMeaning>,
@@ -36,7 +36,7 @@ struct ErrorMeaning {
 }
 
 static MEANINGS: LazyLock<MeaningsFile> =
-    LazyLock::new(|| serde_json::from_str(MEANINGS_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(MEANINGS_JSON).expect("meanings.json is valid"));
 
 /// An explanation of an error (if it needs one), what to check first, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -56,7 +56,7 @@ pub(crate) struct CauseTemplate {
 }
 
 static TEMPLATES: LazyLock<Vec<CauseTemplate>> =
-    LazyLock::new(|| parse_table(CAUSES_JSON).unwrap_or_default());
+    LazyLock::new(|| parse_table(CAUSES_JSON).expect("causes.json is valid"));
 
 impl CauseTemplate {
     /// A test ensures that `causes.json` has all cases, in their order.

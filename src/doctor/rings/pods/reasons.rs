@@ -9,7 +9,7 @@ use crate::cluster::pod_list::{ListedPod, describe_status};
 
 const REASONS_JSON: &str = include_str!("reasons.json");
 
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ReasonTable {
     /// The first match wins.
@@ -23,7 +23,7 @@ struct ReasonTable {
 }
 
 /// The meaning of a group of pod statuses, and what to do about them.
-#[derive(Default, Deserialize)]
+#[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct PodReason {
     /// The prefixes of the statuses that this entry matches.
@@ -61,7 +61,7 @@ pub(crate) enum CauseLocation {
 }
 
 static REASONS: LazyLock<ReasonTable> =
-    LazyLock::new(|| serde_json::from_str(REASONS_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(REASONS_JSON).expect("reasons.json is valid"));
 
 impl PodReason {
     pub(crate) fn explain(&self, pod_name: &str) -> String {

@@ -37,7 +37,7 @@ struct RingPurpose {
 }
 
 static PURPOSES: LazyLock<Vec<RingPurpose>> =
-    LazyLock::new(|| serde_json::from_str(RINGS_JSON).unwrap_or_default());
+    LazyLock::new(|| serde_json::from_str(RINGS_JSON).expect("rings.json is valid"));
 
 fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
     static FALLBACK: LazyLock<RingPurpose> = LazyLock::new(RingPurpose::default);
