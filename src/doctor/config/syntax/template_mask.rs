@@ -56,7 +56,7 @@ impl TemplateMask {
     }
 
     fn push_masked_line(&mut self, content: &str, is_in_block: bool) {
-        let mut templates = Vec::new();
+        let mut templates = Vec::<Range<usize>>::new();
         // An opening brace after the last closing one can't start a template, so the search for its end is
         // skipped.
         let (last_close, last_double_close) = (content.rfind('}'), content.rfind("}}"));
@@ -83,8 +83,11 @@ impl TemplateMask {
         // Also masks a value that was redacted with asterisks, which YAML would read as an alias.
         let value = content.split(" #").next().unwrap_or(content).trim_end();
         let start = value.trim_end_matches('*').len();
-        if value.len() > start + 2 && value[..start].ends_with(' ') {
-            templates.push(start..value.len());
+        // The comment may hold templates, and a template may hold the asterisks.
+        let index = templates.partition_point(|template| template.end <= start);
+        let is_in_template = templates.get(index).is_some_and(|template| template.start < start);
+        if value.len() > start + 2 && value[..start].ends_with(' ') && !is_in_template {
+            templates.insert(index, start..value.len());
         }
         let mut literal_text = String::new();
         let mut cursor = 0;

@@ -95,6 +95,14 @@ fn unclosed_templates_are_plain_text() {
 }
 
 #[test]
+fn asterisks_may_come_before_or_inside_a_template() {
+    for value in ["**** # was ${S3_SECRET}", "{{ a **** # }}", "${A} **** # {{ b }}"] {
+        let text = format!("common:\n  path_prefix: {value}\n  replication_factor: 3\n");
+        assert_eq!(examine(&text).unwrap().get("common.replication_factor").unwrap().line(), Some(3));
+    }
+}
+
+#[test]
 fn many_keys_and_members_give_a_bounded_number_of_findings() {
     let keys = (0..50_000).map(|index| format!("  k{index}: 1\n")).collect::<String>();
     let members = "    - localhost\n".repeat(50_000);
