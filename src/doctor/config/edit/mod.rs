@@ -7,6 +7,8 @@ pub(crate) mod redact;
 
 use std::ops::Range;
 
+use memchr::{memchr, memrchr};
+
 use super::syntax::yaml::{MapEntry, Node, NodeId, NodeKind, YamlTree};
 
 /// A byte range of the text, and its replacement.
@@ -16,7 +18,8 @@ pub(crate) struct Edit {
     pub(super) replacement: String,
 }
 
-/// Creates edits to a YAML text, using its syntax tree.
+/// Creates edits to a YAML text, using its syntax tree. The tree is that of the text without markup, so an
+/// offset may lie inside a character such as `“`. There is no edit then.
 #[derive(Clone, Copy)]
 pub(super) struct YamlEditor<'a> {
     pub(super) text: &'a str,
@@ -61,7 +64,7 @@ impl YamlEditor<'_> {
     /// moves `ring:` under `lifecycler:`.
     pub(super) fn nest(self, entry: &MapEntry, parents: &[&str], name: &str) -> Option<Vec<Edit>> {
         let start = self.line_start(entry.span.start);
-        let indent = &self.text[start..entry.span.start];
+        let indent = self.text.get(start..entry.span.start)?;
         if !indent.trim().is_empty() || entry.is_template || entry.value.is_alias {
             return None;
         }
@@ -95,7 +98,7 @@ impl YamlEditor<'_> {
     /// Removes a key and its value.
     pub(super) fn delete_entry(self, entry: &MapEntry) -> Option<Edit> {
         let start = self.line_start(entry.span.start);
-        if !self.text[start..entry.span.start].trim().is_empty() || entry.value.is_alias {
+        if !self.text.get(start..entry.span.start)?.trim().is_empty() || entry.value.is_alias {
             return None;
         }
         let end = if self.tree.node(entry.value.node).is_null() {
@@ -103,7 +106,7 @@ impl YamlEditor<'_> {
         } else {
             self.tree.end_offset(entry.value.node).max(entry.span.end)
         };
-        let end = self.next_line_start(end.max(1) - usize::from(self.text[..end].ends_with('\n')));
+        let end = self.next_line_start(end.max(1) - usize::from(self.text.get(..end)?.ends_with('\n')));
         Some(Edit { range: start..end, replacement: String::new() })
     }
 
@@ -116,7 +119,7 @@ impl YamlEditor<'_> {
         }
         if !is_flow {
             let range = self.line_start(node.span.start)..self.next_line_start(node.span.end);
-            let before = self.text[range.start..node.span.start].trim();
+            let before = self.text.get(range.start..node.span.start)?.trim();
             return (before == "-").then_some(Edit { range, replacement: String::new() });
         }
         let range = match items.get(index + 1) {
@@ -143,7 +146,7 @@ impl YamlEditor<'_> {
         }
         let first = entries.first()?;
         let start = self.line_start(first.span.start);
-        let indent = &self.text[start..first.span.start];
+        let indent = self.text.get(start..first.span.start)?;
         let indent = indent.trim_start_matches('\u{feff}');
         let start = first.span.start - indent.len();
         if !indent.trim().is_empty() {
@@ -161,12 +164,12 @@ impl YamlEditor<'_> {
                 if path.is_empty() { value.to_owned() } else { format!("{{{}}}", format_flow(path, value)) };
             return Some(Edit { range: node.span.clone(), replacement });
         }
-        let after_colon = entry.span.end + self.text[entry.span.end..].find(':')? + 1;
+        let after_colon = entry.span.end + self.text.get(entry.span.end..)?.find(':')? + 1;
         if path.is_empty() {
             return Some(Edit { range: after_colon..after_colon, replacement: format!(" {value}") });
         }
         let start = self.line_start(entry.span.start);
-        let indent = self.text[start..entry.span.start].trim_start_matches('\u{feff}');
+        let indent = self.text.get(start..entry.span.start)?.trim_start_matches('\u{feff}');
         let end = self.next_line_start(after_colon);
         if !indent.trim().is_empty() || !self.text[..end].ends_with('\n') {
             return None;
@@ -182,11 +185,12 @@ impl YamlEditor<'_> {
     }
 
     fn line_start(self, offset: usize) -> usize {
-        self.text[..offset].rfind('\n').map_or(0, |newline| newline + 1)
+        memrchr(b'\n', &self.text.as_bytes()[..offset]).map_or(0, |newline| newline + 1)
     }
 
     fn next_line_start(self, offset: usize) -> usize {
-        self.text[offset..].find('\n').map_or(self.text.len(), |distance| offset + distance + 1)
+        memchr(b'\n', &self.text.as_bytes()[offset..])
+            .map_or(self.text.len(), |distance| offset + distance + 1)
     }
 
     fn newline(self) -> &'static str {

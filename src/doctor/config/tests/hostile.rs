@@ -103,6 +103,13 @@ fn asterisks_may_come_before_or_inside_a_template() {
 }
 
 #[test]
+fn keys_in_curly_quotes_are_read() {
+    for text in ["memberlist:\n  “join_members”: [a]\n", "common:\n  “replication_factr”: 3\n"] {
+        assert!(!examine(text).unwrap().findings.is_empty());
+    }
+}
+
+#[test]
 fn many_keys_and_members_give_a_bounded_number_of_findings() {
     let keys = (0..50_000).map(|index| format!("  k{index}: 1\n")).collect::<String>();
     let members = "    - localhost\n".repeat(50_000);
