@@ -190,7 +190,7 @@ fn format_exact(time: Duration) -> String {
 }
 
 fn format_elapsed(time: Duration) -> String {
-    match (time + Duration::from_millis(500)).as_secs() {
+    match time.saturating_add(Duration::from_millis(500)).as_secs() {
         seconds @ 0..120 => format!("{seconds} s"),
         seconds @ 120..7_200 => format!("{} min", seconds / 60),
         seconds @ 7_200..172_800 => format!("{} h", seconds / 3_600),
@@ -291,6 +291,11 @@ pub use crate::compat::in_base_time::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_longest_age_can_be_formatted() {
+        assert!(DurationStyle::Elapsed.format(Duration::MAX).ends_with(" days"));
+    }
 
     #[test]
     fn stopwatch_format_omits_zero_hours() {

@@ -59,7 +59,9 @@ type MetricSample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
 /// Parses `name{label="value",…} 3`. `None` for anything else, such as a value that is not a whole number.
 fn parse_sample(line: &str) -> Option<MetricSample<'_>> {
     let (series, value) = line.rsplit_once(' ')?;
-    let value = value.parse::<f64>().ok().filter(|value| *value >= 0.0 && value.fract() == 0.0)? as u64;
+    let value = value.parse::<f64>().ok().filter(|value| *value >= 0.0 && value.fract() == 0.0)?;
+    // The cast saturates, so that sums of counts can't overflow.
+    let value = u64::from(value as u32);
     let Some((name, rest)) = series.split_once('{') else { return Some((series, Vec::new(), value)) };
     let labels = rest.strip_suffix('}')?.split("\",").filter_map(|pair| {
         let (name, value) = pair.split_once("=\"")?;
@@ -91,6 +93,12 @@ mod tests {
         assert_eq!(page.tombstones["collectors/ring"], 2);
         let tempo = parse("tempo_ring_members{name=\"ingester\",state=\"Unhealthy\"} 2");
         assert_eq!(tempo.map(|page| page.ring_members.len()), Some(1));
+    }
+
+    #[test]
+    fn huge_counts_can_be_added() {
+        let page = parse("loki_memberlist_client_cluster_members_count 1e30").unwrap();
+        assert!(page.cluster_members.unwrap().checked_mul(2).is_some());
     }
 
     #[test]

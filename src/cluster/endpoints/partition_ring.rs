@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::{OrNull, PartitionStateJson, parse_go_time, parse_partition_state};
+use ringside_engine::internal::{OrNull, PartitionStateJson, UnixSeconds, parse_go_time, parse_partition_state};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _};
 
@@ -80,7 +80,7 @@ struct StoredPartition {
     #[serde(default)]
     state: PartitionStateJson,
     #[serde(default)]
-    state_timestamp: i64,
+    state_timestamp: UnixSeconds,
     #[serde(default)]
     state_change_locked: bool,
 }
@@ -104,7 +104,7 @@ impl StoredRing {
             let partition = Partition {
                 id,
                 state: stored.state.0,
-                state_timestamp: stored.state_timestamp,
+                state_timestamp: stored.state_timestamp.0,
                 state_change_locked: stored.state_change_locked,
                 owner_ids: None,
                 tokens: stored.tokens.0.into(),

@@ -98,7 +98,7 @@ fn apply_hunks(file: &str, hunks: &[Hunk<'_>], remove_sign: char) -> Result<Stri
             at: hunk_lines.first().map_or(1, |hunk_line| hunk_line.0),
             line,
         };
-        let unchanged = lines.get(next_line..start).ok_or_else(|| mismatch(start + 1))?;
+        let unchanged = lines.get(next_line..start).ok_or_else(|| mismatch(start.saturating_add(1)))?;
         output.extend(unchanged.iter().copied());
         next_line = start;
         for (diff_line, sign, text) in hunk_lines {
@@ -146,6 +146,12 @@ mod tests {
         assert!(is_diff(DIFF) && !is_diff(BEFORE));
         assert_eq!(before_and_after(BEFORE, "values.yaml", DIFF), ok_pair(BEFORE, AFTER));
         assert_eq!(before_and_after(AFTER, "values.yaml", DIFF), ok_pair(BEFORE, AFTER));
+    }
+
+    #[test]
+    fn a_hunk_at_the_largest_line_number_does_not_apply() {
+        let diff = format!("@@ -{0},0 +{0} @@\n+a: 2\n", usize::MAX);
+        assert!(matches!(before_and_after(BEFORE, "values.yaml", &diff), Err(PatchError::Differs { .. })));
     }
 
     #[test]

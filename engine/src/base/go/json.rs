@@ -51,7 +51,10 @@ impl<'de> Deserialize<'de> for OptionalTime {
             }
 
             fn visit_i64<E>(self, seconds: i64) -> Result<OptionalTime, E> {
-                Ok(OptionalTime(Some(WallTime::from_unix_secs(seconds))))
+                // Beyond any real time, and small enough that ages can't overflow.
+                const MAX_SECS: i64 = 1 << 48;
+
+                Ok(OptionalTime(Some(WallTime::from_unix_secs(seconds.clamp(-MAX_SECS, MAX_SECS)))))
             }
 
             fn visit_u64<E: serde::de::Error>(self, seconds: u64) -> Result<OptionalTime, E> {

@@ -261,10 +261,10 @@ fn page_from_stored_entries(entries: BTreeMap<String, StoredEntry<'_>>) -> Resul
             addr: entry.addr.0.into(),
             zone: entry.zone.0.into(),
             state: entry.state.0,
-            timestamp: entry.timestamp,
-            registered_timestamp: entry.registered_timestamp,
+            timestamp: entry.timestamp.0,
+            registered_timestamp: entry.registered_timestamp.0,
             read_only: entry.read_only,
-            read_only_updated_timestamp: entry.read_only_updated_timestamp,
+            read_only_updated_timestamp: entry.read_only_updated_timestamp.0,
             tokens: Tokens::from(entry.tokens.0),
         };
         page.reported.insert(Arc::clone(&id), DisplayedState::Stated(instance.state));
@@ -365,7 +365,7 @@ struct StoredEntry<'a> {
     #[serde(borrow, default)]
     addr: OrNull<Cow<'a, str>>,
     #[serde(default)]
-    timestamp: i64,
+    timestamp: UnixSeconds,
     #[serde(default)]
     state: StateNumber,
     #[serde(default)]
@@ -373,11 +373,11 @@ struct StoredEntry<'a> {
     #[serde(borrow, default)]
     zone: OrNull<Cow<'a, str>>,
     #[serde(default)]
-    registered_timestamp: i64,
+    registered_timestamp: UnixSeconds,
     #[serde(default)]
     read_only: bool,
     #[serde(default)]
-    read_only_updated_timestamp: i64,
+    read_only_updated_timestamp: UnixSeconds,
 }
 
 /// Wraps the field's value in `Some`, so that a `null` field can be distinguished from a missing one.

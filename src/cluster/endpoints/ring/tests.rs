@@ -19,6 +19,19 @@ fn instances_and_the_server_time_are_parsed() {
 }
 
 #[test]
+fn extreme_timestamps_can_be_subtracted() {
+    let entry = format!(r#""timestamp":{},"registered_timestamp":{}"#, i64::MIN, i64::MAX);
+    for text in [
+        format!(r#"{{"shards":[{{"id":"a","state":"ACTIVE",{entry}}}]}}"#),
+        format!(r#"{{"ingesters":{{"a":{{{entry}}}}}}}"#),
+    ] {
+        let page = parse(&text).unwrap();
+        let instance = &page.desc.ingesters["a"];
+        assert!(instance.registered_timestamp.checked_sub(instance.timestamp).is_some());
+    }
+}
+
+#[test]
 fn null_lists_missing_fields_and_unhealthy_are_accepted() {
     assert!(parse(r#"{"shards":null,"now":"2026-11-22T09:55:03Z"}"#).unwrap().desc.ingesters.is_empty());
     let page =
