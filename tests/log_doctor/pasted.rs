@@ -290,6 +290,19 @@ fn secrets_in_quoted_lines_are_masked() {
 }
 
 #[test]
+fn secrets_in_any_notation_are_masked_also_at_the_end_of_a_long_line() {
+    let notations = "{User:loki Password:FAKE-1} map[X-Consul-Token:[FAKE-2]] -s3.secret-access-key FAKE-3";
+    for filler in [String::new(), "and so on ".repeat(50)] {
+        for message in ["failed to flush", "error running loki", "something unknown"] {
+            let line = format!("level=error msg=\"{message}\" err=\"{notations} {filler}password: FAKE-4\"");
+            let report = analyze_log(&line);
+            let output = render_markdown(&report) + &serde_json::to_string(&report).unwrap();
+            assert!(output.contains("User:loki") && !output.contains("FAKE"), "{output}");
+        }
+    }
+}
+
+#[test]
 fn a_ring_setting_in_the_wrong_section_is_told_where_it_belongs() {
     for (key, go_type, path) in [
         ("num_tokens", "ring.Config", "ingester.lifecycler.num_tokens"),

@@ -16,11 +16,11 @@ mod decoder;
 pub mod model;
 mod parse;
 pub mod report;
+mod secrets;
 mod timestamp;
 
 pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
-pub use analysis::secrets::{is_secret_name, mask_line};
 pub(super) use cause::CauseKind;
 pub use decoder::{LineVerdicts, LogAnalyzer};
 pub use model::{
@@ -29,4 +29,5 @@ pub use model::{
 };
 pub(super) use parse::fields::cluster_label;
 pub(super) use report::headline::LogHeadline;
+pub use secrets::{is_secret_name, mask_line};
 pub use timestamp::LogTime;

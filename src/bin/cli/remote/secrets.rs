@@ -10,6 +10,9 @@ const MASK: &str = "REDACTED";
 /// A shorter value is likely to occur by chance, as in `password: loki`.
 const MIN_SECRET_BYTES: usize = 6;
 
+/// A shorter ID of an access key is a user name, such as `enterprise-logs`, which pods may also be named after.
+const MIN_KEY_ID_BYTES: usize = 16;
+
 /// The values that are known to be secret, from configurations, environments and flags.
 #[derive(Default)]
 pub(crate) struct Secrets(BTreeSet<String>);
@@ -19,7 +22,8 @@ impl Secrets {
     pub(crate) fn add(&mut self, name: &str, value: &str) {
         let is_authorization = name.to_lowercase().ends_with("authorization");
         let value = if is_authorization { value.rsplit(' ').next().unwrap_or(value) } else { value };
-        if (is_authorization || is_secret_name(name)) && value.len() >= MIN_SECRET_BYTES {
+        let min_bytes = if name.to_lowercase().ends_with("id") { MIN_KEY_ID_BYTES } else { MIN_SECRET_BYTES };
+        if (is_authorization || is_secret_name(name)) && value.len() >= min_bytes {
             self.0.insert(value.to_owned());
         }
     }
@@ -66,10 +70,13 @@ mod tests {
         let mut secrets = Secrets::default();
         secrets.add("AWS_SECRET_ACCESS_KEY", "hunter-known");
         secrets.add("AWS_REGION", "eu-west-1");
+        secrets.add("s3.access_key_id", "hunter-0123456789");
+        secrets.add("s3.access_key_id", "loki-write");
         for (line, expected) in [
             ("msg=\"denied for hunter-known in eu-west-1\"", "msg=\"denied for REDACTED in eu-west-1\""),
             ("key=collectors/ring password=hunter b=2", "key=collectors/ring password=REDACTED b=2"),
             ("to s3://a:hunter@b", "to s3://b"),
+            ("loki-write-0 used hunter-0123456789", "loki-write-0 used REDACTED"),
             (r#"a=1 query="{a=\"b\"} |= \"hunter\"" status=200"#, "a=1 query=\"REDACTED\" status=200"),
             (r#"{"query":"hunter\\","a":1}"#, r#"{"query":"REDACTED","a":1}"#),
         ] {

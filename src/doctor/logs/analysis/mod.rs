@@ -13,7 +13,7 @@ pub(super) mod process;
 pub(super) mod rating;
 pub(super) mod root_error;
 pub(super) mod routine;
-pub(super) mod secrets;
+mod secrets;
 mod stack_trace;
 mod unknown;
 

@@ -4,6 +4,7 @@
 use memchr::memmem;
 
 use crate::doctor::logs::parse::fields::LogFields;
+use crate::doctor::logs::secrets::is_secret_name;
 
 /// Markers of the key parts that `shorten` keeps, each with its delimiters. A key part runs from its marker
 /// to the next delimiter.
@@ -91,9 +92,17 @@ fn find_key_parts(text: &str) -> Vec<(usize, usize)> {
         let offsets = memmem::find_iter(text.as_bytes(), marker.as_bytes());
         offsets.map(move |offset| (offset, part_end(offset + marker.len(), delimiters)))
     });
+    // A secret is masked later, which needs the name before it.
+    let start_after = |colon: usize| {
+        if is_secret_name(text[..colon].trim_end_matches(['"', '\\'])) {
+            text[..colon].rfind(' ').map_or(0, |space| space + 1)
+        } else {
+            colon + 2
+        }
+    };
     let innermost_error_range = text
         .rfind(": ")
-        .map(|offset| (offset + 2, text.len()))
+        .map(|colon| (start_after(colon), text.len()))
         .filter(|(from, to)| to - from <= MAX_PART_BYTES);
     let mut ranges: Vec<_> = marked_ranges.chain(innermost_error_range).collect();
     ranges.sort_unstable();
