@@ -40,25 +40,40 @@ impl Secrets {
     pub(crate) fn mask_log(&self, prefix: &str, log: &str) -> String {
         let mut masked = String::new();
         for line in self.mask(log).lines() {
-            masked.extend([prefix, &mask_line(&without_query(line)), "\n"]);
+            masked.extend([prefix, &mask_line(&without_queries(line)), "\n"]);
         }
         masked
     }
 }
 
 /// People search their logs for names, addresses and tokens.
-fn without_query(line: &str) -> String {
-    let Some(start) = [" query=\"", "\"query\":\""].iter().find_map(|key| Some(line.find(key)? + key.len()))
-    else {
-        return line.to_owned();
-    };
-    let mut is_escaped = false;
-    let length = line[start..].find(|c| {
-        let is_end = c == '"' && !is_escaped;
-        is_escaped = c == '\\' && !is_escaped;
-        is_end
-    });
-    [&line[..start], MASK, length.map_or("", |length| &line[start + length..])].concat()
+fn without_queries(line: &str) -> String {
+    let (mut masked, mut copied) = (String::new(), 0);
+    for (offset, _) in line.match_indices(['=', '"']) {
+        let (before, value) = line.split_at(offset + 1);
+        let Some(ends) = query_ends(before).filter(|_| offset >= copied) else { continue };
+        let mut is_escaped = false;
+        let length = value.find(|c: char| {
+            let is_end = ends.contains(c) && !is_escaped;
+            is_escaped = c == '\\' && !is_escaped;
+            is_end
+        });
+        masked.extend([&before[copied..], MASK]);
+        copied = before.len() + length.unwrap_or(value.len());
+    }
+    masked + &line[copied..]
+}
+
+/// If a query follows `before`, as a field or as a parameter of a URL, the characters that end it.
+fn query_ends(before: &str) -> Option<&'static str> {
+    if before.ends_with(" query=\"") || before.ends_with("\"query\":\"") {
+        return Some("\"");
+    }
+    let url = ["query=", "match=", "match[]=", "match%5B%5D="]
+        .into_iter()
+        .find_map(|name| before.strip_suffix(name))?;
+    // Go's JSON encoder writes `&` as `\u0026`.
+    (url.ends_with(['?', '&']) || url.ends_with("\\u0026")).then_some("\"& ")
 }
 
 #[cfg(test)]
@@ -79,6 +94,9 @@ mod tests {
             ("loki-write-0 used hunter-0123456789", "loki-write-0 used REDACTED"),
             (r#"a=1 query="{a=\"b\"} |= \"hunter\"" status=200"#, "a=1 query=\"REDACTED\" status=200"),
             (r#"{"query":"hunter\\","a":1}"#, r#"{"query":"REDACTED","a":1}"#),
+            ("GET /q?query=%22hunter%22&limit=5 (500)", "GET /q?query=REDACTED&limit=5 (500)"),
+            ("/s?match[]=hunter&match%5B%5D=hunter (500)", "/s?match[]=REDACTED&match%5B%5D=REDACTED (500)"),
+            (r#"{"msg":"/q?a=1\u0026query=hunter"}"#, r#"{"msg":"/q?a=1\u0026query=REDACTED"}"#),
         ] {
             assert_eq!(secrets.mask_log("> ", line), format!("> {expected}\n"));
         }
