@@ -2,7 +2,7 @@
 //! output of `kubectl cluster-info dump`.
 
 use std::borrow::Cow;
-use std::io::{Cursor, Read};
+use std::io::{self, Cursor, Read};
 
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
 use rawzip::{CompressionMethod, ZipArchive};
@@ -28,6 +28,9 @@ pub enum UnpackError {
 /// Limits both the size of an archive and the total size of its unpacked files.
 pub const MAX_ARCHIVE_BYTES: usize = 256 << 20;
 const MAX_FILES: usize = 2_000;
+/// Gzip files in an archive are read as streams, so they may expand beyond `MAX_ARCHIVE_BYTES`, up to this
+/// multiple of the archive's size. Real logs stay well below it.
+const MAX_COMPRESSION_RATIO: u64 = 100;
 
 const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
@@ -84,7 +87,8 @@ pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
 /// the log analyzer decodes it in chunks.
 pub fn decode_if_small(bytes: &[u8]) -> Cow<'_, [u8]> {
     let text = decode_text(bytes, MAX_SMALL_FILE_BYTES);
-    if text.len() < MAX_SMALL_FILE_BYTES { text } else { bytes.into() }
+    // The analyzer would decompress a second layer of gzip, which no limit has counted.
+    if text.len() < MAX_SMALL_FILE_BYTES && !text.starts_with(GZIP_MAGIC) { text } else { bytes.into() }
 }
 
 /// The size up to which a file is decoded in one piece. It is large enough for any log that was copied from a
@@ -97,7 +101,11 @@ pub fn unpack(bytes: &[u8]) -> Result<Vec<ArchivedFile>, UnpackError> {
 }
 
 fn unpack_with_limit(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>, UnpackError> {
-    let mut collector = FileCollector { files: Vec::new(), remaining_bytes: max_bytes };
+    let mut collector = FileCollector {
+        files: Vec::new(),
+        remaining_bytes: max_bytes,
+        remaining_expanded_bytes: (bytes.len() as u64 * MAX_COMPRESSION_RATIO).max(max_bytes as u64),
+    };
     if bytes.len() > max_bytes {
         return Err(UnpackError::TooLarge);
     } else if bytes.starts_with(ZIP_MAGIC) {
@@ -114,7 +122,10 @@ fn unpack_with_limit(bytes: &[u8], max_bytes: usize) -> Result<Vec<ArchivedFile>
 
 struct FileCollector {
     files: Vec<ArchivedFile>,
+    /// How much more may be held in memory.
     remaining_bytes: usize,
+    /// How much more there may be to read, once gzip files are also decompressed.
+    remaining_expanded_bytes: u64,
 }
 
 impl FileCollector {
@@ -133,12 +144,27 @@ impl FileCollector {
             return Err(UnpackError::TooLarge);
         }
         self.remaining_bytes -= bytes.len();
+        let expanded_len = expanded_len(&bytes, self.remaining_expanded_bytes + 1);
+        self.remaining_expanded_bytes =
+            self.remaining_expanded_bytes.checked_sub(expanded_len).ok_or(UnpackError::TooLarge)?;
         if is_kubernetes_list(&String::from_utf8_lossy(&bytes[..bytes.len().min(100)])) {
             return Ok(());
         }
         self.files.push(ArchivedFile { name: name.to_owned(), bytes });
         Ok(())
     }
+}
+
+/// The size of a file's content. A gzip file is decompressed, up to `max_bytes`, because the size in its
+/// trailer may be wrong.
+fn expanded_len(bytes: &[u8], max_bytes: u64) -> u64 {
+    if !bytes.starts_with(GZIP_MAGIC) {
+        return bytes.len() as u64;
+    }
+    let mut content = MultiGzDecoder::new(bytes).take(max_bytes);
+    // A truncated file is read as far as it goes.
+    let _ = io::copy(&mut content, &mut io::sink());
+    max_bytes - content.limit()
 }
 
 fn damaged_error(error: impl std::fmt::Display) -> UnpackError {
@@ -211,6 +237,7 @@ mod tests {
     use flate2::write::{DeflateEncoder, GzEncoder};
 
     use super::*;
+    use crate::base::prng::Prng;
 
     fn archived_file(name: &str, text: &str) -> ArchivedFile {
         ArchivedFile { name: name.into(), bytes: text.into() }
@@ -277,6 +304,31 @@ mod tests {
         let mut broken = make_zip("a", b"level=info");
         broken.truncate(40);
         assert!(matches!(unpack(&broken), Err(UnpackError::Damaged(_))));
+    }
+
+    #[test]
+    fn gzip_files_in_an_archive_share_its_limit() {
+        let file = make_gzip(&[b' '; 60_000]);
+        let unpack_copies = |count| {
+            let archive = make_gzip(&make_tar(&vec![("a.gz", &file[..]); count]));
+            unpack_with_limit(&archive, 100_000).map(|files| files.len())
+        };
+        assert_eq!((unpack_copies(1), unpack_copies(2)), (Ok(1), Err(UnpackError::TooLarge)));
+    }
+
+    #[test]
+    fn an_ordinary_gzipped_log_in_an_archive_may_exceed_the_limit() {
+        let mut prng = Prng::stream(0, "chunks", 0);
+        let lines: Vec<_> =
+            (0..4_000).map(|_| format!("level=info msg=flushed chunk={:x}", prng.next_u64())).collect();
+        let archive = make_zip("loki.log.gz", &make_gzip(lines.join("\n").as_bytes()));
+        assert!(unpack_with_limit(&archive, 100_000).is_ok());
+    }
+
+    #[test]
+    fn only_one_layer_of_gzip_is_removed_from_a_log() {
+        let file = make_gzip(&make_gzip(b"level=info"));
+        assert_eq!(decode_if_small(&file).into_owned(), file);
     }
 
     #[test]
