@@ -204,6 +204,19 @@ fn an_archive_is_read_like_a_folder() {
     assert!(text.contains("1 line: 1 recognised") && text.contains("CHECK"), "{text}");
 }
 
+#[test]
+fn a_healthy_cluster_is_in_doubt_beside_an_archive_that_was_not_read() {
+    let page = healthy_pages().remove(0);
+    let pages = ["loki-1.http", "loki-2.http", "loki-3.http"].map(|name| (name, page.as_bytes()));
+    let folder = TempFolder::with_files("unread", &pages);
+    let check = || run_check(&[folder.0.to_str().unwrap(), "--json"]);
+    assert_eq!(check().status.code(), Some(0));
+    fs::write(folder.0.join("ticket.zip"), b"PK\x03\x04").unwrap();
+    let output = check();
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stdout_text(&output).contains("ticket.zip"));
+}
+
 /// Encodes a text as UTF-16, as PowerShell writes it.
 fn encode_utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().flat_map(u16::to_le_bytes).collect()

@@ -1,7 +1,9 @@
-//! What a diagnosis needs to know if Ringside read the cluster itself.
+//! What a diagnosis needs to know about how its inputs were read, and which of them weren't.
 
 use super::ClusterInputs;
+use crate::base::text::format_short_list;
 use crate::cluster::access::discovery::LiveAccess;
+use crate::cluster::platform::neutralize_commands;
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 
@@ -34,6 +36,25 @@ impl ClusterDiagnosis {
         }
         // That one only says that rings are needed, unless it names pods.
         self.findings.retain(|other| other.kind() != FindingKind::PodsRunning || !other.about.is_empty());
+        self.add_doubt(finding);
+    }
+
+    /// Adds that some files weren't read, so that the others can't make the cluster count as healthy.
+    pub(super) fn add_unread(&mut self, names: &[String]) {
+        if names.is_empty() {
+            return;
+        }
+        let headline = format!("{} couldn’t be read.", neutralize_commands(&format_short_list(names, 3)));
+        let explanation = "A file that is too large, damaged or in a nested archive may show a problem.";
+        let step = NextStep {
+            what: "Unpack any archives, and give only the files that matter".to_owned(),
+            command: None,
+        };
+        self.add_doubt(Finding::new(FindingKind::Unread, Verdict::CantTell, headline, explanation, step));
+    }
+
+    /// Inserts a "can't tell" finding after all that are more urgent.
+    fn add_doubt(&mut self, finding: Finding) {
         let index = self.findings.partition_point(|other| other.verdict < Verdict::CantTell);
         if index == 0 {
             (self.verdict, self.since, self.avoid) = (Verdict::CantTell, None, None);

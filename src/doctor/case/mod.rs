@@ -38,6 +38,8 @@ pub struct ClusterInputs<'a> {
     /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
     census: PodCensus,
+    /// The names of the inputs that may matter, but are too large, damaged or nested too deeply to be read.
+    unread: Vec<String>,
 }
 
 /// What an input was recognised as.
@@ -60,9 +62,13 @@ impl ClusterInputs<'static> {
     /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
     pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
         let mut skipped_files = Vec::new();
-        for file in file::open(name, content)? {
-            let inner_name = file.name.clone();
-            match (file.is_packed, self.add_file(file)) {
+        for file in file::open(name, content).inspect_err(|_| self.unread.push(name.to_owned()))? {
+            let (inner_name, is_packed, is_archive) = (file.name.clone(), file.is_packed, file.is_archive());
+            let result = self.add_file(file);
+            if result.as_ref().is_err_and(|error| is_archive || error.is_too_large()) {
+                self.unread.push(inner_name.clone());
+            }
+            match (is_packed, result) {
                 (false, result) => return result.map(DetectedInput::One),
                 (true, Ok(_)) => {}
                 (true, Err(_)) => skipped_files.push(inner_name),
@@ -125,6 +131,7 @@ impl<'a> ClusterInputs<'a> {
             log_analyzer: None,
             log_report,
             census: PodCensus::default(),
+            unread: Vec::new(),
         }
     }
 
@@ -167,7 +174,7 @@ impl<'a> ClusterInputs<'a> {
         }
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let assumptions = self.assumptions();
-        let result = diagnosis::check_all(
+        let mut result = diagnosis::check_all(
             &self.witnesses,
             &assumptions,
             log.as_ref(),
@@ -175,6 +182,7 @@ impl<'a> ClusterInputs<'a> {
             self.census,
             now,
         );
+        result.situation.add_unread(&self.unread);
         let report = report::InputsReport {
             log,
             configs: self.configs.into_owned(),
@@ -188,7 +196,10 @@ impl<'a> ClusterInputs<'a> {
     pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
         let new_log_report = self.finish_logs();
         let log = new_log_report.as_ref().or(self.log_report);
-        diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, now)
+        let mut result =
+            diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, now);
+        result.situation.add_unread(&self.unread);
+        result
     }
 
     /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.

@@ -89,7 +89,8 @@ finding_kinds! {
     UnknownRing = "other-ring",
     /// No process responded.
     Unresponsive = "silence",
-    /// Something on the way to the processes, such as a login, kept their rings from being read.
+    /// Something on the way to the processes, such as a login, kept their rings from being read. Or a file
+    /// couldn't be read.
     Unread = "unread",
     MemberlistOnly = "no-ring",
     TooFewInMetrics = "counted",

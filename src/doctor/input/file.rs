@@ -31,6 +31,12 @@ pub enum UnusableInput {
     Recording(#[from] RecordingError),
 }
 
+impl UnusableInput {
+    pub(crate) const fn is_too_large(&self) -> bool {
+        matches!(self, Self::Page(PageError::TooLarge { .. }) | Self::Config(ConfigError::TooLarge { .. }))
+    }
+}
+
 /// An input file, or a file inside an archive.
 pub struct OpenedFile<'r> {
     pub name: String,
@@ -64,6 +70,11 @@ impl OpenedFile<'_> {
     fn fill_buffer(&mut self, length: usize) -> io::Result<()> {
         let missing_bytes = length.saturating_sub(self.buffer.len()) as u64;
         self.reader.by_ref().take(missing_bytes).read_to_end(&mut self.buffer).map(drop)
+    }
+
+    /// Whether this is an archive inside an archive, which isn't unpacked.
+    pub(crate) fn is_archive(&self) -> bool {
+        archive::is_archive(&self.buffer)
     }
 
     pub fn kind(&self) -> Result<InputKind, UnsupportedInput> {
