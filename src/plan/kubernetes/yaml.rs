@@ -26,7 +26,15 @@ enum Content {
     Null,
     Scalar(String, ScalarStyle),
     List(Vec<Node>),
-    Map(BTreeMap<String, Node>),
+    /// Sorted by key. Most mappings are tiny, and a `BTreeMap` takes 700 bytes even for one entry.
+    Map(Vec<(String, Node)>),
+}
+
+/// The entries of a mapping while it is being read.
+pub(super) type Entries = BTreeMap<String, Node>;
+
+fn index_of(entries: &[(String, Node)], key: &str) -> Option<usize> {
+    entries.binary_search_by(|(other, _)| other.as_str().cmp(key)).ok()
 }
 
 static NULL: Node = Node { line: 0, content: Content::Null };
@@ -51,7 +59,7 @@ impl Node {
     /// The value of `key`; null if there is none.
     pub(super) fn get(&self, key: &str) -> &Self {
         match &self.content {
-            Content::Map(entries) => entries.get(key).unwrap_or(&NULL),
+            Content::Map(entries) => index_of(entries, key).map_or(&NULL, |index| &entries[index].1),
             _ => &NULL,
         }
     }
@@ -109,17 +117,21 @@ impl Node {
     pub(super) fn take(&mut self, path: &str) -> Option<Self> {
         let Content::Map(entries) = &mut self.content else { return None };
         match path.split_once('.') {
-            Some((first, rest)) => entries.get_mut(first)?.take(rest),
-            None => entries.remove(path),
+            Some((first, rest)) => {
+                let index = index_of(entries, first)?;
+                entries[index].1.take(rest)
+            }
+            None => index_of(entries, path).map(|index| entries.remove(index).1),
         }
     }
 
     /// Removes `keys` from the mapping at `key`.
     pub(super) fn remove_from(&mut self, key: &str, keys: &[&str]) {
         if let Content::Map(entries) = &mut self.content
-            && let Some(Self { content: Content::Map(entries), .. }) = entries.get_mut(key)
+            && let Some(index) = index_of(entries, key)
+            && let Content::Map(entries) = &mut entries[index].1.content
         {
-            entries.retain(|key, _| !keys.contains(&key.as_str()));
+            entries.retain(|(key, _)| !keys.contains(&key.as_str()));
         }
     }
 
@@ -134,7 +146,7 @@ impl Node {
     pub(super) fn prune(&mut self) {
         match &mut self.content {
             Content::List(items) => items.iter_mut().for_each(Self::prune),
-            Content::Map(entries) => entries.retain(|_, value| {
+            Content::Map(entries) => entries.retain_mut(|(_, value)| {
                 value.prune();
                 value.text().is_some() || !value.items().is_empty() || value.entries().next().is_some()
             }),
@@ -194,6 +206,7 @@ struct Measured {
 struct OpenCollection {
     measured: Measured,
     anchor: usize,
+    entries: Entries,
     pending_key: Option<String>,
 }
 
@@ -208,22 +221,36 @@ struct Builder {
 impl Builder {
     fn handle_event(&mut self, event: Event<'_>, line: usize) -> Result<(), ConfigError> {
         let measure = |content, weight| Measured { node: Node { line, content }, weight, depth: 1 };
-        let open =
-            |content, anchor| OpenCollection { measured: measure(content, 1), anchor, pending_key: None };
+        let open = |content, anchor| OpenCollection {
+            measured: measure(content, 1),
+            anchor,
+            entries: Entries::new(),
+            pending_key: None,
+        };
         match event {
             Event::Scalar(text, style, anchor, _) => {
                 let weight = 1 + text.len() / 16;
                 self.spend(weight, line)?;
                 let is_null =
                     style == ScalarStyle::Plain && matches!(&*text, "" | "~" | "null" | "Null" | "NULL");
-                let content = if is_null { Content::Null } else { Content::Scalar(text.into_owned(), style) };
+                // A copy has none of the spare capacity of the parser's buffer.
+                let content =
+                    if is_null { Content::Null } else { Content::Scalar(String::from(&*text), style) };
                 return self.attach(measure(content, weight), anchor);
             }
             Event::SequenceStart(_, anchor, _) => self.stack.push(open(Content::List(Vec::new()), anchor)),
-            Event::MappingStart(_, anchor, _) => self.stack.push(open(Content::Map(BTreeMap::new()), anchor)),
+            Event::MappingStart(_, anchor, _) => self.stack.push(open(Content::Map(Vec::new()), anchor)),
             Event::SequenceEnd | Event::MappingEnd => {
                 self.spend(1, line)?;
-                if let Some(closed) = self.stack.pop() {
+                if let Some(mut closed) = self.stack.pop() {
+                    match &mut closed.measured.node.content {
+                        Content::List(items) => items.shrink_to_fit(),
+                        content => {
+                            let mut entries = Vec::with_capacity(closed.entries.len());
+                            entries.extend(closed.entries);
+                            *content = Content::Map(entries);
+                        }
+                    }
                     return self.attach(closed.measured, closed.anchor);
                 }
             }
@@ -252,15 +279,16 @@ impl Builder {
             self.spend(child.weight, child.node.line)?;
             self.anchors.insert(anchor, child.clone());
         }
-        let Some(OpenCollection { measured: parent, pending_key, .. }) = self.stack.last_mut() else {
+        let Some(OpenCollection { measured: parent, entries, pending_key, .. }) = self.stack.last_mut()
+        else {
             self.documents.push(child.node);
             return Ok(());
         };
         (parent.weight, parent.depth) = (parent.weight + child.weight, parent.depth.max(child.depth + 1));
         match (&mut parent.node.content, pending_key.take()) {
             (Content::List(items), _) => items.push(child.node),
-            (Content::Map(entries), Some(key)) if key == "<<" => merge(entries, &child.node),
-            (Content::Map(entries), Some(key)) => {
+            (Content::Map(_), Some(key)) if key == "<<" => merge(entries, &child.node),
+            (Content::Map(_), Some(key)) => {
                 entries.insert(key, child.node);
             }
             _ => *pending_key = Some(child.node.text().map_or_else(|| child.node.to_yaml(), str::to_owned)),
@@ -271,7 +299,7 @@ impl Builder {
 
 /// Applies a merge key as Helm and kubectl do: it overrides the keys above it, and the first of several
 /// mappings wins.
-fn merge(entries: &mut BTreeMap<String, Node>, merged: &Node) {
+fn merge(entries: &mut Entries, merged: &Node) {
     let sources = merged.items().iter().rev().chain([merged]);
     entries.extend(sources.flat_map(Node::entries).map(|(key, value)| (key.to_owned(), value.clone())));
 }
