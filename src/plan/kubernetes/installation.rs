@@ -74,8 +74,10 @@ pub(crate) fn read_installations(
     if !object::mentions_workload(old) && !object::mentions_workload(new) {
         return Ok(None);
     }
-    let old_documents = object::parse_manifests(old).map_err(PlanError::Old)?;
-    let new_documents = object::parse_manifests(new).map_err(PlanError::New)?;
+    let old_documents = object::parse_manifests(old, MAX_WORKLOADS).map_err(PlanError::Old)?;
+    let old_documents = old_documents.ok_or_else(|| too_many_workloads("old"))?;
+    let new_documents = object::parse_manifests(new, MAX_WORKLOADS).map_err(PlanError::New)?;
+    let new_documents = new_documents.ok_or_else(|| too_many_workloads("new"))?;
     // An object without a namespace lands in that of the release.
     let namespaces = [&old_documents, &new_documents].map(|documents| object::first_namespace(documents));
     let index = |documents, own: usize| {
@@ -95,6 +97,11 @@ pub(crate) fn read_installations(
     }
 }
 
+fn too_many_workloads(side: &'static str) -> PlanError {
+    let value = format!("more than {MAX_WORKLOADS} workloads");
+    PlanError::Value { name: side, value, allowed: format!("at most {MAX_WORKLOADS}") }
+}
+
 impl Installation {
     fn new(objects: Objects, side: &'static str) -> Result<Self, PlanError> {
         let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect();
@@ -102,10 +109,9 @@ impl Installation {
         let workloads: BTreeMap<_, _> = workloads
             .map(|(id, object)| (id.clone(), Workload::read(id, object, autoscalers.get(id).copied())))
             .collect();
+        // The parser's count misses aliases, and workloads without metadata.
         if workloads.len() > MAX_WORKLOADS {
-            let (value, allowed) =
-                (format!("{} workloads", workloads.len()), format!("at most {MAX_WORKLOADS}"));
-            return Err(PlanError::Value { name: side, value, allowed });
+            return Err(too_many_workloads(side));
         }
         let services = objects.iter().filter(|(id, _)| id.kind == "Service");
         let services =

@@ -5,7 +5,7 @@ use std::fmt;
 
 use base64::Engine as _;
 
-use super::yaml::{Node, parse_documents};
+use super::yaml::{Node, parse_until};
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::ConfigError;
 
@@ -53,13 +53,21 @@ pub(crate) fn mentions_workload(text: &str) -> bool {
     text.contains("apps/v1") && (is_json || has_top_level_workload() || is_list())
 }
 
-/// Parses a stream of manifests, and unpacks its `List`s.
-pub(super) fn parse_manifests(text: &str) -> Result<Vec<Node>, ConfigError> {
+/// Parses a stream of manifests, and unpacks its `List`s. `None` as soon as there are more than
+/// `max_workloads`.
+pub(super) fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
+    let mut workload_count = 0;
+    let documents = parse_until(text, &mut |entries| {
+        // A reference to a workload also has its kind, but no metadata.
+        let kind = entries.get("kind").and_then(Node::text);
+        workload_count += usize::from(kind.is_some_and(is_workload_kind) && entries.contains_key("metadata"));
+        workload_count > max_workloads
+    })?;
     let unpack = |mut document: Node| match document.text_at("kind") {
         "List" => document.take("items").map(Node::into_items).unwrap_or_default(),
         _ => vec![document],
     };
-    Ok(parse_documents(text)?.into_iter().flat_map(unpack).collect())
+    Ok((workload_count <= max_workloads).then(|| documents.into_iter().flat_map(unpack).collect()))
 }
 
 /// The namespace of the first workload that names one.

@@ -1,6 +1,8 @@
 //! Plans for small made-up manifests, one for each kind of change.
 
-use crate::plan::{HelmInput, MAX_MANIFEST_BYTES, MissingInput, Plan, PlanRequest, PlanVerdict, ValuesLayer};
+use crate::plan::{
+    HelmInput, MAX_MANIFEST_BYTES, MissingInput, Plan, PlanError, PlanRequest, PlanVerdict, ValuesLayer,
+};
 
 const CONFIG: &str = "apiVersion: v1
 kind: ConfigMap
@@ -350,6 +352,13 @@ fn oversized_and_mismatched_inputs_are_refused() {
     let error = |old: &str, new: &str| request(old, new).preliminary_plan().unwrap_err().to_string();
     assert!(error(&base(), &" ".repeat(MAX_MANIFEST_BYTES + 1)).contains("at most 32 MiB"));
     assert!(error("write: {replicas: 3}", &base()).contains("compare two files of one kind"));
+}
+
+#[test]
+fn too_many_workloads_are_refused_before_the_rest_is_parsed() {
+    let workloads = "---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {}\n".repeat(2_010);
+    let error = request(&base(), &(workloads + "---\n[unclosed")).preliminary_plan().unwrap_err();
+    assert!(matches!(error, PlanError::Value { name: "new", .. }), "{error}");
 }
 
 #[test]

@@ -179,6 +179,14 @@ impl Node {
 
 /// Parses all documents of `text`, and leaves out the empty ones.
 pub(super) fn parse_documents(text: &str) -> Result<Vec<Node>, ConfigError> {
+    parse_until(text, &mut |_| false)
+}
+
+/// Like `parse_documents`, but stops at the first mapping, at any depth, for which `is_enough` holds.
+pub(super) fn parse_until(
+    text: &str,
+    is_enough: &mut dyn FnMut(&Entries) -> bool,
+) -> Result<Vec<Node>, ConfigError> {
     let mut options = Options::default();
     (options.emit_comments, options.block_nesting_limit, options.flow_nesting_limit) =
         (false, MAX_DEPTH, MAX_DEPTH);
@@ -189,6 +197,11 @@ pub(super) fn parse_documents(text: &str) -> Result<Vec<Node>, ConfigError> {
             column: error.marker().col() + 1,
             message: error.info(),
         })?;
+        if matches!(event, Event::MappingEnd)
+            && builder.stack.last().is_some_and(|open| is_enough(&open.entries))
+        {
+            break;
+        }
         builder.handle_event(event, span.start.line())?;
     }
     builder.documents.retain(|document| !document.is_null());
