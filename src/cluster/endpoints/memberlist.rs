@@ -45,7 +45,10 @@ impl MemberlistPage {
             let suffix = member.name.strip_prefix(id);
             suffix.is_some_and(|suffix| suffix.is_empty() || is_random_suffix(suffix))
         };
-        let by_name = self.members.iter().find(has_matching_name);
+        // Loki sorts the members, so the search almost always ends at the first one that it tries.
+        let (before, after) =
+            self.members.split_at(self.members.partition_point(|member| *member.name < *id));
+        let by_name = after.iter().chain(before).find(has_matching_name);
         by_name.or_else(|| self.members.iter().find(|member| !ip.is_empty() && member.addr == ip))
     }
 }

@@ -1,6 +1,7 @@
 //! Collects and orders the findings, causes first: clock skew, duplicate names, split rings and lost
 //! processes come before the finding on whether requests work.
 
+use super::facts::instances::{InstanceEvidence, find_instance};
 use super::facts::overview::ClusterEvidence;
 use super::membership::counts;
 use super::requests::service::RequestsReport;
@@ -47,8 +48,8 @@ pub(super) fn ranked_findings(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
     findings.extend(evidence.check_transient_states().map(word));
     findings.sort_by_key(|finding| finding.verdict);
     let names_scaled_away = |finding: &&mut Finding| {
-        let mut gone = evidence.instances.iter().filter(|instance| instance.is_scaled_away());
-        gone.any(|instance| finding.about.iter().any(|name| **name == *instance.id))
+        let mut named = finding.about.iter().filter_map(|name| find_instance(&evidence.instances, name));
+        named.any(InstanceEvidence::is_scaled_away)
     };
     if let Some(finding) = findings.iter_mut().find(names_scaled_away) {
         finding.fix = evidence.how_to_forget_scaled_away().unwrap_or_default();

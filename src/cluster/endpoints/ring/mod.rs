@@ -232,8 +232,10 @@ fn describe_other_json(body: &str) -> String {
     }
 }
 
-fn page_from_shards(shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingPage, PageError> {
+fn page_from_shards(mut shards: Vec<Shard<'_>>, now: Option<WallTime>) -> Result<RingPage, PageError> {
     let mut page = RingPage { desc: Desc::default(), now, reported: BTreeMap::new(), tombstones: Vec::new() };
+    // In any other order, each insertion would move the entries after it.
+    shards.sort_by(|a, b| a.id.cmp(&b.id));
     for shard in shards {
         let id: Arc<str> = shard.id.into();
         let instance = InstanceDesc {

@@ -9,7 +9,7 @@ use super::view::{ProcessView, instance_id_of};
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
-use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
+use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation, skew_of};
 use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
 use crate::dskit::ring::InstanceState;
 
@@ -157,7 +157,12 @@ pub(crate) fn max_heartbeat_age(assumptions: &RingAssumptions) -> Duration {
         .min(assumptions.ring.heartbeat_timeout * 3 / 4)
 }
 
-/// Builds one `InstanceEvidence` for each instance that appears in any view of the ring.
+/// Looks up an instance in the result of `collect_instance_evidence`.
+pub(crate) fn find_instance<'i>(instances: &'i [InstanceEvidence], id: &str) -> Option<&'i InstanceEvidence> {
+    instances.binary_search_by(|instance| (*instance.id).cmp(id)).ok().map(|index| &instances[index])
+}
+
+/// Builds one `InstanceEvidence` for each instance that appears in any view of the ring, sorted by ID.
 pub(crate) fn collect_instance_evidence(
     processes: &[ProcessEvidence],
     views: &[ProcessView<'_>],
@@ -253,7 +258,7 @@ fn apply_log_evidence(
     /// passed.
     const RETRY_SECS: i64 = 30;
 
-    let skew_secs = |id: &str| skews.iter().find(|skew| *skew.id == *id).map_or(0, |skew| skew.offset_secs);
+    let skew_secs = |id: &str| skew_of(skews, id).map_or(0, |skew| skew.offset_secs);
     let own_views = views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
     let responded_at = own_views.map(|view| view.now.unix_secs() - skew_secs(&instance.id)).max();
     let heartbeat_at = instance.heartbeat_at - skew_secs(&instance.id);
@@ -364,14 +369,14 @@ fn stale_heartbeat_evidence(
     false_alarm_cutoff_by_view: &[Option<i64>],
     assumptions: &RingAssumptions,
 ) -> Option<DownEvidence> {
-    let has_skew = |id: &Arc<str>| skews.iter().any(|skew| skew.id == *id);
+    let has_skew = |id: &Arc<str>| skew_of(skews, id).is_some();
     if has_skew(&instance.id) {
         return None;
     }
     // A view whose process is unknown may come from a process that is isolated.
     let is_unreliable = |view: &&ProcessView<'_>| match &view.own_id {
         Some(own_id) => has_skew(own_id) || *own_id == instance.id,
-        None => skews.iter().any(|skew| matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed)),
+        None => matches!(skews, [ClockSkew { isolation: Isolation::Possible | Isolation::Confirmed, .. }]),
     };
     let reliable_views =
         views.iter().zip(false_alarm_cutoff_by_view).filter(|(view, _)| !is_unreliable(view));

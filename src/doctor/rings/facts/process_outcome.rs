@@ -1,7 +1,7 @@
 //! Works out whether pushes and queries through one process succeed, given its view of the ring, its clock,
 //! and which ingesters really respond.
 
-use super::instances::InstanceEvidence;
+use super::instances::{InstanceEvidence, find_instance};
 use super::view::ProcessView;
 use crate::base::prng::Prng;
 use crate::dskit::ring::{Desc, InstanceState, Ring, RingConfig, Tokens};
@@ -52,9 +52,7 @@ pub(crate) fn outcome_after_forgetting(
     let outcome_for = |desc: &Desc| {
         let ring = ring_as_seen_by(view, config, desc);
         let mask_where = |predicate: &dyn Fn(&InstanceEvidence) -> bool| {
-            let matches_index = |index: u32| {
-                instances.iter().any(|instance| instance.id == *ring.id(index) && predicate(instance))
-            };
+            let matches_index = |index: u32| find_instance(instances, ring.id(index)).is_some_and(predicate);
             (0..ring.instances().len() as u32).map(matches_index).collect::<Vec<_>>()
         };
         let (down_mask, flushing_mask) = (mask_where(&is_down), mask_where(&InstanceEvidence::is_stopping));
@@ -70,8 +68,7 @@ pub(crate) fn outcome_after_forgetting(
         }
     };
     let mut desc = view.page.desc.clone();
-    desc.ingesters
-        .retain(|id, _| !instances.iter().any(|instance| *instance.id == *id && is_forgotten(instance)));
+    desc.ingesters.retain(|id, _| !find_instance(instances, id).is_some_and(&is_forgotten));
     let current_outcome = outcome_for(&desc);
     if current_outcome.worst() != Availability::Fails || !apply_pending_joins(&mut desc, instances) {
         return current_outcome;
@@ -108,11 +105,10 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
     let joined_flags = desc.ingesters.iter().map(|(id, entry)| {
         let is_joining = matches!(entry.state, InstanceState::Pending | InstanceState::Joining);
         let is_active_elsewhere = |instance: &InstanceEvidence| {
-            instance.id == *id
-                && instance.state == InstanceState::Active
+            instance.state == InstanceState::Active
                 && instance.heartbeat_at - entry.timestamp < MAX_GOSSIP_LAG_SECS
         };
-        is_joining && instances.iter().any(is_active_elsewhere)
+        is_joining && find_instance(instances, id).is_some_and(is_active_elsewhere)
     });
     let joined_flags: Vec<_> = joined_flags.into_iter().collect();
     for (entry, _) in desc.ingesters.values_mut().zip(&joined_flags).filter(|(_, joined)| **joined) {

@@ -42,6 +42,12 @@ const HEARTBEAT_SPREAD_SECS: i64 = 20;
 /// The last heartbeat of a healthy ingester is never this old.
 const MAX_HEARTBEAT_AGE_SECS: i64 = 40;
 
+/// Looks up an instance in the result of `find_skews`.
+pub(crate) fn skew_of<'s>(skews: &'s [ClockSkew], id: &str) -> Option<&'s ClockSkew> {
+    skews.binary_search_by(|skew| (*skew.id).cmp(id)).ok().map(|index| &skews[index])
+}
+
+/// The skews, sorted by ID. One that isn't `Isolation::Connected` is always the only one.
 pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>]) -> Vec<ClockSkew> {
     let mut offsets_by_id = BTreeMap::<Arc<str>, Vec<i64>>::new();
     for view in views {

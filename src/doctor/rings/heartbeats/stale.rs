@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::clock::{ClockSkew, Isolation, has_third_clock};
 use crate::cluster::access::request_error::RequestError;
 use crate::doctor::rings::Readiness;
-use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
+use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::problem::{HeartbeatFault, Problem};
@@ -20,13 +20,13 @@ impl ClusterEvidence<'_> {
     pub(crate) fn clock_problem<'a>(&'a self, skew: &'a ClockSkew) -> Problem<'a> {
         let is_harmful =
             skew.offset_secs.abs() * 2 >= self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        let is_down = self.instances.iter().any(|instance| instance.id == skew.id && instance.is_down());
-        let others = self.instances_where(|instance| {
+        let is_down = find_instance(&self.instances, &skew.id).is_some_and(InstanceEvidence::is_down);
+        let mut others = self.instances.iter().filter(|instance| {
             instance.id != skew.id && !instance.is_down() && instance.connection_failure().is_none()
         });
-        match others[..] {
+        match (others.next(), others.next()) {
             _ if skew.isolation != Isolation::Connected => Problem::Isolated { skew, is_harmful },
-            [other] if !is_down && !has_third_clock(&self.views) => {
+            (Some(other), None) if !is_down && !has_third_clock(&self.views) => {
                 Problem::ClocksDiffer { skew, other: &other.id, is_harmful }
             }
             _ => Problem::ClockOff { skew, is_harmful, is_down },
@@ -43,8 +43,7 @@ impl ClusterEvidence<'_> {
     /// `Some(false)` if it may be down. Returns `None` if it is running, or if its clock wasn't that far
     /// ahead.
     pub(crate) fn is_sole_scheduler_down(&self, skew: &ClockSkew) -> Option<bool> {
-        let instance =
-            self.instances.iter().find(|instance| instance.id == skew.id && instance.may_be_down())?;
+        let instance = find_instance(&self.instances, &skew.id).filter(|instance| instance.may_be_down())?;
         self.forgets_schedulers(skew).then(|| instance.is_down())
     }
 

@@ -1,5 +1,7 @@
 //! Words an `Assessment`: whether pushes and queries work, and which lost ingesters explain it.
 
+use std::collections::BTreeSet;
+
 use super::assessment::{Assessment, Caution, Inquiry, Obstacles, Reason, are_all_stopping};
 use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
 use crate::base::time::{DurationStyle, WallTime, format_age};
@@ -71,11 +73,9 @@ impl Assessment<'_> {
 
     /// Describes the ingesters that may be down, except those in `already_named`.
     fn describe_maybe_down(&self, already_named: &[String]) -> String {
-        let unnamed = self
-            .maybe_down
-            .iter()
-            .copied()
-            .filter(|instance| already_named.iter().all(|name| **name != *instance.id));
+        let already_named: BTreeSet<_> = already_named.iter().map(String::as_str).collect();
+        let unnamed =
+            self.maybe_down.iter().copied().filter(|instance| !already_named.contains(&*instance.id));
         let (unresponsive, suspected) = unnamed
             .partition::<Vec<&InstanceEvidence>, _>(|instance| instance.connection_failure().is_some());
         let also = if self.down.is_empty() { "" } else { "also " };
