@@ -13,6 +13,7 @@ mod fragments;
 mod hostile;
 mod long;
 mod mistakes;
+mod mutations;
 mod oracle;
 mod pasted;
 mod pieces;
@@ -30,6 +31,13 @@ use ringside::doctor::logs::{Incident, LogAnalyzer, LogReport, ObservedLine};
 
 fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
+}
+
+/// `RINGSIDE_SEEDS` is a count, or a range such as `10000..12000`.
+fn seeds(default_count: u64) -> std::ops::Range<u64> {
+    let setting = std::env::var("RINGSIDE_SEEDS").unwrap_or_else(|_| default_count.to_string());
+    let (from, to) = setting.split_once("..").unwrap_or(("0", &setting));
+    from.parse().unwrap()..to.parse().unwrap()
 }
 
 /// Analyzes one text as a file called `log`.

@@ -3,7 +3,6 @@
 //! the score.
 
 use std::collections::BTreeSet;
-use std::env;
 use std::net::Ipv4Addr;
 
 use ringside::doctor::finding::Urgency;
@@ -13,7 +12,7 @@ use ringside::dskit::lifecycle::RingKind;
 use ringside::sim::experiment::{ScenarioReport, catalog, swarm};
 use ringside::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};
 
-use crate::analyze_log;
+use crate::{analyze_log, seeds};
 
 /// The default number of random clusters; each takes a second or two.
 const DEFAULT_SEED_COUNT: u64 = 12;
@@ -240,13 +239,6 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
             steps.join("; ")
         ),
     ))
-}
-
-/// `RINGSIDE_SEEDS` is a count, or a range such as `10000..12000`.
-fn seeds(default_count: u64) -> std::ops::Range<u64> {
-    let setting = env::var("RINGSIDE_SEEDS").unwrap_or_else(|_| default_count.to_string());
-    let (from, to) = setting.split_once("..").unwrap_or(("0", &setting));
-    from.parse().unwrap()..to.parse().unwrap()
 }
 
 #[test]
