@@ -6,7 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::{OrNull, PartitionStateJson, UnixSeconds, parse_go_time, parse_partition_state};
+use ringside_engine::internal::{
+    OrNull, PartitionStateJson, UnixSeconds, parse_go_time, parse_partition_state,
+};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _};
 
