@@ -36,7 +36,7 @@ endif
 # Cargo's arguments for the browser: without and with the web UI.
 WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
-MODULES := $(foreach name,web simulator whatif figure explainer,--bin ringside-$(name))
+MODULES := $(foreach name,web simulator whatif figure explainer gossip,--bin ringside-$(name))
 SITE := target/debug/ringside-site
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.

@@ -1,26 +1,15 @@
 // A lesson in one column, in which each step has an explainer of its own.
 
-import { all, messageOf, one } from "./dom.js";
-import { Explainer, loadModule } from "./explainer.js";
+import { all } from "./dom.js";
+import { startExplainer } from "./explainer.js";
 import "./progress.js";
 import { askQuestions } from "./questions.js";
 
-const elements = all(document, ".explainer", HTMLElement);
+const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
 
-/** An explainer waits while the question about it is open. */
-const lockAsked = () => {
-  for (const element of elements) {
-    one(element, "fieldset", HTMLFieldSetElement).disabled = Boolean(element.parentElement?.querySelector(".predict.open"));
-  }
-};
-
-try {
-  const explain = await loadModule();
-  const explainerByStep = new Map(elements.map((element) => [element.parentElement, new Explainer(element, explain)]));
-  askQuestions((form) => /** @type {Explainer} */ (explainerByStep.get(form.parentElement)), "0px", lockAsked);
-  lockAsked();
-} catch (error) {
-  for (const element of elements) {
-    one(element, ".error", HTMLElement).textContent = `This figure can’t be changed, because it didn’t load: ${messageOf(error)}`;
-  }
-}
+/** @param {HTMLFormElement} form */
+const subjectOf = (form) => ({
+  apply: async (/** @type {Record<string, number | string>} */ changes) => (await explainerByStep.get(form.parentElement))?.apply(changes),
+  ask: async () => (await (await explainerByStep.get(form.parentElement))?.ask()) ?? null,
+});
+askQuestions(subjectOf, "0px", () => {});

@@ -27,6 +27,8 @@ pub mod doctor;
 pub mod draw;
 pub mod drill;
 pub mod figure;
+#[doc(hidden)]
+pub mod internal;
 pub mod plan;
 pub mod simulator;
 #[cfg(test)]

@@ -80,7 +80,7 @@ fn machine_specific_path_is_caught() {
 
 fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
     if source_path(path).is_none()
-        || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer"])
+        || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer" | "gossip"])
     {
         return Vec::new();
     }

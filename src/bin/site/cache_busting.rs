@@ -13,7 +13,7 @@ use crate::pack::{self, PackError};
 
 /// The files to rename. The order matters: a file may only refer to the files before it, so that its content
 /// is final when it is hashed.
-const HASHED_FILES: [&str; 9] = [
+const HASHED_FILES: [&str; 11] = [
     "ringside-simulator_bg.wasm",
     "ringside-simulator.js",
     "ringside-whatif_bg.wasm",
@@ -23,6 +23,8 @@ const HASHED_FILES: [&str; 9] = [
     "embed.js",
     "ringside-explainer_bg.wasm",
     "ringside-explainer.js",
+    "ringside-gossip_bg.wasm",
+    "ringside-gossip.js",
 ];
 /// The entry points, which refer to the hashed files and keep their own names.
 const STABLE_FILES: [&str; 5] = ["ringside.js", "embed.html", "explainer.js", "start.js", "workers.js"];

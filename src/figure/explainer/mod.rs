@@ -1,9 +1,12 @@
-//! Explainers: diagrams that each show one idea of the ring, for the lesson that builds it step by step.
+//! Explainers: diagrams that each show one idea of the ring or of gossip, for the lessons.
 //!
-//! An explainer has no time and no gossip. It is a function from a few settings to an SVG and a caption, so
+//! An explainer is a function from a few settings to an SVG and a caption, so
 //! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
 
+pub(crate) mod drawing;
+mod gossip;
 mod piles;
+mod query;
 mod rings;
 mod settings;
 #[cfg(test)]

@@ -2,33 +2,42 @@
 
 use maud::{Markup, PreEscaped, html};
 use ringside::base::query;
-use ringside::figure::explainer::{Explanation, explain};
+use ringside::figure::explainer::Explanation;
+use ringside::internal::{Drawing, draw_simulated, draw_static, is_simulated};
 use serde_json::{Map, Value};
 
+use super::control::Control;
 use crate::learn::source::split_key_value;
 
 /// The width of a diagram on a desktop screen, in CSS pixels.
 const WIDTH: f64 = 720.0;
-/// The steps of the slider for tokens.
-const TOKEN_COUNTS: [&str; 8] = ["1", "2", "4", "8", "16", "32", "64", "128"];
+const WIDE_WIDTH: f64 = 1_040.0;
 
-#[derive(Debug)]
-pub(super) struct Explainer {
+#[derive(Debug, Default)]
+pub(in crate::learn) struct Explainer {
     /// The initial value of each setting.
     settings: Vec<(String, String)>,
     /// The settings that the reader can change.
     controls: Vec<String>,
+    /// More of them, which the block describes in full.
+    described_controls: Vec<Control>,
+    /// Whether the diagram is wider than the text.
+    is_wide: bool,
     /// What the reader can do in the diagram itself.
     hint: Option<String>,
 }
 
 impl Explainer {
-    /// Parses `key: value` lines. All but `controls` and `hint` are settings.
-    pub(super) fn parse(lines: &[String]) -> Result<Self, String> {
-        let mut explainer = Self { settings: Vec::new(), controls: Vec::new(), hint: None };
+    /// Parses `key: value` lines. Those that don't describe controls or the layout are settings.
+    pub(in crate::learn) fn parse(lines: &[String]) -> Result<Self, String> {
+        let mut explainer = Self::default();
         for line in lines {
             match split_key_value(line)? {
                 ("controls", names) => explainer.controls = names.split(", ").map(str::to_owned).collect(),
+                (kind @ ("slider" | "choice" | "buttons"), text) => {
+                    explainer.described_controls.push(Control::parse(kind, text)?);
+                }
+                ("wide", _) => explainer.is_wide = true,
                 ("hint", text) => explainer.hint = Some(text.to_owned()),
                 (name, value) => explainer.settings.push((name.to_owned(), value.to_owned())),
             }
@@ -49,8 +58,10 @@ impl Explainer {
     }
 
     /// Draws the explainer with further settings, given as a query string.
-    pub(super) fn draw(&self, changes: &str, width: f64) -> Result<Explanation, String> {
-        explain(&format!("{}&{changes}", self.query(|_| true)), width).map_err(|error| error.to_string())
+    pub(super) fn draw(&self, changes: &str, width: f64) -> Result<Drawing, String> {
+        let query = format!("{}&{changes}", self.query(|_| true));
+        let draw = if is_simulated(&query) { draw_simulated } else { draw_static };
+        draw(&query, width).map_err(|error| error.to_string())
     }
 
     /// The explainer’s answer after changes such as `{"ingesters": 4}`.
@@ -63,23 +74,36 @@ impl Explainer {
         for change in changes {
             let change: Map<String, Value> =
                 serde_json::from_str(change).map_err(|error| error.to_string())?;
-            change.iter().for_each(|(name, value)| query += &format!("&{name}={value}"));
+            for (name, value) in change {
+                query +=
+                    &format!("&{name}={}", value.as_str().map_or_else(|| value.to_string(), str::to_owned));
+            }
         }
-        Ok(self.draw(&query, WIDTH)?.answer)
+        Ok(self.draw(&query, WIDTH)?.explanation.answer)
     }
 
-    pub(super) fn to_html(&self) -> Result<Markup, String> {
-        let Explanation { svg, caption, has_failures, .. } = self.draw("", WIDTH)?;
+    pub(in crate::learn) fn to_html(&self) -> Result<Markup, String> {
+        let drawing = self.draw("", if self.is_wide { WIDE_WIDTH } else { WIDTH })?;
+        let Explanation { svg, caption, has_failures, .. } = drawing.explanation;
+        let is_fixed = |name: &String| {
+            !self.controls.contains(name)
+                && self.described_controls.iter().all(|control| control.name != *name)
+        };
+        let fixed_settings = self.query(is_fixed);
         Ok(html! {
-            figure class="explainer" data-settings=(self.query(|name| !self.controls.contains(name))) {
+            figure .explainer .wide[self.is_wide] data-settings=(fixed_settings) data-simulated[is_simulated(&fixed_settings)] {
                 div class="explainer-picture" { (PreEscaped(svg)) }
                 figcaption class=[has_failures.then_some("bad")] aria-live="polite" { (caption) }
                 form autocomplete="off" {
-                    fieldset {
+                    fieldset class="controls" {
                         legend class="unseen" { "Change the figure" }
                         @for name in &self.controls { (self.control(name)?) }
+                        @for control in &self.described_controls {
+                            (control.to_html(self.value_of(&control.name).unwrap_or_default())?)
+                        }
                         @if let Some(hint) = &self.hint { p class="note" { (hint) } }
                     }
+                    div class="log-lines" { (PreEscaped(drawing.log_lines)) }
                     p class="error" role="alert" {}
                 }
             }
@@ -87,17 +111,13 @@ impl Explainer {
     }
 
     fn control(&self, name: &str) -> Result<Markup, String> {
-        let slider = |label: &str, max: usize| {
-            let value = self.value_of(name)?;
-            Ok(
-                html! { label class="slider" { span { (label) } input type="range" name=(name) min="1" max=(max) value=(value); b { (value) } } },
-            )
-        };
+        let slider =
+            |text: &str| Control::parse("slider", &format!("{name} | {text}"))?.to_html(self.value_of(name)?);
         match name {
-            "streams" => slider("Streams", 60),
-            "ingesters" => slider("Ingesters", 8),
-            "copies" => slider("Copies", 5),
-            "tokens" => self.token_slider(),
+            "streams" => slider("Streams | 1..60"),
+            "ingesters" => slider("Ingesters | 1..8"),
+            "copies" => slider("Copies | 1..5"),
+            "tokens" => slider("Tokens each | 1 2 4 8 16 32 64 128"),
             "position" => Ok(html! {
                 label class="slider" {
                     span { "Position" }
@@ -120,20 +140,6 @@ impl Explainer {
             "dead" => self.kill_switches(),
             _ => Err(format!("there is no control `{name}`")),
         }
-    }
-
-    fn token_slider(&self) -> Result<Markup, String> {
-        let value = self.value_of("tokens")?;
-        let step =
-            TOKEN_COUNTS.iter().position(|count| *count == value).ok_or("`tokens` must be a power of 2")?;
-        Ok(html! {
-            label class="slider" {
-                span { "Tokens each" }
-                input type="range" name="tokens" min="0" max=(TOKEN_COUNTS.len() - 1) value=(step) aria-valuetext=(value)
-                    data-values=(TOKEN_COUNTS.join(" "));
-                b { (value) }
-            }
-        })
     }
 
     fn kill_switches(&self) -> Result<Markup, String> {

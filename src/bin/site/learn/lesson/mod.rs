@@ -1,6 +1,7 @@
 //! Builds one lesson: a text divided into steps, with a figure for each.
 
-mod explainer;
+mod control;
+pub(super) mod explainer;
 mod losses;
 mod output;
 mod page;

@@ -172,7 +172,7 @@ impl<'l> StepRenderer<'l> {
 
     fn draw_cover(&self, figure: &mut Figure) -> Result<String, String> {
         if let Some(explainer) = &self.explainer {
-            return Ok(explainer.draw("", ESSAY_COVER_WIDTH)?.svg);
+            return Ok(explainer.draw("", ESSAY_COVER_WIDTH)?.explanation.svg);
         }
         let mut shapes = Shapes::default();
         figure.look.reduced_motion = true;

@@ -1,0 +1,106 @@
+//! Chooses the explainer that a query string asks for. There are two entry points, so that the WASM module of
+//! those without a simulation doesn't contain the engine.
+
+use std::time::Duration;
+
+use serde_json::json;
+
+use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
+use super::query::Query;
+use super::{Explanation, RingTargets, SettingsError, explain};
+use crate::draw::geometry::{Point, Size};
+use crate::draw::scene::Scene;
+use crate::draw::svg::{SvgColours, render_svg};
+
+type Draw = fn(&Query, f64) -> Result<Drawing, SettingsError>;
+
+const SIMULATED_IDEAS: [(&str, Draw); 5] = [
+    ("wave", wave::draw),
+    ("probe", probe::draw),
+    ("clocks", clocks::draw),
+    ("first-pod", first_pod::draw),
+    ("messages", messages::draw),
+];
+
+/// An explainer, with what the page needs to run it.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Drawing {
+    pub explanation: Explanation,
+    /// Whether a later value of `elapsed` gives another picture.
+    pub is_animating: bool,
+    /// The log lines that the reader can choose from, as HTML.
+    pub log_lines: String,
+    /// Where each of those lines is pinned, by its value in the list.
+    pub pins: Vec<(usize, Point)>,
+}
+
+impl Drawing {
+    pub(super) fn from_scene(scene: &Scene, size: Size, caption: String) -> Self {
+        let svg = render_svg(scene, size, &caption, SvgColours::OfPage);
+        Explanation { svg, caption, ..Explanation::default() }.into()
+    }
+
+    /// The form in which `public/explainer.js` reads it.
+    pub fn to_json(&self) -> String {
+        let Explanation { svg, caption, has_failures, answer, ring } = &self.explanation;
+        let pair = |Point { x, y }: &Point| [*x, *y];
+        let ring = ring.as_ref().map(|RingTargets { center, discs, disc_radius, stream, .. }| {
+            json!({
+                "center": pair(center),
+                "discs": discs.iter().map(pair).collect::<Vec<_>>(),
+                "discRadius": disc_radius,
+                "key": stream.map(|(key, _)| key),
+                "handle": stream.map(|(_, handle)| pair(&handle)),
+            })
+        });
+        let drawing = json!({
+            "svg": svg,
+            "caption": caption,
+            "hasFailures": has_failures,
+            "answer": answer,
+            "ring": ring,
+            "isAnimating": self.is_animating,
+            "logLines": self.log_lines,
+            "pins": self.pins.iter().map(|(line, at)| json!({ "line": line, "at": pair(at) })).collect::<Vec<_>>(),
+        });
+        drawing.to_string()
+    }
+}
+
+impl From<Explanation> for Drawing {
+    fn from(explanation: Explanation) -> Self {
+        let is_animating = explanation.ring.as_ref().is_some_and(|ring| ring.is_walking);
+        Self { explanation, is_animating, ..Self::default() }
+    }
+}
+
+/// Whether the explainer runs a simulation, and so needs [`draw_simulated`].
+pub fn is_simulated(query: &str) -> bool {
+    let query = Query::parse(query);
+    SIMULATED_IDEAS.iter().any(|(idea, _)| query.text("idea") == Some(idea))
+}
+
+/// Draws an explainer without a simulation, at a width in CSS pixels.
+pub fn draw_static(query_string: &str, width: f64) -> Result<Drawing, SettingsError> {
+    let query = Query::parse(query_string);
+    match query.text("idea") {
+        Some("lists") => lists::draw(&query, clamp_width(width)),
+        Some("forget") => forget::draw(&query, clamp_width(width)),
+        _ => explain(query_string, width).map(Drawing::from),
+    }
+}
+
+/// Draws an explainer that runs a simulation, at a width in CSS pixels.
+pub fn draw_simulated(query: &str, width: f64) -> Result<Drawing, SettingsError> {
+    let query = Query::parse(query);
+    query.choice("idea", &SIMULATED_IDEAS)?(&query, clamp_width(width))
+}
+
+fn clamp_width(width: f64) -> f64 {
+    width.clamp(280.0, 1_200.0).floor()
+}
+
+/// How far an animation of `length` has come, from 0 to 1. Without `elapsed` it has ended.
+pub(super) fn progress(elapsed: Option<Duration>, length: Duration) -> f64 {
+    elapsed.map_or(1.0, |elapsed| elapsed.div_duration_f64(length).min(1.0))
+}

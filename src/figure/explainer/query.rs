@@ -1,0 +1,48 @@
+//! The settings of an explainer about gossip, read by name from a query string.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use super::SettingsError;
+use crate::base::query;
+
+#[derive(Debug, Clone)]
+pub(super) struct Query(Vec<(String, String)>);
+
+impl Query {
+    pub(super) fn parse(query_string: &str) -> Self {
+        let pairs = query::decode(query_string);
+        Self(pairs.map(|(name, value)| (name.to_owned(), value.unwrap_or_default())).collect())
+    }
+
+    /// The last value of a setting. An empty one counts as missing.
+    pub(super) fn text(&self, name: &str) -> Option<&str> {
+        let (_, value) = self.0.iter().rfind(|(key, _)| key == name)?;
+        (!value.is_empty()).then_some(value)
+    }
+
+    pub(super) fn number(
+        &self,
+        name: &str,
+        range: RangeInclusive<u64>,
+    ) -> Result<Option<u64>, SettingsError> {
+        let Some(text) = self.text(name) else { return Ok(None) };
+        let number = text.parse().ok().filter(|number| range.contains(number));
+        number.map(Some).ok_or_else(|| self.invalid(name))
+    }
+
+    /// What the setting's value stands for. The first choice is the default.
+    pub(super) fn choice<T: Copy>(&self, name: &str, choices: &[(&str, T)]) -> Result<T, SettingsError> {
+        let chosen = choices.iter().find(|(key, _)| self.text(name).is_none_or(|text| text == *key));
+        chosen.map(|(_, choice)| *choice).ok_or_else(|| self.invalid(name))
+    }
+
+    /// How long the explainer's animation has run; `None` for the still picture at its end.
+    pub(super) fn elapsed(&self) -> Result<Option<Duration>, SettingsError> {
+        Ok(self.number("elapsed", 0..=60_000)?.map(Duration::from_millis))
+    }
+
+    pub(super) fn invalid(&self, name: &str) -> SettingsError {
+        SettingsError::Value { name: name.to_owned(), value: self.text(name).unwrap_or_default().to_owned() }
+    }
+}

@@ -1,0 +1,4 @@
+//! What Ringside's own programs need of the library besides its released items. Nothing here is released, so it
+//! may change at any time.
+
+pub use crate::figure::explainer::drawing::{Drawing, draw_simulated, draw_static, is_simulated};
