@@ -12,6 +12,10 @@ pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
 use crate::sim::experiment::rolling_update::RolloutOutcome;
+pub use crate::sim::network::dns::DnsAnswer;
+pub use crate::sim::trace::{
+    LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
+};
 use crate::sim::{PodGroup, Process};
 
 pub mod sort {

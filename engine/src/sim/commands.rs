@@ -10,6 +10,8 @@ use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver_to_process;
+use super::trace::ProcessChange;
+use super::trace::recorder::Step;
 use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
 use crate::base::prng::Ratio;
 use crate::base::sort;
@@ -269,6 +271,9 @@ impl Simulation {
             Command::Pause { pod } => {
                 for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].paused = self.pods[pod as usize].is_up();
+                    if self.pods[pod as usize].paused {
+                        self.world.report(pod, Step::Change(ProcessChange::Paused));
+                    }
                 }
             }
             Command::Resume { pod } => self.select_pods(pod)?.into_iter().for_each(|pod| self.resume(pod)),
@@ -414,7 +419,9 @@ impl Simulation {
     /// Unpauses a process, and immediately delivers all the events that it missed.
     fn resume(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
-        pod.paused = false;
+        if std::mem::take(&mut pod.paused) {
+            self.world.report(index, Step::Change(ProcessChange::Resumed));
+        }
         for event in std::mem::take(&mut pod.events_while_paused) {
             if pod.process.is_some() {
                 deliver_to_process(pod, event, &mut self.world);

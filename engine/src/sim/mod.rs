@@ -18,11 +18,12 @@ mod events;
 pub mod experiment;
 mod invariants;
 mod kubernetes;
-mod network;
+pub(crate) mod network;
 pub(crate) mod process;
 mod scenario;
 mod simulation;
 mod timeline;
+pub(crate) mod trace;
 mod warm_start;
 mod world;
 

@@ -10,6 +10,7 @@ use super::events::journal::JournalEvent;
 use super::events::prefetch;
 use super::kubernetes::pod::Pod;
 use super::process::config::enabled_rings;
+use super::trace::recorder::Step;
 use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
 use crate::base::bit_set::BitSet;
 use crate::base::prng::Prng;
@@ -403,7 +404,10 @@ impl Simulation {
                 }
             }
             EventKind::GraceOver => pod.exit(super::ExitReason::Killed, world),
-            event_kind if pod.paused => pod.events_while_paused.push(event_kind),
+            event_kind if pod.paused => {
+                world.report(index, Step::Backlog(&event_kind));
+                pod.events_while_paused.push(event_kind);
+            }
             event_kind => deliver_to_process(pod, event_kind, world),
         }
     }
@@ -493,7 +497,9 @@ fn interval_for_rate(rate: u32) -> Duration {
 #[inline]
 pub(super) fn deliver_to_process(pod: &mut Pod, event_kind: EventKind, world: &mut World) {
     let Some(mut process) = pod.process.take() else { return };
+    world.report(pod.index, Step::Handle(&event_kind));
     process.handle_event(event_kind, pod, world);
+    world.report(pod.index, Step::Done);
     let exit_reason = process.exit;
     pod.process = Some(process);
     if let Some(reason) = exit_reason {

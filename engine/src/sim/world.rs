@@ -8,6 +8,7 @@ use super::events::journal::{JournalEvent, TracedHeartbeat};
 use super::network::addresses::AddressTable;
 use super::network::{DialFailure, DialTiming};
 use super::process::token_claims::TokenClaims;
+use super::trace::recorder::{Recorder, Step};
 use super::{
     CentralStore, Dns, HeartbeatDelivery, Journal, Ledger, Network, Options, Scheduler, StoreKind, Traffic,
 };
@@ -51,6 +52,8 @@ pub struct World {
     /// The enabled rings, in the order of their keys.
     pub rings: Arc<[RingKind]>,
     pub(super) buffers: PacketBuffers,
+    /// Only present while a trace is recorded.
+    pub(super) recorder: Option<Box<Recorder>>,
     /// For each ring, the tokens that more than one instance has claimed.
     pub contested: ContestedTokens,
     token_claims: Arc<TokenClaims>,
@@ -157,6 +160,7 @@ impl World {
             zones: vec!["".into()],
             rings,
             buffers: PacketBuffers::default(),
+            recorder: None,
             contested: ContestedTokens::default(),
             token_claims: Arc::default(),
             memberlist_configs: Vec::new(),
@@ -336,7 +340,19 @@ impl World {
 
     /// Writes an event to the journal.
     pub fn record(&mut self, pod: Option<u32>, event: JournalEvent) {
+        if let Some(pod) = pod {
+            self.report(pod, Step::Journal(&event));
+        }
         self.journal.write(self.now, pod, event);
+    }
+
+    /// Tells the trace what a pod is doing, if one is recorded.
+    #[inline]
+    pub(super) fn report(&mut self, pod: u32, step: Step<'_>) {
+        if let Some(mut recorder) = self.recorder.take() {
+            (recorder.on_step)(&mut recorder, self, pod, step);
+            self.recorder = Some(recorder);
+        }
     }
 
     /// Writes a sent message to the journal, if `watch_packets` is on.

@@ -16,6 +16,8 @@ pub struct Dns {
     changes: Vec<RecordChange>,
     /// The cached answer: the time of the lookup, and the addresses.
     cached_answer: Option<(Instant, Vec<u32>)>,
+    /// The answers that the trace hasn't seen yet; `None` unless one is recorded.
+    kept_answers: Option<Vec<DnsAnswer>>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -61,7 +63,13 @@ impl<'a> HostPort<'a> {
 impl Dns {
     /// A name server without any addresses.
     pub fn new(options: &DnsOptions) -> Self {
-        Self { options: options.clone(), is_down: false, changes: Vec::new(), cached_answer: None }
+        Self {
+            options: options.clone(),
+            is_down: false,
+            changes: Vec::new(),
+            cached_answer: None,
+            kept_answers: None,
+        }
     }
 
     /// Whether pods are listed before they are ready.
@@ -98,7 +106,23 @@ impl Dns {
         self.changes.push(RecordChange { effective_at: Instant::START, ip, is_listed: true });
     }
 
+    pub(crate) fn keep_answers(&mut self, keeps: bool) {
+        self.kept_answers = keeps.then(Vec::new);
+    }
+
+    pub(crate) fn take_answers(&mut self) -> Vec<DnsAnswer> {
+        self.kept_answers.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
     pub fn resolve(&mut self, now: Instant, host: &str) -> DnsAnswer {
+        let answer = self.answer(now, host);
+        if let Some(answers) = &mut self.kept_answers {
+            answers.push(answer.clone());
+        }
+        answer
+    }
+
+    fn answer(&mut self, now: Instant, host: &str) -> DnsAnswer {
         if self.is_down {
             return DnsAnswer::Timeout;
         }

@@ -5,7 +5,7 @@
 //! second while connecting, and after at least 200 ms while sending.
 
 pub(super) mod addresses;
-pub(super) mod dns;
+pub(crate) mod dns;
 pub(super) mod traffic;
 pub(super) mod transport;
 

@@ -18,6 +18,7 @@ use crate::sim::kubernetes::pod::Pod;
 use crate::sim::network::traffic::push_pull_bytes;
 use crate::sim::network::transport::PendingExchange;
 use crate::sim::network::{DialFailure, DialTiming};
+use crate::sim::trace::recorder::Step;
 use crate::sim::{Joiner, MessageKind, World};
 
 /// Describes one message of a full state exchange: whether it is the request or the reply, and whether it is
@@ -68,7 +69,8 @@ impl Process {
             match output {
                 NodeOutput::Packet { to, packet } => self.send_packet(to, packet, world),
                 NodeOutput::Timer { at, timer } => {
-                    world.schedule(at, self.pod, self.epoch, EventKind::Swim(timer))
+                    world.report(self.pod, Step::SetTimer(at, timer));
+                    world.schedule(at, self.pod, self.epoch, EventKind::Swim(timer));
                 }
                 NodeOutput::PushPull { to, name } => self.open_stream(to, Some(name), world),
                 NodeOutput::LeaveDone => has_left = true,
@@ -145,12 +147,14 @@ impl Process {
         let id = world.traffic.record(kind, packet.bytes);
         let timeout = saturating_nanos(world.options.memberlist.packet_dial_timeout.0);
         let (host, dial_result) = world.dial(self.pod, to, timeout);
+        let arrives_at = dial_result.ok().map(|timing| send_start.add_nanos(timing.delivered_after));
+        world.report(self.pod, Step::SendPacket { id, to, packet: &packet, arrives_at });
         if let Some(host) = host.filter(|_| world.watch_packets || world.followed.is_some()) {
             let carries_traced_heartbeat = world.trace_send(GossipPayload::Packet(packet.batch.as_ref()));
             world.record_sent_message(self.pod, || JournalEvent::Packet {
                 id,
                 to: host,
-                arrives: dial_result.ok().map(|timing| send_start.add_nanos(timing.delivered_after)),
+                arrives: arrives_at,
                 kind,
                 messages: (packet.rumours.len()
                     + packet.batch.as_ref().map_or(0, |batch| MemberlistKv::batch_size(batch).1))
@@ -195,6 +199,7 @@ impl Process {
             }
             _ => {
                 self.writers.occupy(writer, send_start.add_nanos(timeout));
+                world.report(self.pod, Step::WriteHangs { to });
                 world.schedule(
                     send_start.add_nanos(timeout),
                     self.pod,
@@ -221,6 +226,7 @@ impl Process {
         self.exchanges.next_id += 1;
         self.exchanges.open.push(PendingExchange { id: exchange_id, to, peer_name });
         self.writers.counters.outgoing_streams += 1;
+        world.report(self.pod, Step::OpenExchange { id: exchange_id, to });
         let timeout = saturating_nanos(world.options.memberlist.stream_timeout.0);
         let message_info = PushPullMessageInfo { is_reply: false, is_join: peer_name.is_none() };
         let (failure_delay, error) = match world.dial(self.pod, to, timeout) {
@@ -280,6 +286,7 @@ impl Process {
             followed: carries_traced_heartbeat,
         };
         world.record_sent_message(self.pod, event);
+        world.report(self.pod, Step::SendState { id, to, is_reply, arrives_at });
         id
     }
 
@@ -385,7 +392,11 @@ impl Process {
             out: &mut out,
         };
         action(&mut self.joiner, &mut ctx);
+        for answer in world.dns.take_answers() {
+            world.report(self.pod, Step::Resolve(answer));
+        }
         for output in out {
+            world.report(self.pod, Step::Join(&output));
             match output {
                 JoinOutput::Wait { until, token } => {
                     world.schedule(until, self.pod, self.epoch, EventKind::Join { token })
@@ -476,6 +487,7 @@ impl Process {
     }
 
     fn handle_node_event(&mut self, event: NodeEvent, world: &mut World) {
+        world.report(self.pod, Step::Note(event, self.swim.as_ref()));
         let name_of = |name: NodeName| world.names[name.0 as usize].to_string();
         let (level, text) = match event {
             NodeEvent::StateChanged { name, to, .. } => {

@@ -20,6 +20,7 @@ use crate::dskit::ring::{Desc, Ring, RingConfig};
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::kubernetes::pod::Pod;
+use crate::sim::trace::recorder::Step;
 use crate::sim::{StoreKind, World};
 
 const MAX_CAS_ATTEMPTS: u32 = 10;
@@ -375,10 +376,18 @@ impl Process {
         self.prng.between(central.latency_min.0, central.latency_max.0)
     }
 
+    fn report_store_request(&self, cas_id: u32, is_write: bool, world: &mut World) {
+        // An in-memory store is part of the process.
+        if world.options.store != StoreKind::Inmemory {
+            world.report(self.pod, Step::AskStore { cas_id, is_write });
+        }
+    }
+
     fn read_central_store(&mut self, pending: PendingCas, world: &mut World) {
         let round_trip = self.central_store_latency(world) + self.central_store_latency(world);
         let owner = self.store_owner(world);
         let key = self.rings[pending.ring_index].key;
+        self.report_store_request(pending.id, false, world);
         let response = (!world.central.is_down()).then(|| Box::new(world.central.get(owner, key)));
         world.schedule(
             world.now + round_trip,
@@ -423,6 +432,7 @@ impl Process {
                 let owner = self.store_owner(world);
                 pending.read_version = version;
                 pending.edit = edit;
+                self.report_store_request(pending.id, true, world);
                 let write_result = (!world.central.is_down())
                     .then(|| world.central.cas(owner, self.rings[ring_index].key, version, &pending.edit));
                 if write_result == Some(true) {
