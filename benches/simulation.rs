@@ -8,7 +8,12 @@ use std::time::Duration;
 use clusters::{cluster_options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
 use ringside::base::time::Instant;
+use ringside::draw::geometry::Size;
+use ringside::draw::scene::Scene;
+use ringside::figure::{Figure, FigureOptions};
+use ringside::internal::{Focus, SpaceTime, Subject, Trace};
 use ringside::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
+use ringside::simulator::share::Permalink;
 
 fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
@@ -109,6 +114,41 @@ fn bench_seek(c: &mut Criterion) {
     group.finish();
 }
 
+/// Compares the space-time diagram of a ten-minute run of 30 pods with one frame of the ring for the same run.
+fn bench_diagrams(c: &mut Criterion) {
+    const SCENARIO: &str = r#"{"name": "diagrams", "until": "10m",
+        "options": {"settled": true, "groups": [{"name": "loki", "count": 30}], "workload": {"pushes_per_second": 5}},
+        "steps": [{"at": "1m", "do": {"kill": {"pod": "loki-7"}}}, {"at": "4m", "do": {"pause": {"pod": "loki-3"}}},
+                  {"at": "4m20s", "do": {"resume": {"pod": "loki-3"}}}, {"at": "8m", "do": {"kill": {"pod": "loki-12"}}}]}"#;
+
+    let scenario = Scenario::parse(SCENARIO).expect("the scenario is valid");
+    let end = Instant::START + scenario.until.0;
+    let mut simulation = Simulation::from_scenario(&scenario).expect("the scenario is valid");
+    let trace = Trace::record(&mut simulation, |simulation| simulation.run_until(end));
+    let events = trace.find(|event| event.log().is_some() && !event.causes.is_empty()).collect();
+    let (subject, start) = (Subject::Member(7), trace.start);
+    let focus = Focus { observer: 0, subject, events, chosen: None, start, end, shows_routine: false };
+    let diagram = SpaceTime::new(&trace, &focus);
+    let options = FigureOptions::from_permalink(Permalink { at: end, ..Permalink::new(scenario) }, |_| None);
+    let mut figure = Figure::new(options.expect("there are no attributes")).expect("the scenario is valid");
+    figure.finish_pending_work();
+    figure.set_playing(true);
+
+    let (size, mut scene) = (Size { width: 1_040.0, height: 640.0 }, Scene::default());
+    let mut group = c.benchmark_group("diagrams of 10 minutes of 30 pods");
+    group.bench_function("a frame of the ring", |b| {
+        b.iter(|| {
+            figure.advance_frame(Duration::from_millis(16), || true);
+            figure.paint(size, &mut scene);
+        });
+    });
+    group.bench_function("painting the space-time diagram", |b| {
+        b.iter(|| diagram.paint(end, size.width, &mut scene))
+    });
+    group.bench_function("selecting what it shows", |b| b.iter(|| SpaceTime::new(&trace, &focus)));
+    group.finish();
+}
+
 criterion_group!(
     benches,
     bench_simulated_second,
@@ -116,6 +156,7 @@ criterion_group!(
     bench_default_start,
     bench_settled_start,
     bench_checkpoint,
-    bench_seek
+    bench_seek,
+    bench_diagrams
 );
 criterion_main!(benches);

@@ -1,4 +1,7 @@
 //! What Ringside's own programs need of the library besides its released items. Nothing here is released, so it
 //! may change at any time.
 
+pub use ringside_engine::internal::Trace;
+
+pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
 pub use crate::figure::explainer::drawing::{Drawing, draw_simulated, draw_static, is_simulated};

@@ -11,6 +11,7 @@ pub mod real;
 pub mod ring;
 pub mod scene;
 pub mod snapshot;
+pub(crate) mod space_time;
 pub mod state_style;
 pub mod svg;
 pub mod table;

@@ -4,7 +4,7 @@ use std::f64::consts::FRAC_PI_2;
 
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::scene::{Anchor, Layer, Scene, Style};
 
 /// An axis-aligned rectangle.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -69,20 +69,22 @@ impl Rect {
 
     /// Draws the rectangle as an opaque box with round corners and a border.
     pub(super) fn paint_box(&self, border: Role, border_width: f64, scene: &mut Scene) {
-        const RADIUS: f64 = 8.0;
-
-        let (left, top, right, bottom) =
-            (self.from.x + RADIUS, self.from.y + RADIUS, self.to.x - RADIUS, self.to.y - RADIUS);
         for (role, style) in [(Role::Ground, Style::Fill), (border, Style::Stroke(border_width))] {
-            let layer = scene.add_layer(role, style);
-            layer.move_to(Point::new(left, self.from.y));
-            for ((x, y), quarter) in
-                [(right, top), (right, bottom), (left, bottom), (left, top)].into_iter().zip(0..)
-            {
-                for step in 0..=4 {
-                    let (sine, cosine) = ((f64::from(quarter) + f64::from(step) / 4.0) * FRAC_PI_2).sin_cos();
-                    layer.line_to(Point::new(x + sine * RADIUS, y - cosine * RADIUS));
-                }
+            self.add_rounded_outline(8.0, scene.add_layer(role, style));
+        }
+    }
+
+    pub(in crate::draw) fn add_rounded_outline(&self, radius: f64, layer: &mut Layer) {
+        let radius = radius.min(self.width() / 2.0);
+        let (left, top, right, bottom) =
+            (self.from.x + radius, self.from.y + radius, self.to.x - radius, self.to.y - radius);
+        layer.move_to(Point::new(left, self.from.y));
+        for ((x, y), quarter) in
+            [(right, top), (right, bottom), (left, bottom), (left, top)].into_iter().zip(0..)
+        {
+            for step in 0..=4 {
+                let (sine, cosine) = ((f64::from(quarter) + f64::from(step) / 4.0) * FRAC_PI_2).sin_cos();
+                layer.line_to(Point::new(x + sine * radius, y - cosine * radius));
             }
         }
     }

@@ -1,0 +1,74 @@
+//! A band of states along a time axis, and the shapes that diagrams with such an axis share.
+
+use super::axis::Axis;
+use crate::base::time::Instant;
+use crate::draw::geometry::Point;
+use crate::draw::palette::Role;
+use crate::draw::ring::Rect;
+use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::text_width::text_width;
+use crate::dskit::memberlist::MemberState;
+
+pub(crate) const BAND_HEIGHT: f64 = 28.0;
+
+/// A state that lasts until the next one begins.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Segment {
+    pub(crate) from: Instant,
+    pub(crate) role: Role,
+    /// The first text that fits is shown.
+    pub(crate) texts: Vec<String>,
+}
+
+pub(crate) const fn member_role(state: MemberState) -> Role {
+    match state {
+        MemberState::Alive => Role::Good,
+        MemberState::Suspect => Role::Warn,
+        MemberState::Dead => Role::Bad,
+        MemberState::Left => Role::InkSoft,
+    }
+}
+
+/// Paints the segments up to `end`, with their upper edge at `top`.
+pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f64, scene: &mut Scene) {
+    let ends = segments.iter().skip(1).map(|next| next.from.min(end)).chain([end]);
+    for (segment, to) in segments.iter().zip(ends).filter(|(segment, to)| segment.from < *to) {
+        let (left, right) = (axis.x(segment.from) + 1.0, axis.x(to) - 1.0);
+        let area = Rect::new(Point::new(left, top), right - left, BAND_HEIGHT);
+        paint_tinted_box(&area, segment.role, scene);
+        if let Some(text) = segment.texts.iter().find(|text| label_width(text) + 10.0 <= area.width()) {
+            let padding = ((area.width() - label_width(text)) / 2.0).min(10.0);
+            let at = Point::new(left + padding, area.center().y);
+            scene.add_label(at, segment.role, Anchor::Start, format_args!("{text}")).strong = true;
+        }
+    }
+}
+
+pub(crate) fn paint_tinted_box(area: &Rect, role: Role, scene: &mut Scene) {
+    let layers =
+        [(Role::Ground, Style::Fill, 1.0), (role, Style::Fill, 0.1), (role, Style::Stroke(1.0), 0.8)];
+    for (role, style, opacity) in layers {
+        area.add_rounded_outline(5.0, scene.add_layer(role, style).with_opacity(opacity));
+    }
+}
+
+/// Paints a pod's disc with the number that its name ends with.
+pub(crate) fn paint_pod_disc(center: Point, pod: u32, name: &str, scene: &mut Scene) {
+    let role = Role::owner(pod);
+    scene.add_layer(role, Style::Fill).disc(center, 12.0);
+    let number = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
+    if number.len() <= 2 {
+        scene.add_label(center, role.text_role(), Anchor::Middle, format_args!("{number}")).strong = true;
+    }
+}
+
+/// Paints the mark of a process that was killed.
+pub(crate) fn paint_death(center: Point, scene: &mut Scene) {
+    scene.add_layer(Role::Bad, Style::Fill).disc(center, 8.0);
+    scene.add_layer(Role::Ground, Style::Stroke(1.8)).cross(center, 3.0);
+}
+
+/// The width of a label in the default size.
+pub(crate) fn label_width(text: &str) -> f64 {
+    text_width(text, 11.0, false)
+}
