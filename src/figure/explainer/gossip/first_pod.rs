@@ -1,7 +1,84 @@
+//! The first pod: why it logs that it failed to fast-join, and when that is harmless.
+
+use std::time::Duration;
+
+use ringside_engine::internal::{LogTopic, ProcessChange, Trace, TraceKind};
+
+use super::memoized;
+use super::messages::draw_diagram;
+use super::probe::apply;
+use crate::base::time::Instant;
+use crate::draw::space_time::{Focus, Subject};
+use crate::dskit::ring::InstanceState;
 use crate::figure::explainer::SettingsError;
 use crate::figure::explainer::drawing::Drawing;
 use crate::figure::explainer::query::Query;
+use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
-pub(in crate::figure::explainer) fn draw(query: &Query, _width: f64) -> Result<Drawing, SettingsError> {
-    Err(query.invalid("idea"))
+const SECOND_START: Duration = Duration::from_secs(40);
+const LENGTH: Duration = Duration::from_secs(45);
+
+fn record(has_typo: bool) -> Trace {
+    let ingesters = PodGroup { name: "ingester".into(), count: 2, started: Some(1), ..PodGroup::default() };
+    let mut options = Options { groups: vec![ingesters], ..Options::default() };
+    options.deployment.start_spread = GoDuration::ZERO;
+    // As in Loki's Helm chart, DNS only lists pods that are ready.
+    options.dns.publish_not_ready_addresses = false;
+    if has_typo {
+        options.memberlist.join_members = vec!["dns+gossip-rnig:7946".into()];
+    }
+    let mut simulation = Simulation::new(options, 1).expect("the options are valid");
+    Trace::record(&mut simulation, |simulation| {
+        simulation.run_until(Instant::START + SECOND_START);
+        apply(simulation, Command::Start { pod: "ingester-1".into(), rename: None, address: None });
+        simulation.run_until(Instant::START + LENGTH);
+    })
+}
+
+pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let has_typo = query.choice("join_members", &[("right", false), ("typo", true)])?;
+    let trace = memoized(&format!("first pod {has_typo}"), || record(has_typo));
+    let fast_joins =
+        trace.find(|event| matches!(event.log(), Some((_, LogTopic::JoinResult { is_fast: true }))));
+    let last_retry =
+        trace.find(|event| event.pod == 0 && matches!(event.log(), Some((_, LogTopic::Join)))).next_back();
+    let entries = || {
+        trace.find(|event| {
+            event.pod == 0 && matches!(event.kind, TraceKind::RingEntry { state: InstanceState::Active, .. })
+        })
+    };
+    // The retries are shown as what led to the last of them, so that no retry gets a callout.
+    let retries = last_retry.into_iter().flat_map(|line| trace.events[line].causes.iter().copied());
+    let focus = Focus {
+        observer: 0,
+        subject: Subject::Ring,
+        events: fast_joins
+            .chain(entries())
+            .chain(retries.flat_map(|line| trace.events[line].causes.clone()))
+            .collect(),
+        chosen: None,
+        start: trace.start,
+        end: trace.end,
+        shows_routine: false,
+    };
+    let describe = |now: Instant| {
+        let has_happened = |pod: u32, change: ProcessChange| {
+            let mut events = trace.events.iter().filter(|event| event.pod == pod && event.at <= now);
+            events.any(|event| matches!(event.kind, TraceKind::Process(other) if other == change))
+        };
+        let ring_size = entries().filter(|index| trace.events[*index].at <= now).count();
+        match (ring_size, has_happened(0, ProcessChange::Ready), has_happened(1, ProcessChange::Started)) {
+            (0, ..) => "ingester-0 starts, asks DNS for other pods, gets no address, and logs the error.",
+            (1, false, _) => "ingester-0 carries on with a ring of its own, and keeps asking DNS.",
+            (1, true, false) if has_typo => "ingester-0 is ready, but the name that it asks for doesn’t exist.",
+            (1, true, false) => "ingester-0 is ready, so DNS lists it from now on.",
+            (1, ..) if has_typo => {
+                "ingester-1 logs the same error, and the pods never meet: each keeps a ring of 1. Here the error is real."
+            }
+            (1, ..) => "ingester-1 starts, and asks DNS for other pods.",
+            _ => "The error only meant “no other pod yet”. ingester-1 found ingester-0, and they share one ring, so it was harmless.",
+        }
+        .to_owned()
+    };
+    draw_diagram(&trace, focus, query, width, describe)
 }
