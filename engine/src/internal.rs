@@ -11,6 +11,7 @@ use crate::dskit::ring::Ring;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
+pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
 use crate::sim::experiment::rolling_update::RolloutOutcome;
 pub use crate::sim::network::dns::DnsAnswer;
 pub use crate::sim::trace::{

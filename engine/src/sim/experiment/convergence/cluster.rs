@@ -26,11 +26,20 @@ pub(super) struct GossipCluster {
     pending_packets: VecDeque<(usize, PendingPacket)>,
     output_buffer: Vec<NodeOutput<MessageRelay>>,
     killed_node: Option<usize>,
-    message_arrivals: Vec<Instant>,
+    /// The node whose packet or state is being handled.
+    sender: usize,
+    deliveries: Vec<Delivery>,
     /// How many survivors still consider the killed node alive or suspect.
     unaware_count: usize,
     first_suspected_at: Option<Instant>,
     first_declared_dead_at: Option<Instant>,
+}
+
+/// The first time that a node received the test message.
+pub(super) struct Delivery {
+    pub(super) from: usize,
+    pub(super) to: usize,
+    pub(super) at: Instant,
 }
 
 struct GossipNode {
@@ -68,7 +77,8 @@ impl GossipCluster {
             pending_packets: VecDeque::new(),
             output_buffer: Vec::new(),
             killed_node: None,
-            message_arrivals: Vec::new(),
+            sender: 0,
+            deliveries: Vec::new(),
             unaware_count: 0,
             first_suspected_at: None,
             first_declared_dead_at: None,
@@ -140,9 +150,9 @@ impl GossipCluster {
         self.nodes.len()
     }
 
-    /// The time at which each node first received the test message, earliest first.
-    pub(super) fn message_arrivals(&self) -> &[Instant] {
-        &self.message_arrivals
+    /// Earliest first, beginning with the node on which the message was queued.
+    pub(super) fn deliveries(&self) -> &[Delivery] {
+        &self.deliveries
     }
 
     /// When the first survivor suspected the killed node.
@@ -198,6 +208,7 @@ impl GossipCluster {
     fn deliver_packets(&mut self) {
         let now = self.now;
         while let Some((to, PendingPacket { from, packet })) = self.pending_packets.pop_front() {
+            self.sender = index_of(from);
             self.with_node(to, |node, out| {
                 node.memberlist.handle_packet(now, from, &packet, &mut node.relay, out)
             });
@@ -212,10 +223,12 @@ impl GossipCluster {
         let GossipNode { memberlist, relay, .. } = &mut self.nodes[from];
         let request = memberlist.local_push_pull(relay, is_join);
         let mut reply = None;
+        self.sender = from;
         self.with_node(to, |GossipNode { memberlist, relay, .. }, out| {
             reply = Some(memberlist.handle_push_pull(now, &request, relay, out));
         });
         if let Some(reply) = reply {
+            self.sender = to;
             self.with_node(from, |GossipNode { memberlist, relay, .. }, out| {
                 memberlist.handle_push_pull_reply(now, &reply, relay, out);
             });
@@ -235,7 +248,7 @@ impl GossipCluster {
         node.relay.num_members = node.memberlist.num_members();
         action(node, &mut out);
         if node.relay.has_message && !had_message {
-            self.message_arrivals.push(self.now);
+            self.deliveries.push(Delivery { from: self.sender, to: index, at: self.now });
         }
         let is_idle = node.is_idle();
         if !is_idle && let Some(at) = node.next_idle_tick.take() {

@@ -17,6 +17,7 @@
 mod cluster;
 mod compare;
 mod reference;
+pub(crate) mod spread;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -133,11 +134,10 @@ fn measure_message_spread(cluster: &mut GossipCluster, prng: &mut Prng, samples:
     cluster.run_for(prng.between(Duration::ZERO, MAX_START_GAP));
     let queued_at = cluster.now();
     cluster.queue_message(prng.index(cluster.node_count()));
-    cluster.run_until(queued_at + MESSAGE_TIMEOUT, |cluster| {
-        cluster.message_arrivals().len() == cluster.node_count()
-    });
+    cluster
+        .run_until(queued_at + MESSAGE_TIMEOUT, |cluster| cluster.deliveries().len() == cluster.node_count());
     let time_to_reach = |index: usize| {
-        cluster.message_arrivals().get(index).map_or(MESSAGE_TIMEOUT, |arrival| arrival.since(queued_at))
+        cluster.deliveries().get(index).map_or(MESSAGE_TIMEOUT, |delivery| delivery.at.since(queued_at))
     };
     samples.push(ConvergenceMetric::MessageToHalf, time_to_reach(cluster.node_count() / 2));
     samples.push(ConvergenceMetric::MessageToAll, time_to_reach(cluster.node_count() - 1));
