@@ -1,7 +1,68 @@
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::query::Query;
+//! Two copies of the ring differ in one row, and one sends its row to the other.
 
-pub(in crate::figure::explainer) fn draw(query: &Query, _width: f64) -> Result<Drawing, SettingsError> {
-    Err(query.invalid("idea"))
+use std::time::Duration;
+
+use maud::html;
+
+use super::table::{
+    self, HEARTBEAT_PERIOD, Merge, ROW_HEIGHT, SUBJECT_Y, Table, after_noon, format_heartbeat,
+};
+use crate::draw::geometry::Point;
+use crate::figure::explainer::drawing::{Drawing, progress};
+use crate::figure::explainer::query::Query;
+use crate::figure::explainer::{SettingsError, ingester_name};
+
+const ANIMATION: Duration = Duration::from_millis(1_800);
+
+pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let (sender, receiver) = query.choice("send", &[("newer", (0, 1)), ("older", (1, 0))])?;
+    let progress = progress(query.elapsed()?, ANIMATION);
+    // The latest heartbeat of ingester-2 has only reached ingester-0.
+    let heartbeats = [10, 10 - HEARTBEAT_PERIOD.as_secs() as i64];
+    let copies = heartbeats.map(|heartbeat| table::ring([8, 9, heartbeat].map(after_noon)));
+    let merge = Merge::new(&copies[receiver], &copies[sender], after_noon(10));
+
+    let (width, flight) = (table::picture_width(width), table::Flight::at(progress));
+    let tables = Table::pair(width);
+    let (from, to) = (tables[sender], tables[receiver]);
+    let trail_start = Point::new(from.x + from.width / 2.0, SUBJECT_Y + ROW_HEIGHT + 10.0);
+    let shapes = html! {
+        (from.copy(sender, &copies[sender], 0.0))
+        (to.copy(receiver, &copies[receiver], if merge.is_accepted { flight.outcome } else { 0.0 }))
+        (to.incoming_row(&merge, &flight, Point::new(from.x, SUBJECT_Y), trail_start))
+    };
+    let (comparison, effect) =
+        if merge.is_accepted { ("newer", "replaces its whole row") } else { ("older", "keeps its own row") };
+    let caption = format!(
+        "The newer heartbeat wins. {} is {comparison} than {}, so {} {effect}.",
+        format_heartbeat(&merge.theirs),
+        format_heartbeat(&merge.ours),
+        ingester_name(receiver),
+    );
+    Ok(Drawing { is_animating: progress < 1.0, ..table::drawing(width, &shapes, caption) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn draw_at(query: &str) -> Drawing {
+        draw(&Query::parse(query), 720.0).unwrap()
+    }
+
+    #[test]
+    fn only_the_newer_row_replaces_the_other() {
+        let [newer, older] = ["send=newer", "send=older"].map(|query| draw_at(query).explanation);
+        assert!(
+            newer.caption.ends_with("12:00:10 is newer than 12:00:05, so ingester-1 replaces its whole row.")
+        );
+        assert!(older.caption.ends_with("12:00:05 is older than 12:00:10, so ingester-0 keeps its own row."));
+        assert!(newer.svg.contains("5 s newer") && older.svg.contains("5 s older"));
+    }
+
+    #[test]
+    fn the_animation_ends_in_the_still_picture() {
+        assert!(draw_at("elapsed=500").is_animating);
+        assert_eq!(draw_at("elapsed=5000"), draw_at(""));
+    }
 }

@@ -6,6 +6,7 @@ pub(super) mod forget;
 pub(super) mod lists;
 pub(super) mod messages;
 pub(super) mod probe;
+mod table;
 pub(super) mod wave;
 
 use std::any::Any;
