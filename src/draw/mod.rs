@@ -19,6 +19,7 @@ pub mod table;
 mod tests;
 mod text_width;
 pub mod timeline;
+pub(crate) mod wave;
 
 pub use cluster::summarize_nodes;
 pub use interaction::{BeliefCell, Hover, Interaction};

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use super::geometry::{Point, Size};
 use super::palette::Role;
-use super::scene::{Anchor, Scene, Style};
+use super::scene::{Anchor, Layer, Scene, Style};
 
 /// The source of the colours in an SVG.
 #[derive(Debug, Clone, Copy)]
@@ -57,6 +57,16 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
             layer.lines().for_each(|line| append_path(line, &mut svg));
             svg.push_str("\"/>");
         }
+        if let Some(diameter) = common_diameter(layer) {
+            let stroke = stroke_attributes(&css_colour(layer.role), diameter, None);
+            let _ = write!(svg, "<path {stroke}{opacity_attribute} stroke-linecap=\"round\" d=\"");
+            for (center, _) in &layer.discs {
+                append_path(&[*center], &mut svg);
+                svg.push_str("h.01");
+            }
+            svg.push_str("\"/>");
+            continue;
+        }
         for (Point { x, y }, radius) in &layer.discs {
             let (x, y, radius) = (format_number(*x), format_number(*y), format_number(*radius));
             let _ = write!(
@@ -93,6 +103,16 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
     }
     svg.push_str("</svg>");
     svg
+}
+
+/// The diameter of a layer's discs, if they are many, filled and equal. Those are written as the round ends of
+/// one path, because a browser is slow to update a thousand elements for every animation frame.
+fn common_diameter(layer: &Layer) -> Option<f64> {
+    const MIN_DISCS: usize = 40;
+
+    let (_, radius) = layer.discs.get(MIN_DISCS - 1)?;
+    (layer.style == Style::Fill && layer.discs.iter().all(|(_, other)| other == radius))
+        .then_some(2.0 * radius)
 }
 
 fn stroke_attributes(colour: &str, width: f64, dashes: Option<(f64, f64)>) -> String {
@@ -162,6 +182,16 @@ mod tests {
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, name, SvgColours::OfPage);
         assert!(!svg.contains("<script") && !svg.contains(char::is_control), "{svg}");
         assert_eq!(svg.matches("&lt;script&gt;alert(&quot;1&quot;)").count(), 2);
+    }
+
+    #[test]
+    fn many_equal_discs_become_one_element() {
+        let mut scene = Scene::default();
+        let layer = scene.add_layer(Role::Ink, Style::Fill);
+        (0..100).for_each(|x| layer.disc(Point::new(f64::from(x), 5.0), 2.0));
+        let svg = render_svg(&scene, Size { width: 100.0, height: 10.0 }, "Dots", SvgColours::OfPage);
+        assert!(svg.contains("stroke-width=\"4\" stroke-linecap=\"round\" d=\"M0 5h.01M1 5h.01"), "{svg}");
+        assert!(!svg.contains("<circle"), "{svg}");
     }
 
     #[test]

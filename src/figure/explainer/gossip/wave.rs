@@ -1,7 +1,85 @@
+//! One heartbeat spreads through hundreds of pods, beside another cluster to compare it with.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use ringside_engine::internal::{Arrival, trace_update};
+
+use super::memoized;
+use crate::base::text::format_count;
+use crate::draw::scene::Scene;
+use crate::draw::wave::{self, Wave};
+use crate::dskit::memberlist::Config;
 use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::drawing::{Drawing, progress};
 use crate::figure::explainer::query::Query;
 
-pub(in crate::figure::explainer) fn draw(query: &Query, _width: f64) -> Result<Drawing, SettingsError> {
-    Err(query.invalid("idea"))
+const ANIMATION: Duration = Duration::from_secs(4);
+/// Each size, with the run that What if finds to be the median for it. Finding it here would take 20 runs.
+const SIZES: [(&str, (usize, u32)); 5] =
+    [("100", (100, 0)), ("200", (200, 0)), ("300", (300, 0)), ("500", (500, 0)), ("1000", (1_000, 0))];
+
+pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let Config { gossip_nodes: default_fan_out, gossip_interval, .. } = Config::dskit();
+    let size = query.choice("pods", &SIZES)?;
+    let fan_out = query.number("fan_out", 1..=8)?.map_or(default_fan_out, |fan_out| fan_out as usize);
+    let progress = progress(query.elapsed()?, ANIMATION);
+
+    // The comparison differs in one thing: in the fan-out if the reader has changed it, and otherwise in size.
+    let [(_, smallest), .., (_, largest)] = SIZES;
+    let describe_size = |(pod_count, _)| format!("{} pods", format_count(pod_count as u64));
+    let (other_size, names) = if fan_out == default_fan_out {
+        let other_size = if size == smallest { largest } else { smallest };
+        (other_size, [size, other_size].map(describe_size))
+    } else {
+        (size, [fan_out, default_fan_out].map(|fan_out| format!("fan-out {fan_out}")))
+    };
+    let runs = [simulate(size, fan_out), simulate(other_size, default_fan_out)];
+    let [shown, other] = [0, 1].map(|index| Wave { name: &names[index], arrivals: &runs[index] });
+
+    let mut scene = Scene::default();
+    let picture_size = wave::paint(shown, other, 2, shown.duration().mul_f64(progress), width, &mut scene);
+    let [seconds, other_seconds] = [shown, other].map(|wave| format!("{:.1}", wave.duration().as_secs_f64()));
+    let caption = format!(
+        "All {} have heard it {seconds}\u{a0}s after ingester-2 sent it; with {}, it takes {other_seconds}\u{a0}s. \
+         Each pod that hears it tells {fan_out} more every {}\u{a0}ms, so the number that know multiplies.",
+        describe_size(size),
+        other.name,
+        gossip_interval.as_millis(),
+    );
+    let mut drawing = Drawing::from_scene(&scene, picture_size, caption);
+    drawing.explanation.answer = seconds;
+    Ok(Drawing { is_animating: progress < 1.0, ..drawing })
+}
+
+fn simulate((pod_count, run): (usize, u32), fan_out: usize) -> Rc<Vec<Arrival>> {
+    let config = Config { gossip_nodes: fan_out, ..Config::dskit() };
+    memoized(&format!("wave {pod_count} {fan_out}"), || trace_update(&config, pod_count, 1, run))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_size_shows_the_median_of_twenty_runs() {
+        let median_run = |pod_count| {
+            let mut runs: Vec<u32> = (0..20).collect();
+            runs.sort_by_cached_key(|run| {
+                trace_update(&Config::dskit(), pod_count, 1, *run).last().unwrap().after
+            });
+            runs[10]
+        };
+        assert_eq!(SIZES, SIZES.map(|(name, (pod_count, _))| (name, (pod_count, median_run(pod_count)))));
+    }
+
+    #[test]
+    fn the_wave_is_drawn_at_the_limits_of_its_settings() {
+        for settings in ["pods=100&fan_out=8&elapsed=0", "pods=1000&fan_out=1"] {
+            for width in [280.0, 1_200.0] {
+                let svg = draw(&Query::parse(settings), width).unwrap().explanation.svg;
+                assert!(!svg.contains("NaN") && !svg.contains("inf"), "{settings} {width}");
+            }
+        }
+    }
 }
