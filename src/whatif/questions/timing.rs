@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::trace_update;
 use serde_json::{Value, json};
 
 use crate::base::text::format_short_percent;
@@ -135,16 +136,22 @@ fn node_death_link(node_count: usize, lifecycler: Value, detection_secs: f64) ->
     )
 }
 
-/// Simulates one cluster. Returns the seconds until a message reaches half of the nodes and all of them,
-/// followed by the seconds until a dead node is suspected, first declared dead, and known as dead everywhere.
+/// Simulates one run. Returns the seconds from sending an update until half of the nodes and all of them have
+/// heard it, followed by the seconds until a dead node is suspected, first declared dead, and known as dead everywhere.
 pub(crate) fn measure_gossip_spread(node_count: usize, seed: u64, run_index: u32) -> Vec<f64> {
     /// Larger clusters start already converged, instead of joining node by node.
     const MAX_JOINING_NODES: usize = 200;
 
     let measure = if node_count <= MAX_JOINING_NODES { convergence::run } else { convergence::run_settled };
     let samples = measure(&Config::dskit(), node_count, seed, run_index..run_index + 1);
-    let seconds = |metric| samples.get(metric).first().map_or(0.0, Duration::as_secs_f64);
-    ConvergenceMetric::ALL.map(seconds).to_vec()
+    // The samples count from the queueing of an update, but Simulate and the lessons from its first message.
+    let arrivals = trace_update(&Config::dskit(), node_count, seed, run_index);
+    let time = |metric| match metric {
+        ConvergenceMetric::MessageToHalf => arrivals.get(node_count / 2).map(|arrival| arrival.after),
+        ConvergenceMetric::MessageToAll => arrivals.last().map(|arrival| arrival.after),
+        _ => samples.get(metric).first().copied(),
+    };
+    ConvergenceMetric::ALL.map(|metric| time(metric).as_ref().map_or(0.0, Duration::as_secs_f64)).to_vec()
 }
 
 fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
@@ -165,7 +172,7 @@ fn answer_cluster_size(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer
         (query.number_value("nodes"), selected_point.value("death_known_everywhere"));
     WhatIfAnswer {
         headline: format!(
-            "In a {}-node cluster, an update reaches every node in {:.1} s. When a node dies, all \
+            "In a {}-node cluster, all have heard an update {:.1} s after it was sent. When a node dies, all \
              others know after {death_known_secs:.0} s. Independently of that, the ring marks it UNHEALTHY once its heartbeat is too old.",
             selected_point.at,
             selected_point.value("message_to_all"),

@@ -2,6 +2,7 @@
 
 mod links;
 mod snapshots;
+mod spread;
 mod zones;
 
 use super::counting::replica_sets::ReplicaMap;
