@@ -332,6 +332,9 @@ impl Figure {
         if let Some(mode) = self.cloud_mode() {
             let cloud = self.branch().record().stream_cloud(self.now(), self.ring_view(), mode);
             self.diagram.show_cloud(cloud);
+        } else if self.options.shared.picture == options::SHOW_PODS {
+            self.diagram.hide_stream();
+            self.diagram.hide_tokens();
         }
         self.update_goal_progress();
     }

@@ -67,6 +67,9 @@ pub enum FigureOptionsError {
 /// is in flight.
 const DEFAULT_PERMALINK_QUERY: &str = "scenario=six-ingesters&t=60.8s";
 
+/// The value of `show` that leaves out the stream and the tokens.
+pub(super) const SHOW_PODS: &str = "pods";
+
 impl FigureOptions {
     /// Parses the element's attributes. `scenario`, `seed`, `t` and `observer` have the same meaning as in a
     /// permalink. `state` holds a whole permalink, whose values those four attributes override.
@@ -110,10 +113,12 @@ impl FigureOptions {
         {
             permalink.scenario.options.lifecycler.num_tokens = token_count;
         }
-        if let Some(mode) =
-            parse_attribute("show", &attribute, "streams or modulo", CloudMode::from_view_name)?
+        let parse_picture = |text: &str| {
+            (text == SHOW_PODS || CloudMode::from_view_name(text).is_some()).then(|| text.to_owned())
+        };
+        if let Some(picture) = parse_attribute("show", &attribute, "streams, modulo or pods", parse_picture)?
         {
-            permalink.picture = mode.view_name().into();
+            permalink.picture = picture;
         }
         let stream = attribute("stream").or_else(|| permalink.stream.clone());
         let default_stream = stream_to_trace(&permalink.scenario.name);
@@ -179,7 +184,7 @@ mod tests {
             ("scenario", "nope", "there is no scenario \"nope\"; there are healthy-3"),
             ("t", "soon", "t: \"soon\" is not allowed"),
             ("speed", "fast", "speed: \"fast\" is not allowed; expected a number from 0.01 to 1000"),
-            ("show", "mesh", "show: \"mesh\" is not allowed; expected streams or modulo"),
+            ("show", "mesh", "show: \"mesh\" is not allowed; expected streams, modulo or pods"),
             ("stream", "app=api", "stream: "),
         ] {
             let error = parse_options(&[(name, value)]).unwrap_err().to_string();

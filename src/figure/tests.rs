@@ -206,3 +206,22 @@ fn the_cloud_is_the_same_after_seeking_and_in_the_figures_link() {
     figure.finish_pending_work();
     assert_eq!(titles(&figure), after_scaling);
 }
+
+#[test]
+fn a_figure_of_pods_draws_no_stream_and_no_tokens_but_still_lists_them() {
+    let paint = |attributes: &str| {
+        let (mut figure, mut scene) = (open_figure(attributes), Scene::default());
+        figure.paint(Size { width: 640.0, height: 528.0 }, &mut scene);
+        let texts: Vec<_> = scene.labels().map(|(_, text)| text).collect();
+        let disc_count: usize = scene.layers().map(|layer| layer.discs.len()).sum();
+        (texts.join("|"), disc_count, figure.ring_listings()[0].entries[0].token_count)
+    };
+    let (texts, ..) = paint("scenario=second-ghost t=50s tokens=8");
+    assert!(texts.contains("push acknowledged") && texts.contains("app="), "{texts}");
+    let (texts, disc_count, token_count) = paint("scenario=second-ghost t=50s tokens=8 show=pods");
+    assert!(
+        texts.contains("2 distributors") && !texts.contains("push") && !texts.contains("app="),
+        "{texts}"
+    );
+    assert!(disc_count < 6 * 8 && token_count == 8, "{disc_count} discs, {token_count} tokens");
+}

@@ -49,8 +49,7 @@ pub(super) fn paint(
     let band_radius = layout.radius - layout.band / 2.0;
     // A followed heartbeat is the only thing in colour.
     if view.tokens.is_empty() || view.followed.is_some() {
-        let layer = scene.add_layer(Role::Line, Style::Stroke(layout.band));
-        return draw_key_range(layer, layout, band_radius, layout.seen.from, layout.seen.len);
+        return paint_plain(layout, scene);
     }
     let emphasized: Option<Vec<_>> = match (emphasized_tokens, interaction.selected) {
         (Some(tokens), None) => {
@@ -86,6 +85,12 @@ pub(super) fn paint(
             outline_slice(scene.add_layer(role, Style::Stroke(width)), layout, slice);
         }
     }
+}
+
+/// Draws the band in grey, without its tokens and their owners.
+pub(super) fn paint_plain(layout: &RingLayout, scene: &mut Scene) {
+    let layer = scene.add_layer(Role::Line, Style::Stroke(layout.band));
+    draw_key_range(layer, layout, layout.radius - layout.band / 2.0, layout.seen.from, layout.seen.len);
 }
 
 /// The average distance between two tokens along the band, in pixels.

@@ -100,6 +100,8 @@ pub(crate) struct Overlays {
     /// The walk of the view’s stream.
     pub walk: Option<Walk>,
     pub store: Option<Store>,
+    /// Set for a ring that is about its pods, whose tokens would only distract.
+    pub hides_tokens: bool,
     pub push: Option<Push>,
     /// Many streams, shown in place of the view’s one.
     pub cloud: Option<StreamCloud>,
@@ -221,7 +223,17 @@ impl<'a> RingPainter<'a> {
         let mut stream = self.stream_painter(regions, &layout);
         let emphasized_tokens = stream.as_ref().and_then(StreamPainter::emphasized_tokens);
         zones::paint(view, &layout, hovered_zone, scene);
-        band::paint((view, &shades), &layout, (&interaction, emphasized_tokens.as_deref()), timing, scene);
+        if overlays.hides_tokens {
+            band::paint_plain(&layout, scene);
+        } else {
+            band::paint(
+                (view, &shades),
+                &layout,
+                (&interaction, emphasized_tokens.as_deref()),
+                timing,
+                scene,
+            );
+        }
         let has_room_for_pings = occupancy.viewport.width() >= MIN_WIDTH_FOR_PINGS;
         let traffic_focus = traffic::TrafficFocus { ingester: selected, message, has_room_for_pings };
         layout.heads = traffic::paint(view, &layout, messages, timing, traffic_focus, scene);

@@ -251,6 +251,11 @@ impl ClusterDiagram {
         }
     }
 
+    /// Leaves the tokens out, until the next update.
+    pub(crate) fn hide_tokens(&mut self) {
+        self.partitions.iter_mut().for_each(|partition| partition.overlays.hides_tokens = true);
+    }
+
     pub(crate) fn cloud(&self) -> Option<&StreamCloud> {
         self.partitions[0].overlays.cloud.as_ref()
     }

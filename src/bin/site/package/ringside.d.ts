@@ -13,8 +13,8 @@ export interface RingsideAttributes {
   tokens?: string;
   /** The log stream that arrives, such as `{app="blog"}`. */
   stream?: string;
-  /** Many streams in place of one, and which of them move; `modulo` adds `hash mod N` beside the ring. */
-  show?: "streams" | "modulo";
+  /** Many streams in place of one, and which of them move; `modulo` adds `hash mod N` beside the ring. `pods` shows no stream and no tokens. */
+  show?: "streams" | "modulo" | "pods";
   /** The pod whose view of the ring is shown. */
   observer?: string;
   /** The ingester whose next heartbeat is followed. */
