@@ -1,6 +1,6 @@
 // An explainer: a diagram of one idea, with its controls. The WASM module draws it anew for every change.
 
-import { all, messageOf, one } from "./dom.js";
+import { all, create, messageOf, one } from "./dom.js";
 
 /** @typedef {[x: number, y: number]} Point */
 /** @typedef {{ center: Point, discs: Point[], discRadius: number, key: number | null, handle: Point | null }} Ring */
@@ -11,7 +11,16 @@ import { all, messageOf, one } from "./dom.js";
 const KEY_COUNT = 2 ** 32;
 /** How far from the stream's pin a press still picks it up, in pixels. */
 const GRAB_RADIUS = 26;
+const MAX_ELAPSED_MILLIS = 60_000;
+/** A slider that moves by itself first lets the reader see where it starts. */
+const SWEEP_DELAY_MILLIS = 700;
+const SWEEP_MILLIS = 2500;
 const prefersStillness = matchMedia("(prefers-reduced-motion: reduce)");
+
+/** Where the text quotes the labels that the reader can change. */
+const labelQuotes = all(document, "main code", HTMLElement).filter(
+  (code) => code.textContent === all(document, ".explainer [name=labels]", HTMLInputElement).at(0)?.defaultValue,
+);
 
 /** The WASM modules, each as its script and its code. Only the second contains the engine. */
 const MODULES = {
@@ -46,18 +55,36 @@ export const startExplainer = async (element) => {
 };
 
 /**
- * Makes `old` look like `wanted`. Elements that stay can move to their new place by a CSS transition.
- * @param {Element} old
- * @param {Element} wanted
+ * Makes the children of `parent` look like those of `wanted`. Elements that stay keep the focus, and can move to their
+ * new place by a CSS transition.
+ * @param {Node} parent
+ * @param {Node} wanted
  */
-const morph = (old, wanted) => {
-  if (old.tagName !== wanted.tagName) return old.replaceWith(wanted);
-  for (const { name } of [...old.attributes]) if (!wanted.hasAttribute(name)) old.removeAttribute(name);
-  for (const { name, value } of wanted.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-  const [oldChildren, newChildren] = [[...old.children], [...wanted.children]];
-  if (newChildren.length === 0) old.textContent = wanted.textContent;
-  newChildren.forEach((child, index) => (index < oldChildren.length ? morph(oldChildren[index], child) : old.append(child)));
+const morphChildren = (parent, wanted) => {
+  const [oldChildren, newChildren] = [[...parent.childNodes], [...wanted.childNodes]];
+  newChildren.forEach((child, index) => {
+    const old = oldChildren.at(index);
+    if (!old) parent.appendChild(child);
+    else if (old.nodeName !== child.nodeName) old.replaceWith(child);
+    else if (old instanceof Element && child instanceof Element) {
+      for (const { name } of [...old.attributes]) if (!child.hasAttribute(name)) old.removeAttribute(name);
+      for (const { name, value } of child.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+      morphChildren(old, child);
+    } else if (old.nodeValue !== child.nodeValue) old.nodeValue = child.nodeValue;
+  });
   oldChildren.slice(newChildren.length).forEach((child) => child.remove());
+};
+
+/** @param {string} html */
+const parse = (html) => create("template", { innerHTML: html }).content;
+
+/**
+ * Screen readers repeat a live region whenever it is written to, even with the same text.
+ * @param {HTMLElement} element
+ * @param {string} text
+ */
+const setText = (element, text) => {
+  if (element.textContent !== text) element.textContent = text;
 };
 
 /**
@@ -67,13 +94,22 @@ const morph = (old, wanted) => {
 const distance = (a, b) => Math.hypot(a[0] - b[0], a[1] - b[1]);
 
 class Explainer {
-  /** The settings that no control holds: where the pin was dragged to, and the previous number of ingesters. */
+  /** @type {Explainer[]} */
+  static #all = [];
+  /**
+   * The one that the reader used last. Screen readers announce only its caption.
+   * @type {Explainer | undefined}
+   */
+  static #current;
+  /** The settings that no control holds: where the pin was dragged to, the previous number of ingesters, and the reader's labels. */
   #extra = new URLSearchParams();
   /** @type {Explanation | undefined} */
   #shown;
   #ingesterCount = "";
   #isDragging = false;
+  /** 0 while nothing moves. */
   #animationFrame = 0;
+  #firstSight;
   #explain;
   #element;
   #picture;
@@ -84,6 +120,7 @@ class Explainer {
    * @param {Explain} explain
    */
   constructor(element, explain) {
+    Explainer.#all.push(this);
     this.#element = element;
     this.#explain = explain;
     this.#picture = one(element, ".explainer-picture", HTMLElement);
@@ -93,18 +130,22 @@ class Explainer {
     this.#listenToPointer();
     let width = 0;
     new ResizeObserver(() => {
-      // Drawing changes the height, which must not happen while the browser reports sizes.
-      if (width !== (width = element.clientWidth)) requestAnimationFrame(() => this.#draw());
-    }).observe(element);
-    const firstSight = new IntersectionObserver(
+      // Drawing changes the height, which must not happen while the browser reports sizes. An animation draws by itself.
+      if (width !== (width = this.#picture.clientWidth)) requestAnimationFrame(() => this.#animationFrame || this.#draw());
+    }).observe(this.#picture);
+    const swept = element.dataset.sweep && !prefersStillness.matches ? this.#control(element.dataset.sweep) : undefined;
+    if (swept) swept.value = "0";
+    // A margin and not a threshold, which a picture that is higher than the screen would never reach.
+    this.#firstSight = new IntersectionObserver(
       (changes) => {
-        if (!changes.some((change) => change.intersectionRatio > 0.7)) return;
-        firstSight.disconnect();
-        this.#animate();
+        if (!changes.some((change) => change.isIntersecting)) return;
+        this.#firstSight.disconnect();
+        if (swept) this.#sweep(swept);
+        else this.#animate();
       },
-      { threshold: 0.75 },
+      { rootMargin: "-20% 0px -40%" },
     );
-    firstSight.observe(this.#picture);
+    this.#firstSight.observe(this.#picture);
   }
 
   /**
@@ -139,39 +180,68 @@ class Explainer {
   }
 
   #listenToControls() {
-    for (const button of all(this.#form, ".buttons button", HTMLButtonElement)) {
-      button.addEventListener("click", () => {
-        const input = one(this.#form, ".buttons input", HTMLInputElement);
-        input.value = button.value;
-        this.#onInput(input);
-      });
+    for (const group of all(this.#form, ".buttons", HTMLElement)) {
+      const input = one(group, "input", HTMLInputElement);
+      for (const button of all(group, "button", HTMLButtonElement)) {
+        button.addEventListener("click", () => {
+          input.value = button.value;
+          this.#onInput(input);
+        });
+      }
+    }
+    // A slider would change its length under the pointer if the value beside it changed its own.
+    for (const slider of all(this.#form, "[data-values]", HTMLInputElement)) {
+      const lengths = (slider.dataset.values ?? "").split(" ").map((value) => (value + slider.dataset.unit).length);
+      if (slider.nextElementSibling instanceof HTMLElement) slider.nextElementSibling.style.minWidth = `${Math.max(...lengths) + 0.5}ch`;
     }
     this.#form.addEventListener("submit", (event) => event.preventDefault());
     this.#form.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && this.#onInput(target));
     this.#form.querySelector("[value=reseed]")?.addEventListener("click", () => {
       const seed = one(this.#form, "[name=seed]", HTMLInputElement);
       seed.value = String(Number(seed.value) + 1);
-      this.#draw();
+      this.#onInput(seed);
     });
+  }
+
+  /** From now on the reader is in charge, so nothing plays by itself. */
+  #takeOver() {
+    Explainer.#current = this;
+    this.#firstSight.disconnect();
   }
 
   /** @param {HTMLInputElement} input */
   #onInput(input) {
+    this.#takeOver();
+    if (input.name === "line") return void this.#draw();
+    if (input.name === "labels") return this.#shareLabels(input.value);
     if (input.name === "ingesters") {
       this.#extra.set("from", this.#ingesterCount);
       this.#ingesterCount = Explainer.#valueOf(input);
     }
-    if (input.name === "labels") this.#extra.delete("position");
-    if (input.type === "range" && input.nextElementSibling) {
-      input.nextElementSibling.textContent = input.ariaValueText = Explainer.#valueOf(input) + (input.dataset.unit ?? "");
-    }
     // What a button did, and the chosen log line, belong to the settings that were just changed.
-    const pressed = all(this.#form, ".buttons input", HTMLInputElement).at(0);
-    if (pressed && pressed !== input) pressed.value = pressed.dataset.initial ?? "";
-    if (input.name !== "line") for (const line of all(this.#form, "[name=line]", HTMLInputElement)) line.checked = false;
+    for (const pressed of all(this.#form, ".buttons input", HTMLInputElement)) if (pressed !== input) pressed.value = pressed.dataset.initial ?? "";
+    for (const line of all(this.#form, "[name=line]", HTMLInputElement)) line.checked = false;
     // The walk along a ring only plays at first sight, so that the pin follows its controls at once.
     if (this.#shown?.ring?.handle) this.#draw();
     else this.#animate();
+  }
+
+  /**
+   * Draws the labels that the reader typed. If they are valid, every figure and quote of the page's stream gets them.
+   * @param {string} labels
+   */
+  #shareLabels(labels) {
+    this.#extra.delete("position");
+    if (!this.#draw()) return;
+    for (const quote of labelQuotes) quote.textContent = labels;
+    for (const other of Explainer.#all.filter((other) => other !== this)) {
+      const input = other.#control("labels");
+      if (input) input.value = labels;
+      else if (new URLSearchParams(other.#element.dataset.settings).has("labels")) other.#extra.set("labels", labels);
+      else continue;
+      other.#extra.delete("position");
+      other.#draw();
+    }
   }
 
   /** @param {HTMLInputElement} input */
@@ -220,7 +290,7 @@ class Explainer {
     if (pin && distance(pin.at, point) <= GRAB_RADIUS) return all(this.#form, `[name=line][value="${pin.line}"]`, HTMLInputElement).at(0);
     const ring = this.#shown?.ring;
     const index = ring?.discs.findIndex((disc) => distance(disc, point) <= ring.discRadius + 8);
-    return all(this.#form, `[name=dead][value="${index}"]:enabled`, HTMLInputElement).at(0);
+    return all(this.#form, `[name=dead][value="${index}"]`, HTMLInputElement).at(0);
   }
 
   /** @param {Point} point */
@@ -231,23 +301,52 @@ class Explainer {
     const slider = this.#control("position");
     if (slider) slider.value = position;
     else this.#extra.set("position", position);
+    this.#takeOver();
     this.#draw();
   }
 
-  /** Plays the explainer's animation, if it has one. */
-  #animate() {
-    if (prefersStillness.matches) return this.#draw();
+  /**
+   * Draws a frame at a time until `drawFrame` returns false, or something else is drawn.
+   * @param {(elapsed: number) => boolean} drawFrame
+   */
+  #play(drawFrame) {
     const startedAt = performance.now();
     const step = () => {
-      this.#draw(Math.min(60_000, Math.round(performance.now() - startedAt)));
-      if (this.#shown?.isAnimating) this.#animationFrame = requestAnimationFrame(step);
+      const elapsed = Math.min(MAX_ELAPSED_MILLIS, Math.round(performance.now() - startedAt));
+      if (drawFrame(elapsed) && elapsed < MAX_ELAPSED_MILLIS) this.#animationFrame = requestAnimationFrame(step);
     };
     step();
   }
 
-  /** @param {number} [elapsed] How long the animation has run, in milliseconds. */
+  /** Plays the explainer's animation, if it has one. */
+  #animate() {
+    if (prefersStillness.matches) this.#draw();
+    else this.#play((elapsed) => Boolean(this.#draw(elapsed)?.isAnimating));
+  }
+
+  /**
+   * Moves a slider from its start to its initial value.
+   * @param {HTMLInputElement} slider
+   */
+  #sweep(slider) {
+    this.#play((elapsed) => {
+      const progress = Math.min(1, Math.max(0, (elapsed - SWEEP_DELAY_MILLIS) / SWEEP_MILLIS));
+      slider.value = String(Math.round(progress * Number(slider.defaultValue)));
+      return Boolean(this.#draw()) && progress < 1;
+    });
+  }
+
+  /**
+   * Ends any animation, and draws what the controls say. Returns nothing if that is invalid.
+   * @param {number} [elapsed] How long the animation has run, in milliseconds.
+   */
   #draw(elapsed) {
     cancelAnimationFrame(this.#animationFrame);
+    this.#animationFrame = 0;
+    for (const slider of all(this.#form, "[data-values]", HTMLInputElement)) {
+      slider.ariaValueText = Explainer.#valueOf(slider) + slider.dataset.unit;
+      slider.nextElementSibling?.replaceChildren(slider.ariaValueText);
+    }
     const inputs = all(this.#form, "input", HTMLInputElement).filter((input) => !["checkbox", "radio"].includes(input.type) || input.checked);
     const settings = [...inputs.map((input) => [input.name, Explainer.#valueOf(input)]), ...this.#extra];
     if (elapsed !== undefined) settings.push(["elapsed", String(elapsed)]);
@@ -259,21 +358,23 @@ class Explainer {
       error = this.#control("labels") ? 'Write labels like {app="blog", env="prod"}, with each value in quotes.' : messageOf(thrown);
     }
     this.#element.classList.toggle("outdated", error !== "");
-    one(this.#form, ".error", HTMLElement).textContent = error;
+    setText(one(this.#form, ".error", HTMLElement), error);
     this.#control("labels")?.setAttribute("aria-invalid", String(error !== ""));
+    return error ? undefined : this.#shown;
   }
 
   /** @param {Explanation} explanation */
   #show(explanation) {
     this.#shown = explanation;
-    const template = Object.assign(document.createElement("template"), { innerHTML: explanation.svg });
-    morph(one(this.#picture, "svg", SVGSVGElement), one(template.content, "svg", SVGSVGElement));
+    morphChildren(this.#picture, parse(explanation.svg));
     const lines = one(this.#form, ".log-lines", HTMLElement);
-    const wantedLines = Object.assign(document.createElement("div"), { className: "log-lines", innerHTML: explanation.logLines });
-    morph(lines, wantedLines);
+    morphChildren(lines, parse(explanation.logLines));
     for (const line of all(lines, "input", HTMLInputElement)) line.checked = line.defaultChecked;
     const caption = one(this.#element, "figcaption", HTMLElement);
-    if (caption.textContent !== explanation.caption) caption.textContent = explanation.caption;
+    // Screen readers wait for the end of an animation, and then get its caption even if it is no longer new.
+    const ariaLive = Explainer.#current === this && !explanation.isAnimating ? "polite" : "off";
+    if (caption.ariaLive !== ariaLive) Object.assign(caption, { ariaLive, textContent: explanation.caption });
+    setText(caption, explanation.caption);
     caption.classList.toggle("bad", explanation.hasFailures);
   }
 }

@@ -82,7 +82,7 @@ const DOT_SPACING: f64 = 7.5;
 const MIN_SINGLE_ROW_SPACING: f64 = 6.0;
 
 /// Converts polar coordinates around `center` to a point. `angle` is in radians, clockwise from 12 o'clock.
-pub(in crate::draw) fn polar(center: Point, angle: f64, distance: f64) -> Point {
+pub(crate) fn polar(center: Point, angle: f64, distance: f64) -> Point {
     let (sine, cosine) = angle.sin_cos();
     Point::new(center.x + sine * distance, center.y - cosine * distance)
 }

@@ -24,7 +24,7 @@ mod zones;
 pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
-pub(super) use layout::polar;
+pub(crate) use layout::polar;
 pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
 pub use network::cut::RingCut;
 pub(crate) use network::hubs::{Push, Store};

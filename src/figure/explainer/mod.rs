@@ -3,8 +3,10 @@
 //! An explainer is a function from a few settings to an SVG and a caption, so
 //! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
 
+mod bend;
 pub(crate) mod drawing;
 mod gossip;
+mod lines;
 mod piles;
 mod query;
 mod rings;
@@ -26,7 +28,7 @@ pub struct Explanation {
     pub has_failures: bool,
     /// The value that a question about this diagram is checked against; empty if there is none.
     pub answer: String,
-    /// `None` for a diagram without a ring.
+    /// `None` for a diagram in which the reader can’t handle anything.
     pub ring: Option<RingTargets>,
 }
 
@@ -52,12 +54,14 @@ pub fn explain(query: &str, width: f64) -> Result<Explanation, SettingsError> {
         Idea::Capacity => piles::capacity(&settings, width),
         Idea::Hash => piles::hash(&settings, width),
         Idea::Modulo => piles::modulo(&settings, width),
+        Idea::Bend => bend::draw(&settings, width),
         Idea::Growth => rings::growth(&settings, width),
         Idea::Shares => rings::shares(&settings, width),
         Idea::Walk => rings::walk(&settings, width),
         Idea::Zones => rings::zones(&settings, width),
         Idea::Pushes => rings::pushes(&settings, width),
         Idea::Queries => rings::queries(&settings, width),
+        Idea::Lines => lines::draw(&settings, width),
     })
 }
 

@@ -13,43 +13,51 @@ use crate::simulator::run::ownership::stream_keys;
 
 /// How many streams fit into the one ingester. It only illustrates a limit.
 const CAPACITY: usize = 30;
-const DISC_RADIUS: f64 = 19.0;
+pub(super) const DISC_RADIUS: f64 = 19.0;
 
 /// The ingesters’ row, at the bottom of a diagram.
-struct Row {
-    width: f64,
-    height: f64,
-    count: usize,
+pub(super) struct Row {
+    pub width: f64,
+    pub height: f64,
+    pub count: usize,
 }
 
 impl Row {
-    fn pitch(&self) -> f64 {
+    pub(super) fn pitch(&self) -> f64 {
         (self.width / self.count as f64).min(if self.count == 1 { 240.0 } else { 140.0 })
     }
 
-    fn x(&self, ingester: usize) -> f64 {
+    pub(super) fn x(&self, ingester: usize) -> f64 {
         (self.width / 2.0 + (ingester as f64 - (self.count - 1) as f64 / 2.0) * self.pitch()).round()
     }
 
-    fn disc_y(&self) -> f64 {
+    pub(super) fn disc_y(&self) -> f64 {
         self.height - DISC_RADIUS - 6.0
     }
 
     /// The lower edge of the piles.
-    fn base(&self) -> f64 {
+    pub(super) fn base(&self) -> f64 {
         self.disc_y() - DISC_RADIUS - 12.0
     }
 
     fn discs(&self, is_faded: impl Fn(usize) -> bool) -> Markup {
         html! {
             @for index in 0..self.count {
-                @let role = Role::owner(index as u32);
-                g opacity=(if is_faded(index) { "0.3" } else { "1" }) {
-                    circle cx=(self.x(index)) cy=(self.disc_y()) r=(DISC_RADIUS) fill=(colour(role)) {}
-                    text x=(self.x(index)) y=(self.disc_y() + 6.0) font-size="17" font-weight="600" fill=(colour(role.text_role())) {
-                        (index)
-                    }
-                }
+                g opacity=(if is_faded(index) { "0.3" } else { "1" }) { (self.disc(index, false)) }
+            }
+        }
+    }
+
+    /// As on a ring, a dead ingester is hollow and has a red cross.
+    pub(super) fn disc(&self, index: usize, is_dead: bool) -> Markup {
+        let (role, x, y) = (Role::owner(index as u32), self.x(index), self.disc_y());
+        let (fill, ink) = if is_dead { (Role::Ground, Role::Ink) } else { (role, role.text_role()) };
+        html! {
+            circle cx=(x) cy=(y) r=(DISC_RADIUS - 1.0) fill=(colour(fill)) stroke=(colour(role)) stroke-width="2" {}
+            text x=(x) y=(y + 6.0) font-size="17" font-weight="600" fill=(colour(ink)) { (index) }
+            @if is_dead {
+                circle cx=(x + 14.0) cy=(y - 14.0) r="8" fill=(colour(Role::Bad)) {}
+                path d={ "M" (x + 11.0) " " (y - 17.0) "l6 6m0-6l-6 6" } stroke=(colour(Role::Ground)) stroke-width="1.8" {}
             }
         }
     }
@@ -72,7 +80,7 @@ impl Row {
         }
     }
 
-    fn explanation(&self, caption: String, shapes: &Markup) -> Explanation {
+    pub(super) fn explanation(&self, caption: String, shapes: &Markup) -> Explanation {
         let Self { width, height, .. } = *self;
         let svg = html! {
             svg width=(width) height=(height) viewBox={ "0 0 " (width) " " (height) } role="img" text-anchor="middle" {
@@ -92,7 +100,7 @@ enum DotLook {
     Overflowing,
 }
 
-fn colour(role: Role) -> String {
+pub(super) fn colour(role: Role) -> String {
     format!("var({})", role.css_property())
 }
 

@@ -39,7 +39,7 @@ struct Diagram<'s> {
     scene: Scene,
 }
 
-fn now() -> WallTime {
+pub(super) fn now() -> WallTime {
     WallTime::from_unix_secs(NOW_SECS)
 }
 
@@ -48,7 +48,7 @@ fn zone_of(ingester: usize, settings: &Settings) -> usize {
 }
 
 /// A ring of `ingester_count` ingesters. Each keeps its tokens when there are more ingesters or more tokens.
-fn build_ring(settings: &Settings, ingester_count: usize) -> Ring {
+pub(super) fn build_ring(settings: &Settings, ingester_count: usize) -> Ring {
     let entry = |index: usize| {
         // Go's generator gives related numbers for neighbouring seeds.
         let seed = xxh64(&[index as u8], settings.seed as u64);

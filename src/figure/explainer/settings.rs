@@ -17,6 +17,8 @@ pub(super) enum Idea {
     Hash,
     /// How many streams move with `hash mod N`.
     Modulo,
+    /// The range of hashes becomes a circle.
+    Bend,
     /// How many streams move on a ring.
     Growth,
     /// How much of the ring each ingester owns.
@@ -28,18 +30,22 @@ pub(super) enum Idea {
     Pushes,
     /// What they do to queries.
     Queries,
+    /// Which lines a query would miss.
+    Lines,
 }
 
-const IDEAS: [(&str, Idea); 9] = [
+const IDEAS: [(&str, Idea); 11] = [
     ("capacity", Idea::Capacity),
     ("hash", Idea::Hash),
     ("modulo", Idea::Modulo),
+    ("bend", Idea::Bend),
     ("growth", Idea::Growth),
     ("shares", Idea::Shares),
     ("walk", Idea::Walk),
     ("zones", Idea::Zones),
     ("pushes", Idea::Pushes),
     ("queries", Idea::Queries),
+    ("lines", Idea::Lines),
 ];
 
 #[derive(Debug, Clone)]
@@ -53,6 +59,8 @@ pub(super) struct Settings {
     pub seed: usize,
     pub replication_factor: usize,
     pub is_zone_aware: bool,
+    /// 0 is a line, and 100 a circle.
+    pub bend_percent: usize,
     pub labels: Labels,
     /// The key that the stream was dragged to, in place of the hash of its labels.
     pub position: Option<u32>,
@@ -84,6 +92,7 @@ impl Settings {
             seed: 1,
             replication_factor: 1,
             is_zone_aware: false,
+            bend_percent: 100,
             labels: Labels::from_pairs([("app", "blog")]),
             position: None,
             dead: Vec::new(),
@@ -109,6 +118,7 @@ impl Settings {
             "seed" => self.seed = number(0..=1_000_000)?,
             "copies" => self.replication_factor = number(1..=MAX_COLOURED)?,
             "zone_awareness" => self.is_zone_aware = value == "on",
+            "bend" => self.bend_percent = number(0..=100)?,
             "labels" => self.labels = Labels::parse(value)?,
             "position" => self.position = Some(value.parse().map_err(|_| invalid())?),
             "dead" => self.dead.push(number(0..=MAX_COLOURED - 1)?),

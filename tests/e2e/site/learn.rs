@@ -91,24 +91,42 @@ fn lessons_accept_custom_labels_and_cluster_sizes() {
 }
 
 #[test]
-fn the_essays_figures_follow_their_controls_and_wait_for_a_guess() {
+fn the_essays_figures_follow_their_controls_and_answer_a_guess() {
     let page =
         Page::open(&format!("{}learn/who-keeps-my-logs.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
-    page.wait_until("the figure waits", |page| {
-        page.count("#one-more-ingester .explainer fieldset:disabled") == 1
-    });
+    page.wait_until("the figures run", |page| page.count("#a-ring figcaption[aria-live=off]") == 1);
+    assert_eq!(page.count(".explainer :disabled"), 0);
     scroll_to_step(&page, "one-more-ingester");
+    page.eval("document.querySelector('#one-more-ingester [name=ingesters]').focus()", &[]);
+    page.press("ArrowLeft");
+    page.wait_for_text("#one-more-ingester figcaption", "From 5 to 4 ingesters");
     page.click("#one-more-ingester .predict label:last-of-type");
     page.click("#one-more-ingester .predict button");
     page.wait_for_text("#one-more-ingester .predict [role=status]", "You were right.");
     page.wait_for_text("#one-more-ingester figcaption", "From 5 to 6 ingesters");
-    assert_eq!(page.count("#one-more-ingester .explainer fieldset:disabled"), 0);
-    page.fill("#from-labels-to-ingesters [name=labels]", "{app=\"<api>\"}");
-    page.wait_for_text("#from-labels-to-ingesters svg", "{app=\"<api>\"}");
-    page.fill("#from-labels-to-ingesters [name=labels]", "{app=");
-    page.wait_until("the mistake is named", |page| !page.text("#from-labels-to-ingesters .error").is_empty());
+    scroll_to_step(&page, "a-ring");
+    page.wait_for_text("#a-ring figcaption", "next to 0");
     page.click("#an-ingester-dies [name=dead][value='5']");
     page.wait_for_text("#an-ingester-dies figcaption.bad", "its push fails");
+    page.wait_for_text("#why-two-deaths-are-too-many figcaption.bad", "is only on");
+    page.click("#why-two-deaths-are-too-many [name=dead][value='1']");
+    page.wait_for_text("#why-two-deaths-are-too-many figcaption", "the answer is complete");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_readers_labels_carry_through_the_essay_unless_they_are_invalid() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/who-keeps-my-logs.html", site.address), Screen::PHONE);
+    page.wait_until("the figures run", |page| page.count("#zones figcaption[aria-live=off]") == 1);
+    let (field, labels) = ("#divide-by-the-number-of-ingesters [name=labels]", "{app=\"<api>\"}");
+    page.fill(field, labels);
+    page.fill(field, "{app=");
+    page.wait_for_text("#divide-by-the-number-of-ingesters .error", "Write labels like");
+    for place in ["#a-ring p code", "#from-labels-to-ingesters svg", "#three-copies svg"] {
+        page.wait_for_text(place, labels);
+    }
+    assert_eq!(page.count("figcaption[aria-live=polite]"), 1, "one caption is announced");
     page.assert_console_is_clean();
 }
 

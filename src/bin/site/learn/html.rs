@@ -1,9 +1,11 @@
-//! Renders Markdown as HTML, turning glossary terms into buttons that show their definitions.
+//! Renders Markdown as HTML, turning glossary terms into buttons that show their definitions, and giving
+//! words the look of what they name in the figures.
 
 use std::collections::BTreeMap;
 
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{CowStr, Event, Options, Parser, Tag, TagEnd};
+use ringside::draw::ring::MAX_COLOURED;
 
 /// The definition of each term, as HTML.
 pub(super) type Glossary = BTreeMap<String, Markup>;
@@ -14,7 +16,17 @@ pub(super) struct ExplainedTerms(Vec<String>);
 
 /// Renders Markdown without glossary buttons.
 pub(super) fn render_plain(markdown: &str) -> Markup {
-    render(markdown, &Glossary::new(), &mut ExplainedTerms::default())
+    to_html(parse(markdown))
+}
+
+fn parse(markdown: &str) -> Parser<'_> {
+    Parser::new_ext(markdown, Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION)
+}
+
+fn to_html<'t>(events: impl Iterator<Item = Event<'t>>) -> Markup {
+    let mut out = String::new();
+    pulldown_cmark::html::push_html(&mut out, events);
+    PreEscaped(out)
 }
 
 /// Renders one line of Markdown without a paragraph around it.
@@ -24,24 +36,43 @@ pub(super) fn render_inline(markdown: &str) -> Markup {
     PreEscaped(inner.map_or_else(|| html.clone(), str::to_owned))
 }
 
-/// Renders Markdown. The first occurrence of each glossary term on a page becomes a button that opens its
-/// definition.
+/// Renders a lesson's Markdown. The first occurrence of each glossary term on a page becomes a button that opens
+/// its definition. Ingesters' names get their colour, and `[words](:token)` the look of a token.
 pub(super) fn render(markdown: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> Markup {
     // Terms inside links, code blocks and headings are left alone.
-    let mut skip_depth = 0_u32;
-    let events = Parser::new_ext(markdown, Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION)
-        .flat_map(|event| {
-            match &event {
-                Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
-                Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
-                Event::Text(text) if skip_depth == 0 => return explained.insert_term_buttons(text, glossary),
-                _ => {}
+    let (mut skip_depth, mut is_in_name) = (0_u32, false);
+    to_html(parse(markdown).flat_map(|event| {
+        match &event {
+            Event::Start(Tag::Link { dest_url, .. }) if dest_url.starts_with(':') => {
+                (skip_depth, is_in_name) = (skip_depth + 1, true);
+                return vec![Event::InlineHtml(
+                    format!("<span class=\"named named-{}\">", &dest_url[1..]).into(),
+                )];
             }
-            vec![event]
-        });
-    let mut out = String::new();
-    pulldown_cmark::html::push_html(&mut out, events);
-    PreEscaped(out)
+            Event::End(TagEnd::Link) if is_in_name => {
+                (skip_depth, is_in_name) = (skip_depth - 1, false);
+                return vec![Event::InlineHtml("</span>".into())];
+            }
+            Event::Start(Tag::Link { .. } | Tag::CodeBlock(_) | Tag::Heading { .. }) => skip_depth += 1,
+            Event::End(TagEnd::Link | TagEnd::CodeBlock | TagEnd::Heading(_)) => skip_depth -= 1,
+            Event::Text(text) if skip_depth == 0 => return mark_words(text, glossary, explained),
+            _ => {}
+        }
+        vec![event]
+    }))
+}
+
+/// Colours the names of ingesters in `text`, and explains the terms between them.
+fn mark_words<'t>(text: &str, glossary: &Glossary, explained: &mut ExplainedTerms) -> Vec<Event<'t>> {
+    let find = |index| Some((find_whole_word(text, &format!("ingester-{index}"))?, index));
+    let Some((offset, index)) = (0..MAX_COLOURED).filter_map(find).min() else {
+        return explained.insert_term_buttons(text, glossary);
+    };
+    let name = format!("ingester-{index}");
+    let mut events = explained.insert_term_buttons(&text[..offset], glossary);
+    events.push(Event::InlineHtml(html! { span class={ "named named-" (name) } { (name) } }.0.into()));
+    events.extend(mark_words(&text[offset + name.len()..], glossary, explained));
+    events
 }
 
 impl ExplainedTerms {
@@ -113,6 +144,17 @@ fn find_whole_word(text: &str, term: &str) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn words_get_the_look_of_what_they_name() {
+        let markdown = "ingester-2’s [token](:token), ingester-20, [ingester-1](a) and ingester-0.";
+        assert_eq!(
+            render(markdown, &Glossary::new(), &mut ExplainedTerms::default()).0,
+            "<p><span class=\"named named-ingester-2\">ingester-2</span>’s \
+             <span class=\"named named-token\">token</span>, ingester-20, <a href=\"a\">ingester-1</a> and \
+             <span class=\"named named-ingester-0\">ingester-0</span>.</p>\n"
+        );
+    }
 
     #[test]
     fn a_term_is_explained_once_and_never_in_code_links_or_headings() {

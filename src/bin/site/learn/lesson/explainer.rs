@@ -21,6 +21,8 @@ pub(in crate::learn) struct Explainer {
     controls: Vec<String>,
     /// More of them, which the block describes in full.
     described_controls: Vec<Control>,
+    /// The slider that moves by itself at first sight, from its start to its initial value.
+    sweep: Option<String>,
     /// Whether the diagram is wider than the text.
     is_wide: bool,
     /// What the reader can do in the diagram itself.
@@ -37,6 +39,7 @@ impl Explainer {
                 (kind @ ("slider" | "choice" | "buttons"), text) => {
                     explainer.described_controls.push(Control::parse(kind, text)?);
                 }
+                ("sweep", name) => explainer.sweep = Some(name.to_owned()),
                 ("wide", _) => explainer.is_wide = true,
                 ("hint", text) => explainer.hint = Some(text.to_owned()),
                 (name, value) => explainer.settings.push((name.to_owned(), value.to_owned())),
@@ -91,7 +94,8 @@ impl Explainer {
         };
         let fixed_settings = self.query(is_fixed);
         Ok(html! {
-            figure .explainer .wide[self.is_wide] data-settings=(fixed_settings) data-simulated[is_simulated(&fixed_settings)] {
+            figure .explainer .wide[self.is_wide] data-settings=(fixed_settings) data-simulated[is_simulated(&fixed_settings)]
+                data-sweep=[&self.sweep] {
                 div class="explainer-picture" { (PreEscaped(svg)) }
                 figcaption class=[has_failures.then_some("bad")] aria-live="polite" { (caption) }
                 form autocomplete="off" {
