@@ -74,7 +74,7 @@ impl Rect {
         }
     }
 
-    pub(in crate::draw) fn add_rounded_outline(&self, radius: f64, layer: &mut Layer) {
+    pub(crate) fn add_rounded_outline(&self, radius: f64, layer: &mut Layer) {
         let radius = radius.min(self.width() / 2.0);
         let (left, top, right, bottom) =
             (self.from.x + radius, self.from.y + radius, self.to.x - radius, self.to.y - radius);

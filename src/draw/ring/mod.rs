@@ -226,13 +226,8 @@ impl<'a> RingPainter<'a> {
         if overlays.hides_tokens {
             band::paint_plain(&layout, scene);
         } else {
-            band::paint(
-                (view, &shades),
-                &layout,
-                (&interaction, emphasized_tokens.as_deref()),
-                timing,
-                scene,
-            );
+            let emphasis = (&interaction, emphasized_tokens.as_deref());
+            band::paint((view, &shades), &layout, emphasis, timing, scene);
         }
         let has_room_for_pings = occupancy.viewport.width() >= MIN_WIDTH_FOR_PINGS;
         let traffic_focus = traffic::TrafficFocus { ingester: selected, message, has_room_for_pings };

@@ -7,19 +7,20 @@ use serde_json::json;
 
 use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
 use super::query::Query;
-use super::{Explanation, RingTargets, SettingsError, explain};
+use super::{Explanation, RingTargets, SettingsError, explain, states};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::draw::svg::{SvgColours, render_svg};
 
 type Draw = fn(&Query, f64) -> Result<Drawing, SettingsError>;
 
-const SIMULATED_IDEAS: [(&str, Draw); 5] = [
+const SIMULATED_IDEAS: [(&str, Draw); 6] = [
     ("wave", wave::draw),
     ("probe", probe::draw),
     ("clocks", clocks::draw),
     ("first-pod", first_pod::draw),
     ("messages", messages::draw),
+    ("states", states::draw),
 ];
 
 /// An explainer, with what the page needs to run it.

@@ -11,6 +11,7 @@ mod piles;
 mod query;
 mod rings;
 mod settings;
+mod states;
 #[cfg(test)]
 mod tests;
 

@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 /// The result of `simulate` for `key`. The last few are kept, because an explainer is drawn again for every
 /// animation frame and every move of a slider.
-fn memoized<T: Any>(key: &str, simulate: impl FnOnce() -> T) -> Rc<T> {
+pub(super) fn memoized<T: Any>(key: &str, simulate: impl FnOnce() -> T) -> Rc<T> {
     const MAX_RESULTS: usize = 32;
     thread_local! {
         static RESULTS: RefCell<Vec<(String, Rc<dyn Any>)>> = const { RefCell::new(Vec::new()) };
