@@ -1,78 +1,33 @@
-// A lesson whose figure stands beside the text, and follows the reader from step to step.
+// A lesson: starts its explainers, and connects each step's question, tables and fields to the step's figure.
 
 import { all, create, messageOf, one } from "./dom.js";
-import { show } from "./predict.js";
+import { startExplainer } from "./explainer.js";
+import { predict } from "./predict.js";
 import "./progress.js";
-import { askQuestions } from "./questions.js";
 
 /** @typedef {import("./predict.js").Figure} Figure */
 /** @typedef {{ pod: string | null, entries: { id: string, state: string, heartbeatAge: number, tokens: number }[] }} Ring */
 
-const figure = /** @type {Figure} */ (one(document, "ringside-figure", HTMLElement));
-const steps = all(document, ".lesson-step", HTMLElement);
-// On a narrow screen, the figure covers the upper part.
-const isNarrow = matchMedia("(max-width: 900px)").matches;
+const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
 
-/** The step at the reader's eye level, the one that counts as current, and the one whose figure is shown. */
-let [stepInSight, currentStep, shownStep] = [steps[0], steps[0], steps[0]];
-let isWaiting = false;
+/** @param {Element} element A block of a step that has a figure. */
+const figureOf = (element) => /** @type {Figure} */ (one(element.parentElement ?? document, "ringside-figure", HTMLElement));
 
-const update = () => {
-  // The figure stays with a question until it is answered or has left the screen.
-  const askingStep = steps.find((step) => step.querySelector(".asking"));
-  currentStep = askingStep && steps.indexOf(askingStep) < steps.indexOf(stepInSight) ? askingStep : stepInSight;
-  for (const step of steps) step.classList.toggle("current", step === currentStep);
-  const owner = steps.slice(0, steps.indexOf(currentStep) + 1).findLast((step) => step.dataset.figure) ?? shownStep;
-  const mustWait = Boolean(owner.querySelector(".predict.open"));
-  const isNewStep = owner !== shownStep;
-  if (isNewStep || (mustWait && !isWaiting)) {
-    /** @type {Record<string, string>} */
-    const scene = JSON.parse(owner.dataset.figure ?? "{}");
-    figure.setAttribute("idle", scene.idle);
-    figure.setAttribute("play", mustWait ? "click" : "visible");
-    show(figure, scene);
-    // Two steps may start from the same state.
-    figure.load();
+for (const form of all(document, ".predict", HTMLFormElement)) {
+  form.nextElementSibling?.remove(); // The answer for readers without this script.
+  const [plan, explainer] = [JSON.parse(form.dataset.plan ?? ""), explainerByStep.get(form.parentElement)];
+  if (explainer) {
+    predict(form, plan, { apply: async (changes) => (await explainer).apply(changes), ask: async () => (await explainer).ask() });
+    continue;
   }
-  [shownStep, isWaiting] = [owner, mustWait];
-  figure.classList.toggle("waiting", mustWait);
-};
-
-let delay = 0;
-/** @param {HTMLElement} step */
-const goTo = (step) => {
-  clearTimeout(delay);
-  stepInSight = step;
-  update();
-};
-
-const sight = new IntersectionObserver(
-  (changes) => {
-    const step = changes.findLast((change) => change.isIntersecting)?.target;
-    // On a high screen, the second step is in the middle from the start.
-    if (!(step instanceof HTMLElement) || scrollY === 0) return;
-    // Scrolling past a step should not start its figure.
-    clearTimeout(delay);
-    delay = setTimeout(goTo, 150, step);
-  },
-  { rootMargin: isNarrow ? "-62% 0px -30% 0px" : "-42% 0px -48% 0px" },
-);
-// At the top of the page is the first step. On leaving it, the observer looks anew.
-let isAtTop = scrollY === 0;
-addEventListener("scroll", () => {
-  if (isAtTop === (scrollY === 0)) return;
-  isAtTop = !isAtTop;
-  if (isAtTop) return goTo(steps[0]);
-  sight.disconnect();
-  steps.forEach((step) => sight.observe(step));
-});
-for (const step of steps) {
-  sight.observe(step);
-  // A reader who uses a step is there, wherever it is on the screen.
-  for (const type of ["focusin", "change"]) step.addEventListener(type, () => goTo(step));
+  const figure = figureOf(form);
+  form.addEventListener("submit", () => {
+    // The question is about the state that the text describes, whatever the reader has done to the figure since.
+    figure.load();
+    figure.scrollIntoView({ block: "nearest", behavior: matchMedia("(prefers-reduced-motion: reduce)").matches ? "auto" : "smooth" });
+  });
+  predict(form, plan, figure);
 }
-askQuestions(() => figure, isNarrow ? "-45% 0px 0px 0px" : "0px", update);
-update();
 
 /**
  * @param {HTMLTableElement} table
@@ -93,30 +48,21 @@ const commandOutput = (rings) =>
     .flatMap(({ pod, entries }) => [...(pod && rings.length > 1 ? [`==> ${pod} <==`] : []), ...entries.map(({ id, state }) => `${id} ${state}`)])
     .join("\n");
 
-// The ring's table and the command's output in the current step show the figure's cluster as it is now.
-setInterval(async () => {
-  const step = currentStep;
-  const live = all(step, ".entries, .output samp", HTMLElement);
-  if (live.length === 0 || document.hidden || step !== shownStep) return;
-  const rings = /** @type {Ring[] | undefined} */ ((await figure.snapshot())?.rings);
-  if (!rings || step !== shownStep) return;
-  for (const element of live) {
+// The ring's table and the command's output show the figure's cluster as it is now.
+for (const block of all(document, ".live", HTMLElement)) {
+  const [figure, element] = [figureOf(block), one(block, ".entries, samp", HTMLElement)];
+  // A figure that hasn't started is at 0, and asking it for a snapshot would start it.
+  let shownTime = 0;
+  setInterval(async () => {
+    if (shownTime === (shownTime = figure.currentTime)) return;
+    const rings = /** @type {Ring[] | undefined} */ ((await figure.snapshot())?.rings);
+    if (!rings) return;
     // The text below must not jump when an entry goes.
-    const box = element.closest(".output, .entries-box");
-    if (box instanceof HTMLElement) box.style.minHeight = `${box.offsetHeight}px`;
+    block.style.minHeight = `${block.offsetHeight}px`;
     if (element instanceof HTMLTableElement) fillEntries(element, rings[0]);
     else if (element.textContent?.trim() !== commandOutput(rings)) element.textContent = commandOutput(rings);
-  }
-}, 500);
-
-// On a narrow screen, the reader can fold the figure away to have room for the text.
-const foldButton = create("button", { type: "button", className: "fold-figure", ariaLabel: "Hide the figure" }, "Hide");
-foldButton.addEventListener("click", () => {
-  const isFolded = figure.parentElement?.classList.toggle("folded");
-  foldButton.textContent = isFolded ? "Show the figure" : "Hide";
-  foldButton.ariaLabel = isFolded ? null : "Hide the figure";
-});
-figure.after(foldButton);
+  }, 200);
+}
 
 // A meaning opens beside its word.
 for (const word of all(document, ".word", HTMLButtonElement)) {
@@ -129,7 +75,7 @@ for (const word of all(document, ".word", HTMLButtonElement)) {
 }
 
 for (const form of all(document, ".stream", HTMLFormElement)) {
-  const field = one(form, "input", HTMLInputElement);
+  const [figure, field] = [figureOf(form), one(form, "input", HTMLInputElement)];
   const status = one(form, "[role=status]", HTMLElement);
   form.addEventListener("submit", (event) => event.preventDefault());
   field.addEventListener("input", async () => {

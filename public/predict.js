@@ -5,7 +5,7 @@ import { holds } from "./ringside.js";
 /** @typedef {{ apply(command: any): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
 /**
  * @typedef {HTMLElement & Subject & {
- *   currentTime: number, play(): Promise<void>, load(): Promise<void>, until(condition: string): Promise<unknown>,
+ *   currentTime: number, pause(): Promise<void>, load(): Promise<void>, until(condition: string): Promise<unknown>,
  *   trace(labels: string): Promise<void>, snapshot(): Promise<{ rings: unknown } | null>
  * }} Figure
  */
@@ -26,7 +26,7 @@ const ATTRIBUTES = ["state", "scenario", "seed", "t", "observer", "tokens", "str
  * @param {Figure} figure
  * @param {Scene} scene
  */
-export const show = (figure, scene) => {
+const show = (figure, scene) => {
   for (const name of ATTRIBUTES) {
     if (scene[name] === undefined) figure.removeAttribute(name);
     else if (figure.getAttribute(name) !== scene[name]) figure.setAttribute(name, scene[name]);
@@ -34,19 +34,17 @@ export const show = (figure, scene) => {
 };
 
 /**
- * Runs the cluster for this many of its seconds, in a few real ones.
+ * Runs the cluster for this many of its seconds, in a few real ones, and stops at the moment that was asked about.
  * @param {Figure} figure
  * @param {number} seconds
  */
 const pass = async (figure, seconds) => {
-  const end = figure.currentTime + seconds;
-  const { top, bottom } = figure.getBoundingClientRect();
-  // A figure out of sight doesn't play.
-  if (!moves || bottom < 0 || top > innerHeight) return figure.until(`at:${end}s`);
-  figure.setAttribute("speed", String(Math.max(1, seconds / 4)));
-  await figure.play();
-  while (figure.currentTime < end) await new Promise(requestAnimationFrame);
-  figure.setAttribute("speed", "1");
+  await figure.pause();
+  const [start, startedAt, milliseconds] = [figure.currentTime, performance.now(), Math.min(seconds, 3) * 1000];
+  for (let share = 0; share < 1; ) {
+    share = moves ? Math.min(1, (performance.now() - startedAt) / milliseconds) : 1;
+    await figure.until(`at:${(start + share * seconds).toFixed(3)}s`);
+  }
 };
 
 /**
@@ -74,7 +72,7 @@ const run = async (plan, subject) => {
 };
 
 /**
- * Lets a form ask its question. The form gets the event `answered` when it shows the result.
+ * Lets a form ask its question.
  * @param {HTMLFormElement} form
  * @param {Plan} plan
  * @param {Subject} subject
@@ -110,6 +108,5 @@ export const predict = (form, plan, subject) => {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     status.textContent = await answer().catch((error) => `The run can\u2019t answer this. ${error.message ?? error}`);
-    form.dispatchEvent(new Event("answered"));
   });
 };

@@ -1,4 +1,4 @@
-//! Tests the lessons: the figure follows the text, and the user's predictions are checked against the run.
+//! Tests the lessons: each step has its own figure, and the user's predictions are checked against the run.
 
 use std::collections::BTreeSet;
 
@@ -8,13 +8,12 @@ use super::accessibility::assert_no_violation;
 use crate::page::{Page, Screen};
 use crate::server::{Site, fetch_text, serve_as_static_host};
 
-const SENTENCE_SELECTOR: &str = "ringside-figure >> .figure-sentence";
-
 fn open_lesson(address: &str, lesson: &str, screen: Screen) -> Page {
-    let page = Page::open(&format!("{address}learn/{lesson}.html"), screen);
-    // Wait for the canvas, which only appears once the figure runs.
-    page.text("ringside-figure >> canvas");
-    page
+    Page::open(&format!("{address}learn/{lesson}.html"), screen)
+}
+
+fn caption_of(step: &str) -> String {
+    format!("#{step} ringside-figure >> .figure-sentence")
 }
 
 fn scroll_to_step(page: &Page, step: &str) {
@@ -22,24 +21,39 @@ fn scroll_to_step(page: &Page, step: &str) {
 }
 
 #[test]
-fn figure_follows_the_text_and_a_wrong_prediction_is_explained() {
+fn a_figure_starts_only_near_the_screen_and_waits_at_its_moment() {
+    let site = Site::start();
+    let page = open_lesson(&site.address, "what-can-i-lose", Screen::PHONE);
+    let time_of = |step: &str| {
+        page.eval(
+            "return document.querySelector(`#${arguments[0]} ringside-figure`).currentTime",
+            &[json!(step)],
+        )
+    };
+    page.wait_for_text(&caption_of("one-is-gone"), "ingester-3 was killed 5");
+    let first_time = time_of("one-is-gone");
+    assert_eq!(time_of("a-whole-zone"), 0);
+    scroll_to_step(&page, "a-whole-zone");
+    page.wait_for_text(&caption_of("a-whole-zone"), "zone-b");
+    assert_eq!(time_of("one-is-gone"), first_time);
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_wrong_prediction_is_explained_whatever_the_reader_did_to_the_figure() {
     let site = Site::start();
     let page = open_lesson(&site.address, "what-can-i-lose", Screen::DESKTOP);
-    page.wait_for_text(SENTENCE_SELECTOR, "ingester-3 was killed");
     scroll_to_step(&page, "and-a-second-one");
-    page.wait_until("the figure waits, and the text below is veiled", |page| {
-        page.count("ringside-figure.waiting") == 1 && page.count("#and-a-second-one .asking") == 1
-    });
+    page.wait_for_text(&caption_of("and-a-second-one"), "ingester-3 was killed");
+    page.eval("document.querySelector('#and-a-second-one ringside-figure').seek(40)", &[]);
+    page.wait_for_text(&caption_of("and-a-second-one"), "All ingesters");
     page.click(".predict label");
     page.click(".predict button");
     page.wait_for_text(".predict .right", "All of them fail");
     page.wait_for_text(".predict .chosen + .reason", "Queries are stricter");
-    page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
+    page.wait_for_text("#and-a-second-one ringside-figure >> .figure-verdicts", "queries fail");
     assert_eq!(page.eval("return document.activeElement.role", &[]), "status");
     assert_no_violation(&page, "an answered question");
-    page.click("#fewer-ingesters-than-copies [value=skip]");
-    scroll_to_step(&page, "a-whole-zone");
-    page.wait_for_text(SENTENCE_SELECTOR, "zone-b");
     page.assert_console_is_clean();
 }
 
@@ -52,10 +66,11 @@ fn lesson_works_by_keyboard_and_is_marked_as_read() {
     page.press("Space");
     page.press("Enter");
     page.wait_for_text(".predict [role=status]", "You were right.");
-    page.wait_until("the entry's heartbeat ages while the figure runs", |page| {
-        let age = page.text("#one-dies .entries td:nth-child(3)");
-        age.trim_end_matches(" s ago").parse().is_ok_and(|seconds: u32| seconds >= 10)
-    });
+    // The question, the caption and the table share one clock.
+    page.wait_for_text(&caption_of("one-dies"), "was killed 10");
+    page.wait_for_text("#one-dies .entries", "10 s ago");
+    page.click("#unhealthy-is-an-opinion [name=end][value=stop]");
+    page.wait_for_text("#unhealthy-is-an-opinion figcaption", "its entry is gone");
     page.eval("document.querySelector('.word').focus()", &[]);
     page.press("Enter");
     page.wait_until("what the word means", |page| {
@@ -137,10 +152,9 @@ fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
     page.navigate("learn/what-can-i-lose.html");
     page.wait_for_text(".answer", "Show the answer");
-    let visibility_script =
-        "return [...document.querySelectorAll('.still')].every(one => one.checkVisibility())";
+    let visibility_script = "return [...document.querySelectorAll('ringside-figure > svg')].filter(one => one.checkVisibility()).length";
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": false }));
-    assert_eq!(page.eval(visibility_script, &[]), true);
+    assert_eq!(page.eval(visibility_script, &[]), 4);
 }
 
 #[test]
@@ -148,6 +162,7 @@ fn lessons_and_error_pages_are_small_before_their_figures_load() {
     let site = Site::start();
     for page in [
         "learn/failed-to-fast-join.html",
+        "learn/rolling-out.html",
         "learn/who-keeps-my-logs.html",
         "learn/messages.html",
         "errors/empty-ring.html",

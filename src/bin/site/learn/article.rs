@@ -29,7 +29,7 @@ pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource
         render_plain(&text.replace("{=site}", addresses.site_root().as_deref().unwrap_or("SITE/")))
     };
     let main_html = html! {
-        main class="lesson essay" id="main" tabindex="-1" {
+        main class="lesson" id="main" tabindex="-1" {
             header {
                 h1 { (source.required_field("heading")?) }
                 @for part in &source.intro {

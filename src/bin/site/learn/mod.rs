@@ -146,7 +146,6 @@ impl Content {
         ];
         for lesson in lessons {
             files.push(in_learn(&lesson.file_name(), lesson.render_page(layout, lessons)));
-            files.extend(lesson.static_images.iter().map(|(name, svg)| in_learn(name, svg.clone())));
         }
         files.extend(errors.iter().map(|page| OutputFile {
             path: format!("{}/{}", Section::Errors.folder(), page.file_name()),

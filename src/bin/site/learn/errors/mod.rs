@@ -76,10 +76,7 @@ impl ErrorPage {
                 }
                 None => render_inline(&field("note")?),
             };
-            let mut attributes = scene.to_attributes()?;
-            // It stays at the moment of the error until the reader starts it.
-            attributes.insert("play".into(), "click".into());
-            Ok::<_, String>((attributes, note))
+            Ok::<_, String>((scene.to_attributes()?, note))
         };
         let text: String = texts(&step.parts).collect();
         let (text, example) = text.split_at(text.find("```yaml").unwrap_or(text.len()));

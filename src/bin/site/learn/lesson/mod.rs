@@ -1,4 +1,4 @@
-//! Builds one lesson: a text divided into steps, with a figure for each.
+//! Builds one lesson: a text divided into steps, with figures under its paragraphs.
 
 mod control;
 pub(super) mod explainer;
@@ -10,7 +10,6 @@ pub(super) mod scene;
 mod steps;
 
 use maud::Markup;
-use scene::FigureAttributes;
 use steps::StepRenderer;
 
 use super::html::Glossary;
@@ -31,14 +30,6 @@ impl Path {
             Self::Course => "The course",
         }
     }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Layout {
-    /// One figure stands beside the text, and changes with each step.
-    Beside,
-    /// One column, in which each step has its own figure.
-    Essay,
 }
 
 /// What stands for a lesson in the list of lessons.
@@ -64,19 +55,14 @@ pub(super) struct Lesson {
     pub(super) cover: Cover,
     /// The heading and the Markdown text of each step.
     pub(super) step_texts: Vec<(String, String)>,
-    /// The file name and SVG of each step's static image, for print and for browsers without JavaScript.
-    pub(super) static_images: Vec<(String, String)>,
     /// For each question, the index of the right choice and the number of choices.
     #[cfg(test)]
     pub(super) right_choices: Vec<(usize, usize)>,
-    layout: Layout,
     /// The Loki versions that the lesson applies to.
     loki_versions: String,
     takeaway: String,
     intro_html: Markup,
     steps_html: Markup,
-    /// The initial state of the figure beside the text.
-    initial_state: FigureAttributes,
 }
 
 impl Lesson {
@@ -87,12 +73,12 @@ impl Lesson {
         let metadata = |key| source.required_field(key).map(str::to_owned);
         let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
         let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
-        let layout = if source.front_matter.contains_key("essay") { Layout::Essay } else { Layout::Beside };
-        if layout == Layout::Beside && !(4..=7).contains(&source.steps.len()) {
+        let is_essay = source.front_matter.contains_key("essay");
+        if !is_essay && !(4..=7).contains(&source.steps.len()) {
             return Err(format!("a lesson needs 4 to 7 steps, not {}", source.steps.len()));
         }
-        let mut renderer = StepRenderer::new(name, layout, glossary, cover_step);
-        let intro_html = renderer.render_intro(&source.intro);
+        let mut renderer = StepRenderer::new(is_essay, glossary, cover_step);
+        let intro_html = renderer.render_intro(&source.intro)?;
         let steps_html = renderer.render_steps(&source.steps)?;
         if renderer.right_choices.is_empty() {
             return Err("the lesson has no prediction".into());
@@ -116,15 +102,12 @@ impl Lesson {
                 .iter()
                 .map(|step| (step.heading.clone(), texts(&step.parts).collect()))
                 .collect(),
-            static_images: renderer.static_images,
             #[cfg(test)]
             right_choices: renderer.right_choices,
-            layout,
             loki_versions: metadata("loki")?,
             takeaway: metadata("take home")?,
             intro_html,
             steps_html,
-            initial_state: renderer.initial_state.unwrap_or_default(),
         })
     }
 

@@ -1,5 +1,5 @@
 //! Renders what a simulated pod prints: its log, the table on `/ring`, and the output of the command that lists
-//! the ring. `lesson.js` keeps the last two up to date while the figure runs.
+//! the ring. `lesson.js` keeps the last two up to date while the step's figure runs.
 
 use std::fmt::Write as _;
 
@@ -12,15 +12,25 @@ use ringside::figure::Figure;
 use super::scene::LessonScene;
 use crate::learn::source::split_key_value;
 
-/// Renders an `entries` block: the ring of the step's figure as a table. With `only`, it has the row of that
-/// ingester alone. Other lines describe a cluster to use instead.
-pub(super) fn render_entries_block(lines: &[String], figure: &Figure) -> Result<Markup, String> {
-    match lines {
-        [] => Ok(render_entries(figure, None)),
-        [line] if split_key_value(line)?.0 == "only" => {
-            Ok(render_entries(figure, Some(split_key_value(line)?.1)))
-        }
-        _ => Ok(render_entries(LessonScene::from_lines(lines)?.figure(), None)),
+/// Renders an `entries` block: a ring as a table. With `only`, it has the row of that ingester alone.
+pub(super) fn render_entries_block(lines: &[String], scene: Option<&LessonScene>) -> Result<Markup, String> {
+    let (only, lines) = match lines.split_first() {
+        Some((first, rest)) if split_key_value(first)?.0 == "only" => (Some(split_key_value(first)?.1), rest),
+        _ => (None, lines),
+    };
+    render_cluster(lines, scene, |figure| render_entries(figure, only))
+}
+
+/// Renders the cluster that a block's `lines` describe. A block without lines is about the step's `scene`.
+pub(super) fn render_cluster(
+    lines: &[String],
+    scene: Option<&LessonScene>,
+    render: impl FnOnce(&Figure) -> Markup,
+) -> Result<Markup, String> {
+    match (lines.is_empty(), scene) {
+        (true, Some(scene)) => Ok(html! { div class="live" { (render(scene.figure())) } }),
+        (true, None) => Err("without a figure, the block needs a line `scenario: …`".into()),
+        (false, _) => Ok(render(LessonScene::from_lines(lines)?.figure())),
     }
 }
 

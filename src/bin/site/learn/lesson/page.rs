@@ -2,9 +2,7 @@
 
 use maud::{Markup, html};
 
-use super::scene::figure_element;
-use super::{Layout, Lesson, Path};
-use crate::learn::glossary::legend_popover;
+use super::{Lesson, Path};
 use crate::learn::html::render_inline;
 use crate::learn::page_layout::{PageHead, PageLayout};
 
@@ -13,12 +11,8 @@ impl Lesson {
     pub(in crate::learn) fn render_page(&self, layout: &PageLayout, lessons: &[Self]) -> String {
         let path: Vec<_> = lessons.iter().filter(|lesson| lesson.path == self.path).collect();
         let index = path.iter().position(|lesson| lesson.name == self.name).unwrap_or_default();
-        let (class, script) = match self.layout {
-            Layout::Beside => ("lesson", "lesson.js"),
-            Layout::Essay => ("lesson essay", "essay.js"),
-        };
         let main_html = html! {
-            main class=(class) id="main" tabindex="-1" data-lesson=(self.name) {
+            main class="lesson" id="main" tabindex="-1" data-lesson=(self.name) {
                 header {
                     p class="note" {
                         a href="index.html" { (self.path.title()) }
@@ -27,13 +21,13 @@ impl Lesson {
                     h1 { (render_inline(&self.heading)) }
                     (self.intro_html)
                 }
-                @if self.layout == Layout::Beside {
-                    div class="beside" { (figure_element(&self.initial_state)) (legend_popover()) }
-                }
                 (self.steps_html)
                 footer {
                     p class="take-home" { (render_inline(&self.takeaway)) }
-                    p class="note" { "Applies to " (render_inline(&self.loki_versions)) "." }
+                    p class="note" {
+                        "Applies to " (render_inline(&self.loki_versions)) ". "
+                        a href="words.html#the-picture" { "How to read a figure" }
+                    }
                     (self.path_links(&path, index))
                 }
             }
@@ -42,7 +36,7 @@ impl Lesson {
             file: &self.file_name(),
             title: &self.title,
             description: &self.description,
-            scripts: &["ringside.js", script, "copy.js"],
+            scripts: &["ringside.js", "lesson.js", "copy.js"],
         };
         layout.render_page(&head, &main_html)
     }

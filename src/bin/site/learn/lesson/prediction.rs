@@ -30,8 +30,6 @@ pub(super) struct Prediction {
     /// The `do` and `wait` actions that run before the probe is evaluated, as key and value.
     actions: Vec<(String, String)>,
     choices: Vec<Choice>,
-    /// Whether the next step gives the answer away.
-    veils_next_step: bool,
 }
 
 #[derive(Debug)]
@@ -68,7 +66,6 @@ impl Prediction {
             probe: String::new(),
             actions: Vec::new(),
             choices: Vec::new(),
-            veils_next_step: false,
         };
         for line in lines {
             if let Some(choice) = line.strip_prefix("- ") {
@@ -77,7 +74,8 @@ impl Prediction {
                     Some((expected, location)) => {
                         let (scenario, at) =
                             location.split_once(" at ").ok_or("`in SCENARIO at TIME` has no time")?;
-                        (expected, Some(vec![format!("scenario: {scenario}"), format!("t: {at}")]))
+                        let lines = [&format!("scenario: {scenario}"), &format!("t: {at}"), "show: pods"];
+                        (expected, Some(lines.map(str::to_owned).into()))
                     }
                     None => (expected, None),
                 };
@@ -90,7 +88,6 @@ impl Prediction {
                 match key {
                     "button" => value.clone_into(&mut prediction.button_label),
                     "ask" => value.clone_into(&mut prediction.probe),
-                    "veil" => prediction.veils_next_step = true,
                     "do" | "wait" => prediction.actions.push((key.to_owned(), value.to_owned())),
                     _ => return Err(format!("a prediction can't have a line `{key}`")),
                 }
@@ -140,7 +137,7 @@ impl Prediction {
     pub(super) fn to_html(&self, correct_index: usize, number: usize) -> Result<Markup, String> {
         let correct = &self.choices[correct_index];
         Ok(html! {
-            form class="predict" data-plan=(self.plan_json()?) data-veils-next[self.veils_next_step] {
+            form class="predict" data-plan=(self.plan_json()?) {
                 fieldset {
                     legend { (render_inline(&self.question)) }
                     @for choice in &self.choices {
@@ -148,10 +145,7 @@ impl Prediction {
                         div class="reason" hidden { (render_plain(&choice.explanation)) }
                     }
                 }
-                p class="row" {
-                    button type="submit" class="primary" disabled { (self.button_label) }
-                    button type="button" class="quiet" value="skip" { "Skip" }
-                }
+                p class="row" { button type="submit" class="primary" disabled { (self.button_label) } }
                 p role="status" {}
             }
             details class="answer" {

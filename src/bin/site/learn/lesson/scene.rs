@@ -10,9 +10,8 @@ use ringside::sim::Command;
 
 use crate::learn::source::split_key_value;
 
-/// The attributes of `<ringside-figure>` that a permalink doesn't encode. They must be set in addition to the
-/// `state` attribute, which holds the permalink.
-const NON_LINK_ATTRIBUTES: [&str; 4] = ["stream", "follow", "speed", "idle"];
+/// The attributes of `<ringside-figure>` that a permalink in the `state` attribute replaces.
+const LINK_ATTRIBUTES: [&str; 6] = ["state", "scenario", "seed", "t", "observer", "tokens"];
 /// The default `tokens` attribute: the number of tokens per ingester, low enough that individual tokens are
 /// visible.
 const DEFAULT_TOKENS_ATTRIBUTE: (&str, &str) = ("tokens", "8");
@@ -64,12 +63,15 @@ impl LessonScene {
     /// Returns the attributes that reproduce this scene in a `<ringside-figure>` element. If the scene has
     /// actions, it is encoded as a permalink in the `state` attribute.
     pub(in crate::learn) fn to_attributes(&self) -> Result<FigureAttributes, String> {
-        let mut attributes = FigureAttributes::new();
+        // A figure stays at the moment that the text describes, until the reader starts it.
+        let is_about_motion = self.attributes.iter().any(|(name, _)| name == "follow");
+        let play = if is_about_motion { "visible" } else { "click" };
+        let mut attributes = FigureAttributes::from([("play".into(), play.into())]);
         if self.has_actions {
             let link = self.figure.permalink_query().ok_or("this state has too many commands for a link")?;
             attributes.insert("state".into(), link);
         }
-        let is_needed = |name: &str| !self.has_actions || NON_LINK_ATTRIBUTES.contains(&name);
+        let is_needed = |name: &str| !self.has_actions || !LINK_ATTRIBUTES.contains(&name);
         attributes.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
         Ok(attributes)
     }
@@ -126,6 +128,7 @@ mod tests {
         let scene = LessonScene::from_lines(&lines(text)).unwrap();
         assert_eq!(scene.fill_placeholders("It is {=state ingester-4}.").unwrap(), "It is UNHEALTHY.");
         assert_eq!(scene.to_attributes().unwrap()["speed"], "2");
+        assert_eq!(scene.to_attributes().unwrap()["play"], "click");
         assert!(scene.fill_placeholders("{=state loki-9}").unwrap_err().contains("loki-9"));
         assert!(scene.fill_placeholders("{=what}").unwrap_err().contains("ask for"));
     }
