@@ -82,6 +82,18 @@ fn released_addresses_keep_working() {
 }
 
 #[test]
+fn every_error_page_numbers_its_fixes_on_from_its_checks_which_change_nothing() {
+    for OutputFile { path, content } in SITE.1.iter().filter(|file| file.path.starts_with("errors/")) {
+        let (checks, fixes) = content.split_once("id=\"check\"").unwrap().1.split_once("id=\"fix\"").unwrap();
+        let first_fix = (checks.matches("<li>").count() + 1).to_string();
+        assert_eq!(values_after(fixes, "<ol start=\""), [first_fix], "{path}");
+        assert!(checks.contains("language-sh"), "{path}");
+        assert!(["?forget=", " delete ", " scale "].iter().all(|change| !checks.contains(change)), "{path}");
+        assert!(!content.contains("{=") && !content.contains(">run:"), "{path}");
+    }
+}
+
+#[test]
 fn the_right_answer_is_often_first_often_last_and_often_between() {
     let choices: Vec<_> = SITE.0.lessons.iter().flat_map(|lesson| &lesson.right_choices).collect();
     let first_count = choices.iter().filter(|(index, _)| *index == 0).count();

@@ -1,5 +1,5 @@
-//! A page for each error that people search for. What to check and how to fix it comes from the catalogue, so
-//! that a page says what the doctor says. `content/errors.md` adds an introduction and a figure.
+//! A page for each error that people search for. The catalogue supplies its rating and related messages, and
+//! `content/errors.md` its steps and its figure.
 
 pub(super) mod index;
 pub(super) mod prose;
@@ -7,19 +7,24 @@ pub(super) mod prose;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use prose::{bullets, inline, message_text, paragraphs, rating_badge};
-use ringside::base::text::join_sentences;
+use prose::{inline, message_text, rating_badge, render_with_commands};
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
 
 use super::glossary::legend_popover;
 use super::html::{anchor_id, heading_text, render_inline, render_plain};
 use super::lesson::Lesson;
+use super::lesson::explainer::Explainer;
 use super::lesson::scene::{FigureAttributes, LessonScene, figure_element};
 use super::page_layout::{PageHead, PageLayout};
 use super::source::{BlockKind, LessonSource, LessonStep, split_key_value, texts};
 use crate::pictures::find_quote;
 
-const RING_COMMAND: &str = "kubectl get --raw \\\n  /api/v1/namespaces/loki/pods/POD:3100/proxy/ring |\n  jq -r '.shards[]? | .id + \" \" + .state + \" \" + .timestamp'";
+/// The parts of a page after its meaning: the line that begins each in `content/errors.md`, its anchor and its title.
+const PARTS: [(&str, &str, &str); 3] = [
+    ("### Check\n", "check", "What to check"),
+    ("### Fix\n", "fix", "How to fix it"),
+    ("### Single process\n", "single-process", "If Loki is a single process"),
+];
 const MAX_REPORTS: usize = 4;
 
 #[derive(Debug)]
@@ -33,23 +38,29 @@ pub(super) struct ErrorPage {
     pub(super) entries: Vec<&'static CatalogueEntry>,
     /// What the error comes down to, in a sentence.
     summary: String,
-    /// These two are Markdown.
-    meaning: String,
-    single_process: String,
-    /// Whether the check needs the ring, so that the page begins with how to fetch it.
-    needs_ring: bool,
+    /// What it means, what to check and how to fix it.
+    sections: Markup,
     /// The name of the lesson that explains the background.
     lesson: String,
-    /// Settings that fix it, as Markdown.
-    example: String,
-    /// The figure, and a line on how it relates to the error; `None` if the simulator lacks this fault.
-    figure: Option<(FigureAttributes, Markup)>,
+    figure: ErrorFigure,
+}
+
+#[derive(Debug)]
+enum ErrorFigure {
+    /// The simulator lacks this fault.
+    None,
+    /// A running cluster, and a line on how it relates to the error.
+    Cluster(FigureAttributes, Markup),
+    ExplainerAbove(Markup),
+    ExplainerBeside(Markup),
 }
 
 /// Builds the pages of `content/errors.md`, which must be those that the catalogue names.
 pub(super) fn build_pages(source: &LessonSource) -> Result<Vec<ErrorPage>, String> {
-    let build =
-        |step: &LessonStep| ErrorPage::build(step).map_err(|error| format!("\"{}\": {error}", step.heading));
+    let intro: String = texts(&source.intro).collect();
+    let build = |step: &LessonStep| {
+        ErrorPage::build(step, &intro).map_err(|error| format!("\"{}\": {error}", step.heading))
+    };
     let pages = source.steps.iter().map(build).collect::<Result<Vec<_>, _>>()?;
     match Catalogue::embedded().pages().find(|(name, _)| pages.iter().all(|page| page.name != *name)) {
         Some((name, _)) => Err(format!("the catalogue names the page `{name}`, which is missing")),
@@ -57,8 +68,25 @@ pub(super) fn build_pages(source: &LessonSource) -> Result<Vec<ErrorPage>, Strin
     }
 }
 
+/// Renders a page's text. `{=name}` stands for the passage under `### name` in the file's intro.
+fn render_sections(mut text: String, intro: &str) -> Result<Markup, String> {
+    for (name, passage) in intro.split("### ").skip(1).filter_map(|part| part.split_once('\n')) {
+        text = text.replace(&format!("{{={name}}}"), passage.trim());
+    }
+    let (mut rest, mut sections) = (text.as_str(), Vec::new());
+    for (marker, id, title) in PARTS.into_iter().rev() {
+        let (before, part) = rest.split_once(marker).ok_or(format!("it has no `{}`", marker.trim()))?;
+        sections.insert(0, html! { section id=(id) { h2 { (title) } (render_with_commands(part)?) } });
+        rest = before;
+    }
+    Ok(html! {
+        section id="meaning" { h2 { "What it means" } (render_plain(rest)) }
+        @for section in sections { (section) }
+    })
+}
+
 impl ErrorPage {
-    fn build(step: &LessonStep) -> Result<Self, String> {
+    fn build(step: &LessonStep, intro: &str) -> Result<Self, String> {
         let (name, catalogue) = (anchor_id(&step.heading), Catalogue::embedded());
         let (_, ids) =
             catalogue.pages().find(|(page, _)| *page == name).ok_or("`pages` in the catalogue lacks it")?;
@@ -76,14 +104,17 @@ impl ErrorPage {
                 }
                 None => render_inline(&field("note")?),
             };
-            Ok::<_, String>((scene.to_attributes()?, note))
+            Ok::<_, String>(ErrorFigure::Cluster(scene.to_attributes()?, note))
         };
-        let text: String = texts(&step.parts).collect();
-        let (text, example) = text.split_at(text.find("```yaml").unwrap_or(text.len()));
-        let (meaning, single_process) = text
-            .trim()
-            .rsplit_once("\n\n")
-            .ok_or("it needs a paragraph on its meaning, and one on a single process")?;
+        let figure = match step.block(BlockKind::Explainer) {
+            Some(lines) if head.contains_key("beside") => {
+                ErrorFigure::ExplainerBeside(Explainer::parse(lines)?.to_html()?)
+            }
+            Some(lines) => ErrorFigure::ExplainerAbove(
+                Explainer::parse(&[lines, &["wide: yes".into()]].concat())?.to_html()?,
+            ),
+            None => step.block(BlockKind::Figure).map_or(Ok(ErrorFigure::None), build_figure)?,
+        };
         let entries: Vec<_> =
             ids.iter().filter_map(|id| Some(&catalogue.entries[catalogue.index_of(id)?])).collect();
         Ok(Self {
@@ -92,12 +123,9 @@ impl ErrorPage {
             message: heading_text(&step.heading).to_owned(),
             group: field("group")?,
             entries,
-            meaning: meaning.to_owned(),
-            single_process: single_process.to_owned(),
-            needs_ring: head.contains_key("ring"),
+            sections: render_sections(texts(&step.parts).collect(), intro)?,
             lesson: field("lesson")?,
-            example: example.to_owned(),
-            figure: step.block(BlockKind::Figure).map(build_figure).transpose()?,
+            figure,
             name,
         })
     }
@@ -108,7 +136,10 @@ impl ErrorPage {
 
     pub(super) fn render_page(&self, layout: &PageLayout, lessons: &[Lesson]) -> String {
         let entry = self.entries[0];
-        let fix = join_sentences([entry.fix.as_str()].into_iter().chain(entry.avoid.as_deref()));
+        let script = match self.figure {
+            ErrorFigure::None | ErrorFigure::Cluster(..) => "ringside.js",
+            ErrorFigure::ExplainerAbove(_) | ErrorFigure::ExplainerBeside(_) => "error-page.js",
+        };
         let main_html = html! {
             main class="lesson error-page" id="main" tabindex="-1" {
                 header {
@@ -116,18 +147,10 @@ impl ErrorPage {
                     h1 { (self.message) }
                     p class="lead" { (rating_badge(entry.verdict)) " " (inline(&self.summary)) }
                 }
-                section id="meaning" { h2 { "What it means" } (render_plain(&self.meaning)) }
-                section id="check" {
-                    h2 { "What to check" }
-                    @if self.needs_ring {
-                        p { "Get the ring from the pod that logged the error:" }
-                        pre { code class="language-sh" { (RING_COMMAND) } }
-                    }
-                    (paragraphs(&entry.check))
-                }
-                section id="fix" { h2 { "How to fix it" } (bullets(&fix)) (render_plain(&self.example)) }
-                section id="single-process" { h2 { "If Loki is a single process" } (render_plain(&self.single_process)) }
-                @if let Some((attributes, note)) = &self.figure {
+                @if let ErrorFigure::ExplainerAbove(explainer) = &self.figure { (explainer) }
+                (self.sections)
+                @if let ErrorFigure::ExplainerBeside(explainer) = &self.figure { div class="beside" { (explainer) } }
+                @if let ErrorFigure::Cluster(attributes, note) = &self.figure {
                     div class="beside" { (figure_element(attributes)) p class="quote" { (note) } (legend_popover()) }
                 }
                 (self.related_messages())
@@ -138,7 +161,7 @@ impl ErrorPage {
             file: &self.file_name(),
             title: &format!("{}: what it means in Loki, and how to fix it", self.message),
             description: &format!("{}. {}", entry.title.trim_end_matches('.'), entry.why).replace('`', ""),
-            scripts: &["ringside.js", "copy.js"],
+            scripts: &[script, "copy.js"],
         };
         layout.render_page(&head, &main_html)
     }
