@@ -338,7 +338,8 @@ impl Painter<'_> {
     /// Paints the log lines so far. The first lane's callouts end at `above`, and the others begin at `below`.
     fn paint_pins(&mut self, [above, below]: [f64; 2]) -> Vec<(usize, Point)> {
         let mut pins = Vec::new();
-        for pin in self.diagram.pins.iter().filter(|pin| pin.at <= self.now) {
+        let now = self.now;
+        for pin in self.diagram.pins.iter().filter(|pin| pin.at <= now) {
             let (at, role) = (self.point(pin.at, pin.lane), level_role(pin.level));
             if pin.has_callout && self.is_wide {
                 self.paint_callout(pin, at, if pin.lane == 0 { above } else { below });
