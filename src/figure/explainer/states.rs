@@ -143,7 +143,10 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
 
 /// Draws a state. The one that the pod is in has a `highlight`.
 fn paint_box(bounds: Rect, name: &str, highlight: Option<Role>, border: Style, scene: &mut Scene) {
-    bounds.add_rounded_outline(8.0, scene.add_layer(highlight.unwrap_or(Role::Ground), Style::Fill).with_opacity(0.1));
+    bounds.add_rounded_outline(
+        8.0,
+        scene.add_layer(highlight.unwrap_or(Role::Ground), Style::Fill).with_opacity(0.1),
+    );
     bounds.add_rounded_outline(8.0, scene.add_layer(highlight.unwrap_or(Role::Mute), border));
     let label = add_text(bounds.center(), name, scene);
     (label.role, label.size, label.strong) = (highlight.unwrap_or(Role::InkSoft), 14.0, true);

@@ -80,8 +80,6 @@ pub(crate) struct PageHead<'p> {
 
 /// The style sheets that the static pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 3] = ["tokens", "main", "site"];
-/// The empty element in `index.html` that is replaced with the footer.
-const FOOTER_PLACEHOLDER: &str = "<footer class=\"bottom\"></footer>";
 
 impl PageLayout {
     /// Creates the layout from the `index.html` that Trunk built, which is the only place that has the hashed
@@ -132,7 +130,7 @@ impl PageLayout {
                     script src="../theme.js" {}
                     @for script in ["search.js"].iter().chain(scripts) { script type="module" src={ "../" (script) } {} }
                 }
-                body { (site_header(self.section.tab())) (main_html) (self.site_footer("../")) }
+                body { (site_header(self.section.tab())) (main_html) (PreEscaped(self.link_repository(&shared_element("footer"), "../"))) }
             }
         };
         page.into_string() + "\n"
@@ -153,10 +151,10 @@ impl PageLayout {
         }
     }
 
-    /// Adds the footer to the home page, and the link preview tags if the site’s URL is known. A second call
+    /// Adds the link to the repository to the home page, and the link preview tags if the site’s URL is known. A second call
     /// changes nothing.
     pub(crate) fn complete_home_page(&self, index_html: &str) -> String {
-        let index_html = index_html.replacen(FOOTER_PLACEHOLDER, &self.site_footer("").0, 1);
+        let index_html = self.link_repository(index_html, "");
         if self.addresses.site.is_none() || index_html.contains("og:title") {
             return index_html;
         }
@@ -167,41 +165,34 @@ impl PageLayout {
         index_html.replacen("</head>", &format!("{tags}</head>"), 1)
     }
 
-    /// `root` leads from the page to the root of the site.
-    fn site_footer(&self, root: &str) -> Markup {
-        let about = |anchor: &str| format!("{root}learn/about.html#{anchor}");
-        html! {
-            footer class="bottom" {
-                p {
-                    strong { "Ringside" } " shows the hash ring of Grafana Loki. It runs in your browser, and what you "
-                    "paste stays there. It isn’t a Grafana Labs project."
-                }
-                nav aria-label="About Ringside" {
-                    a href={ (root) "manual/index.html" } { "Manual" }
-                    a href=(about("checked-against-loki")) { "Checked against Loki" }
-                    a href=(about("in-your-docs")) { "Embed a figure" }
-                    a href=(about("on-the-command-line")) { "Command line" }
-                    a href=(self.addresses.repository.clone().unwrap_or_else(|| about("source"))) { "Source" }
-                }
-            }
-        }
+    /// Points the link to the source at the repository, if that is known. `root` leads from the page to the
+    /// root of the site.
+    fn link_repository(&self, page: &str, root: &str) -> String {
+        let Some(repository) = &self.addresses.repository else { return page.to_owned() };
+        page.replace(
+            &format!("\"{root}learn/about.html#source\""),
+            &format!("\"{}\"", html! { (repository) }.0),
+        )
     }
 }
 
-/// The home page's header, with its links adapted for a page in `section`. It is written out in `index.html` so
-/// that `make serve` has it before this program is built.
-fn site_header(section: Section) -> Markup {
+/// The home page's `header` or `footer`, for a page in a folder. They are written out in `index.html` so that
+/// `make serve` has them before this program is built.
+fn shared_element(tag: &str) -> String {
     const INDEX_HTML: &str = include_str!("../../../../index.html");
 
-    let (_, rest) = INDEX_HTML.split_once("<header").expect("index.html has a header");
-    let (header, _) = rest.split_once("</header>").expect("index.html closes its header");
+    let (_, rest) = INDEX_HTML.split_once(&format!("<{tag}")).expect("index.html has the element");
+    let (element, _) = rest.split_once(&format!("</{tag}>")).expect("index.html closes the element");
+    format!("<{tag}{}</{tag}>", element.replace("href=\"", "href=\"../"))
+}
+
+fn site_header(section: Section) -> Markup {
     let tab = format!("id=\"nav-{}\"", section.folder());
-    let header = header
-        .replace("href=\"", "href=\"../")
+    let header = shared_element("header")
         // On the home page, URL fragments are routes of the web UI, so its skip link can't use `#main`.
         .replace("class=\"skip\" href=\"../#/\"", "class=\"skip\" href=\"#main\"")
         .replace(&tab, &format!("{tab} aria-current=\"page\""));
-    PreEscaped(format!("<header{header}</header>"))
+    PreEscaped(header)
 }
 
 #[cfg(test)]
@@ -233,11 +224,14 @@ mod tests {
     }
 
     #[test]
-    fn the_home_page_gets_its_footer_and_preview_once() {
+    fn the_home_page_gets_its_link_to_the_source_and_preview_once() {
         let index = include_str!("../../../../index.html");
         let layout = PageLayout::from_index(index, &addresses(), Section::Learn);
         let home = layout.complete_home_page(index);
-        assert!(home.contains("<a href=\"manual/index.html\">") && home.contains("og:image"), "{home}");
+        assert!(
+            home.contains("<a href=\"https://git.example/ringside\">Source") && home.contains("og:image"),
+            "{home}"
+        );
         assert_eq!(layout.complete_home_page(&home), home);
     }
 }
