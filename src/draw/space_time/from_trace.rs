@@ -78,7 +78,6 @@ impl SpaceTime {
             let (role, label, is_reply) = describe_message(message, event, focus);
             let arrives_at = message.read_at.filter(|_| !message.has_waited).or(message.arrives_at);
             Some(Arrow {
-                event: index,
                 from: lane_of(message.from)?,
                 to: lane_of(message.to)?,
                 sent_at: event.at,

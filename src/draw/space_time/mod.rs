@@ -52,8 +52,6 @@ struct Band {
 
 #[derive(Debug, Clone)]
 struct Arrow {
-    /// The index in the trace.
-    event: usize,
     from: usize,
     to: usize,
     sent_at: Instant,

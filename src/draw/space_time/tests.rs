@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use ringside_engine::internal::{LogTopic, Trace};
 
 use super::*;
@@ -21,15 +23,15 @@ fn in_random_runs_every_arrow_was_sent_and_every_highlighted_one_precedes_its_li
     for seed in 100..120 {
         let trace = record(&swarm::generate_scenario(seed));
         let lines: Vec<_> = trace.find(|event| event.log().is_some() && !event.causes.is_empty()).collect();
+        let messages = trace.events.iter().filter_map(|event| Some((event.at, event.message()?)));
+        let sent: BTreeSet<_> = messages.map(|(at, message)| (at, message.from, message.to)).collect();
         for &line in lines.iter().step_by(lines.len() / 4 + 1) {
             let focus = Focus { shows_routine: true, ..Focus::on_line(&trace, line, trace.end) };
             let diagram = SpaceTime::new(&trace, &focus);
             assert!(diagram.pins.iter().any(|pin| pin.event == line), "seed {seed}");
             for arrow in diagram.arrows.iter().chain(&diagram.routine) {
-                let (event, message) =
-                    (&trace.events[arrow.event], trace.events[arrow.event].message().unwrap());
-                let peers = [arrow.from, arrow.to].map(|lane| diagram.lanes[lane].peer);
-                assert_eq!((event.at, [message.from, message.to]), (arrow.sent_at, peers), "seed {seed}");
+                let [from, to] = [arrow.from, arrow.to].map(|lane| diagram.lanes[lane].peer);
+                assert!(sent.contains(&(arrow.sent_at, from, to)), "seed {seed}: {arrow:?}");
                 assert!(arrow.is_faded || arrow.sent_at <= trace.events[line].at, "seed {seed}: {arrow:?}");
                 highlighted_count += usize::from(!arrow.is_faded);
             }

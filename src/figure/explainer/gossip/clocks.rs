@@ -149,8 +149,9 @@ fn paint(samples: &[Sample], timeout: u64, now: Instant, width: f64, scene: &mut
         (ring_top + if is_wide { -10.0 } else { BAND_HEIGHT + 8.0 }, axis.x(skipped_at));
     let timer = scene.add_layer(Role::InkSoft, Style::Stroke(1.2));
     timer.line(Point::new(last_heartbeat_x, timer_y), Point::new(skipped_x, timer_y));
-    [last_heartbeat_x, skipped_x]
-        .map(|x| timer.line(Point::new(x, timer_y - 4.0), Point::new(x, timer_y + 4.0)));
+    for x in [last_heartbeat_x, skipped_x] {
+        timer.line(Point::new(x, timer_y - 4.0), Point::new(x, timer_y + 4.0));
+    }
     let timeout = DurationStyle::Short.format(Duration::from_secs(timeout));
     let at = Point::new(last_heartbeat_x + 6.0, timer_y + if is_wide { -10.0 } else { 11.0 });
     scene
