@@ -125,7 +125,7 @@ fn bench_diagrams(c: &mut Criterion) {
     let end = Instant::START + scenario.until.0;
     let mut simulation = Simulation::from_scenario(&scenario).expect("the scenario is valid");
     let trace = Trace::record(&mut simulation, |simulation| simulation.run_until(end));
-    let events = trace.find(|event| event.log().is_some() && !event.causes.is_empty()).collect();
+    let events = trace.find(|event| event.log_line().is_some() && !event.causes.is_empty()).collect();
     let (subject, start) = (Subject::Member(7), trace.start);
     let focus = Focus { observer: 0, subject, events, chosen: None, start, end, shows_routine: false };
     let diagram = SpaceTime::new(&trace, &focus);

@@ -143,7 +143,8 @@ impl Collector {
         let source = item.mac.tokens.to_string();
         if item.mac.path.is_ident("renamed_types") {
             let names = source.split(';').filter_map(|alias| Some(tokenize(alias).first()?.text));
-            names.for_each(|name| self.add_name(module, name, name));
+            // An alias has no members of its own.
+            self.names_by_module.entry(module.to_owned()).or_default().extend(names.map(str::to_owned));
         } else if item.mac.path.is_ident("renamed_methods") {
             for block in source.split('}').map(tokenize) {
                 for [_, name] in block.array_windows().filter(|[keyword, _]| keyword.text == "fn") {

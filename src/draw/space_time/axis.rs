@@ -18,7 +18,7 @@ impl Axis {
     pub(crate) fn new(moments: impl Iterator<Item = Instant>, left: f64, right: f64) -> Self {
         let mut moments: Vec<_> = moments.collect();
         moments.sort_unstable();
-        moments.dedup();
+        moments.dedup_by(|later, earlier| later.since(*earlier) < Duration::from_micros(10));
         let mut knots = vec![(moments[0], 0.0)];
         let mut length = 0.0;
         for [from, to] in moments.array_windows() {

@@ -16,7 +16,7 @@ pub(crate) const BAND_HEIGHT: f64 = 28.0;
 pub(crate) struct Segment {
     pub(crate) from: Instant,
     pub(crate) role: Role,
-    /// The first text that fits is shown.
+    /// The first text that fits is shown, or else the last one in a smaller size.
     pub(crate) texts: Vec<String>,
 }
 
@@ -36,17 +36,24 @@ pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f
         let (left, right) = (axis.x(segment.from) + 1.0, axis.x(to) - 1.0);
         let area = Rect::new(Point::new(left, top), right - left, BAND_HEIGHT);
         paint_tinted_box(&area, segment.role, scene);
-        if let Some(text) = segment.texts.iter().find(|text| label_width(text) + 10.0 <= area.width()) {
-            let padding = ((area.width() - label_width(text)) / 2.0).min(10.0);
-            let at = Point::new(left + padding, area.center().y);
-            scene.add_label(at, segment.role, Anchor::Start, format_args!("{text}")).strong = true;
+        let fits = |text: &&String| label_width(text) + 10.0 <= area.width();
+        let Some(text) = segment.texts.iter().find(fits).or(segment.texts.last()) else { continue };
+        let size = (12.0 * (area.width() - 2.0) / label_width(text)).min(12.0).floor();
+        if size >= 9.0 {
+            let padding = ((area.width() - label_width(text) * size / 12.0) / 2.0).min(10.0);
+            let at = Point::new(left + padding + 1.0, area.center().y);
+            let label = scene.add_label(at, segment.role, Anchor::Start, format_args!("{text}"));
+            (label.size, label.strong) = (size, true);
         }
     }
 }
 
 pub(crate) fn paint_tinted_box(area: &Rect, role: Role, scene: &mut Scene) {
-    let layers =
-        [(Role::Ground, Style::Fill, 1.0), (role, Style::Fill, 0.1), (role, Style::Stroke(1.0), 0.8)];
+    let layers = [
+        (Role::Ground, Style::Fill, 1.0),
+        (role, Style::Fill, if role == Role::Ink { 0.03 } else { 0.1 }),
+        (role, Style::Stroke(1.0), 0.8),
+    ];
     for (role, style, opacity) in layers {
         area.add_rounded_outline(5.0, scene.add_layer(role, style).with_opacity(opacity));
     }

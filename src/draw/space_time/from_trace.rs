@@ -9,7 +9,7 @@ use ringside_engine::internal::{
 
 use super::band::{Segment, member_role};
 use super::{Arrow, Band, Fate, Lane, Pin, SpaceTime, Timer};
-use crate::base::logfmt::Level;
+use crate::base::logfmt::{Level, LogLine};
 use crate::base::text::{format_count, plural};
 use crate::base::time::Instant;
 use crate::draw::palette::Role;
@@ -90,7 +90,7 @@ impl SpaceTime {
             })
         };
         let causes_line: BTreeSet<_> = (shown.iter().map(|index| &trace.events[*index]))
-            .filter(|event| event.log().is_some())
+            .filter(|event| event.log_line().is_some())
             .flat_map(|line| line.causes.iter().copied())
             .collect();
         for &index in &shown {
@@ -98,21 +98,23 @@ impl SpaceTime {
             diagram.arrows.extend(to_arrow(index));
             let Some(lane) = lane_of(Peer::Pod(event.pod)) else { continue };
             match (&event.kind, event.causes.first().map(|cause| &trace.events[*cause])) {
+                // The band shows the observer's countdown.
+                (TraceKind::Timeout, Some(TraceEvent { kind: TraceKind::Countdown { .. }, .. }))
+                    if lane == 0 => {}
                 (TraceKind::Timeout, Some(first)) if lane == 0 || causes_line.contains(&index) => {
                     let from = first.at.max(focus.start);
                     diagram.timers.push(Timer { lane, from, to: event.at, is_faded: is_faded(index) });
                 }
-                (TraceKind::Log { line, .. }, _) => {
-                    let is_asked_for =
-                        focus.chosen.map_or(focus.events.contains(&index), |line| line == index);
+                (TraceKind::Log { line, topic }, _) => {
+                    let is_main_line = focus.events.contains(&index) && *topic != LogTopic::Join;
                     diagram.add_pin(
                         Pin {
                             event: index,
                             lane,
                             at: event.at,
                             level: line.level,
-                            text: format!("level={} msg={:?}", line.level.name(), line.message),
-                            has_callout: is_asked_for,
+                            text: shorten(line),
+                            has_callout: focus.chosen.map_or(is_main_line, |line| line == index),
                             is_faded: is_faded(index),
                         },
                         focus,
@@ -149,6 +151,13 @@ impl SpaceTime {
             None => self.pins.push(pin),
         }
     }
+}
+
+/// A line's level and message, and its error if that is short.
+fn shorten(line: &LogLine) -> String {
+    let error = line.fields.iter().find(|(name, value)| *name == "err" && value.len() <= 30);
+    let error = error.map_or_else(String::new, |(_, value)| format!(" err={value:?}"));
+    format!("level={} msg={:?}{error}", line.level.name(), line.message)
 }
 
 /// The pod whose probe this message helps with; `None` for a direct ping and for all other messages.
@@ -252,7 +261,7 @@ fn build_band(trace: &Trace, focus: &Focus) -> Option<Band> {
                 }
                 let count = states.values().filter(|state| **state == InstanceState::Active).count();
                 let (role, texts) = match count {
-                    0 => (Role::InkSoft, vec!["no ACTIVE ingester yet".into(), "empty".into()]),
+                    0 => (Role::InkSoft, vec!["no ACTIVE ingester yet".into(), "empty".into(), "0".into()]),
                     1 => (Role::Warn, vec!["a ring of 1 ingester".into(), "ring of 1".into(), "1".into()]),
                     _ => (
                         Role::Good,
@@ -303,7 +312,7 @@ fn describe_message(message: &TracedMessage, event: &TraceEvent, focus: &Focus) 
         MessageContent::Ping { .. } => (Role::Ink, "", false),
         MessageContent::IndirectPing => (Role::Ink, "“ping it for me”", false),
         MessageContent::Ack => (Role::Good, "ack", true),
-        MessageContent::Nack => (Role::InkSoft, "“no answer here either”", true),
+        MessageContent::Nack => (Role::InkSoft, "“no ack here either”", true),
         MessageContent::Update(MemberUpdate::Suspect { .. })
             if is_to_observer && focus.subject != Subject::Member(focus.observer) =>
         {
@@ -347,7 +356,7 @@ impl Focus {
 
         let pod = trace.events[line].pod;
         let causes = trace.with_causes([line]);
-        let topic_of = |index: usize| trace.events[index].log().map(|(_, topic)| topic);
+        let topic_of = |index: usize| trace.events[index].log_line().map(|(_, topic)| topic);
         let prober =
             causes.iter().find(|index| matches!(topic_of(**index), Some(LogTopic::ProbeFailed { .. })));
         let (observer, subject) = match (topic_of(line), prober) {

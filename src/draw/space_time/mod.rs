@@ -87,9 +87,8 @@ pub(crate) struct Pin {
     pub(crate) event: usize,
     lane: usize,
     pub(crate) at: Instant,
-    pub(crate) level: Level,
-    /// The level and the message, as Loki writes them.
-    pub(crate) text: String,
+    level: Level,
+    text: String,
     /// Whether the text is shown in the diagram, if there is room.
     has_callout: bool,
     is_faded: bool,

@@ -14,12 +14,12 @@ use crate::draw::ring::Rect;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::sim::ExitReason;
 
-/// Below this width, names stand on their lanes, and log lines are left to the list below the diagram.
+/// Below this width, discs stand for the pods' names, and log lines are left to the list below the diagram.
 const MIN_WIDE_WIDTH: f64 = 640.0;
 const LANE_PITCH: f64 = 52.0;
 const COUNTDOWN_HEIGHT: f64 = 54.0;
 const CALLOUT_ROW_HEIGHT: f64 = 48.0;
-const FADED_OPACITY: f64 = 0.18;
+const FADED_OPACITY: f64 = 0.25;
 
 struct Painter<'d> {
     diagram: &'d SpaceTime,
@@ -55,7 +55,7 @@ impl SpaceTime {
         let mut painter =
             Painter { diagram: self, scene, axis, now, width, is_wide, first_lane_y, taken: Vec::new() };
         let last_lane_y = painter.lane_y(self.lanes.len() - 1);
-        let axis_y = last_lane_y + if is_wide { 22.0 + CALLOUT_ROW_HEIGHT } else { 24.0 };
+        let axis_y = last_lane_y + if is_wide { 28.0 + CALLOUT_ROW_HEIGHT } else { 28.0 };
         painter.axis.paint(self.start, (first_lane_y - 36.0, axis_y), painter.scene);
         if let Some(band) = &self.band {
             painter.paint_belief(band, band_top, callout_top);
@@ -64,7 +64,7 @@ impl SpaceTime {
         painter.paint_arrows();
         painter.paint_changes();
         painter.label_arrows();
-        let pins = painter.paint_pins([callout_top + CALLOUT_ROW_HEIGHT - 8.0, last_lane_y + 22.0]);
+        let pins = painter.paint_pins([callout_top + CALLOUT_ROW_HEIGHT - 8.0, last_lane_y + 28.0]);
         if now < self.end {
             let x = painter.axis.x(now);
             let cursor = painter.scene.add_layer(Role::Ink, Style::Stroke(1.0)).with_opacity(0.5);
@@ -161,7 +161,7 @@ impl Painter<'_> {
         {
             let corner = point(set_at, deadline);
             edge.extend([corner, point(until.min(self.now), deadline)]);
-            let seconds = deadline.since(start).as_secs();
+            let seconds = deadline.since(start).as_secs_f64().round();
             let name = if set_at == start && self.is_wide { "countdown: " } else { "" };
             let text = format!("{name}{seconds}\u{202f}s");
             if corner.x >= free_x {
@@ -193,11 +193,14 @@ impl Painter<'_> {
                 paint_pod_disc(Point::new(13.0, from.y), pod, &lane.name, self.scene);
                 name_x = 34.0;
             }
-            let (at, max_chars) = match (self.is_wide, lane.peer) {
-                (true, _) | (false, Peer::Dns | Peer::Store) => (Point::new(name_x, from.y), 18),
-                (false, _) => (Point::new(0.0, from.y + 21.0), 28),
+            let group = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+            let at = match lane.peer {
+                _ if self.is_wide => Point::new(name_x, from.y),
+                Peer::Dns | Peer::Store => Point::new(0.0, from.y),
+                Peer::Pod(_) if group(&lane.name) == group(&diagram.lanes[0].name) => continue,
+                Peer::Pod(_) | Peer::Unknown(_) => Point::new(0.0, from.y + 21.0),
             };
-            let name = ellipsize(&lane.name, max_chars);
+            let name = ellipsize(&lane.name, 18);
             let label = self.scene.add_label(at, Role::Ink, Anchor::Start, format_args!("{name}"));
             (label.size, label.strong, label.halo) =
                 (if self.is_wide { 13.0 } else { 11.0 }, index == 0, true);
@@ -223,7 +226,7 @@ impl Painter<'_> {
                     ProcessChange::Exited(ExitReason::Failed) => (Role::Bad, "crashes"),
                 };
                 let center = self.point(at, index);
-                let places = [(0.0, -17.0), (0.0, 17.0), (18.0, -17.0), (-30.0, -12.0)];
+                let places = [(0.0, -17.0), (0.0, 17.0), (18.0, 17.0), (-30.0, -12.0)];
                 let places =
                     places.map(|(dx, dy)| (Point::new(center.x + dx, center.y + dy), Anchor::Middle));
                 self.place_label(text, role, &places, at);
@@ -287,7 +290,7 @@ impl Painter<'_> {
             // As a last resort, above the first lane, where no arrow is.
             if arrow.from == 0 || arrow.to == 0 {
                 let x = if arrow.from == 0 { from.x } else { to.x };
-                let anchors = [Anchor::Middle, Anchor::End, Anchor::Start];
+                let anchors = [Anchor::End, Anchor::Middle, Anchor::Start];
                 places.extend(anchors.map(|anchor| (Point::new(x, self.first_lane_y - 17.0), anchor)));
             }
             if self.place_label(&arrow.label, arrow.role, &places, arrow.sent_at) {
@@ -308,7 +311,7 @@ impl Painter<'_> {
         let width = label_width(text);
         let area_at = |(at, anchor): (Point, Anchor)| Rect::from_text(at, anchor, width, 12.0);
         let is_free = |area: Rect| {
-            let is_inside = area.from.x >= 0.0 && area.to.x <= self.width;
+            let is_inside = area.from.x >= self.axis.x(Instant::START) - 20.0 && area.to.x <= self.width;
             is_inside
                 && self.taken.iter().all(|other| !other.overlaps(&area))
                 && self.diagram.arrows.iter().all(|arrow| arrow.is_faded || !self.crosses(arrow, &area))
@@ -365,7 +368,7 @@ impl Painter<'_> {
         let height = rows.len() as f64 * 15.0 + 10.0;
         let top = if edge_y < at.y { edge_y - height } else { edge_y };
         let areas = [16.0 - width, -16.0, -width / 2.0].map(|dx| {
-            let left = (at.x + dx).min(self.width - width - 1.0).max(1.0);
+            let left = (at.x + dx).min(self.width - width - 1.0).max(self.axis.x(Instant::START) - 16.0);
             Rect::new(Point::new(left, top), width, height)
         });
         let Some(area) = areas.into_iter().find(|area| self.taken.iter().all(|other| !other.overlaps(area)))

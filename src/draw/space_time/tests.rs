@@ -13,7 +13,7 @@ fn record(scenario: &Scenario) -> Trace {
 }
 
 fn first_suspicion(trace: &Trace) -> Focus {
-    let mut lines = trace.find(|event| matches!(event.log(), Some((_, LogTopic::ProbeFailed { .. }))));
+    let mut lines = trace.find(|event| matches!(event.log_line(), Some((_, LogTopic::ProbeFailed { .. }))));
     Focus::on_line(trace, lines.next().unwrap(), trace.end)
 }
 
@@ -22,7 +22,8 @@ fn in_random_runs_every_arrow_was_sent_and_every_highlighted_one_precedes_its_li
     let mut highlighted_count = 0;
     for seed in 100..120 {
         let trace = record(&swarm::generate_scenario(seed));
-        let lines: Vec<_> = trace.find(|event| event.log().is_some() && !event.causes.is_empty()).collect();
+        let lines: Vec<_> =
+            trace.find(|event| event.log_line().is_some() && !event.causes.is_empty()).collect();
         let messages = trace.events.iter().filter_map(|event| Some((event.at, event.message()?)));
         let sent: BTreeSet<_> = messages.map(|(at, message)| (at, message.from, message.to)).collect();
         for &line in lines.iter().step_by(lines.len() / 4 + 1) {
@@ -50,7 +51,7 @@ fn in_random_runs_every_arrow_was_sent_and_every_highlighted_one_precedes_its_li
 #[test]
 fn a_suspicion_lights_up_the_pings_that_got_no_answer() {
     let trace = record(&catalog::find("sigkill-one-of-three").unwrap());
-    let diagram = SpaceTime::new(&trace, &first_suspicion(&trace));
+    let diagram = SpaceTime::new(&trace, &Focus { events: Vec::new(), ..first_suspicion(&trace) });
     let highlighted = diagram.arrows.iter().filter(|arrow| !arrow.is_faded);
     let arrows: Vec<_> = highlighted.map(|arrow| (arrow.from, arrow.to, arrow.fate)).collect();
     assert_eq!(arrows, [(0, 2, Fate::Lost), (0, 1, Fate::Read), (1, 2, Fate::Lost), (1, 0, Fate::Read)]);

@@ -6,6 +6,7 @@
 mod bend;
 pub(crate) mod drawing;
 mod gossip;
+pub(crate) mod ideas;
 mod lines;
 mod piles;
 mod query;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::query_with;
-use crate::figure::explainer::drawing::draw_simulated;
+use crate::figure::explainer::ideas::draw_simulated;
 use crate::sim::Simulation;
 use crate::sim::experiment::catalog;
 use crate::sim::experiment::convergence::ConvergenceMetric;

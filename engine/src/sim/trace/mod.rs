@@ -187,7 +187,7 @@ impl TraceEvent {
         }
     }
 
-    pub fn log(&self) -> Option<(&LogLine, LogTopic)> {
+    pub fn log_line(&self) -> Option<(&LogLine, LogTopic)> {
         match &self.kind {
             TraceKind::Log { line, topic } => Some((line, *topic)),
             _ => None,

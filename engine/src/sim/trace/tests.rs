@@ -12,7 +12,8 @@ fn record(scenario: &Scenario) -> (Simulation, Trace) {
 /// The messages that led to the first line with this topic in a built-in scenario.
 fn messages_before(scenario: &str, has_topic: impl Fn(LogTopic) -> bool) -> Vec<TracedMessage> {
     let (_, trace) = record(&catalog::find(scenario).unwrap());
-    let line = trace.find(|event| event.log().is_some_and(|(_, topic)| has_topic(topic))).next().unwrap();
+    let line =
+        trace.find(|event| event.log_line().is_some_and(|(_, topic)| has_topic(topic))).next().unwrap();
     trace.with_causes([line]).into_iter().filter_map(|index| trace.events[index].message().cloned()).collect()
 }
 
@@ -56,7 +57,7 @@ fn a_failed_fast_join_is_caused_by_the_lookup_that_found_no_pod() {
 #[test]
 fn an_error_of_the_store_is_caused_by_the_request_that_it_did_not_answer() {
     let (_, trace) = record(&catalog::find("consul-outage").unwrap());
-    let lines = trace.find(|event| event.log().is_some() && !event.causes.is_empty());
+    let lines = trace.find(|event| event.log_line().is_some() && !event.causes.is_empty());
     let is_lost = |message: &TracedMessage| message.to == Peer::Store && message.arrives_at.is_none();
     assert!(
         trace.with_causes(lines).into_iter().any(|index| trace.events[index].message().is_some_and(is_lost))

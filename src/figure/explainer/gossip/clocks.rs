@@ -118,7 +118,7 @@ fn paint(samples: &[Sample], timeout: u64, now: Instant, width: f64, scene: &mut
     // On a phone, each row's title stands above it.
     let pitch = if is_wide { 66.0 } else { 84.0 };
     let [pod_y, member_top, ring_top, request_top] =
-        [36.0, 4.0 + pitch, 4.0 + 2.0 * pitch, 3.0 * pitch - 10.0];
+        [36.0, 4.0 + pitch, 4.0 + 2.0 * pitch, if is_wide { 188.0 } else { 4.0 + 3.0 * pitch }];
     let axis_y = request_top + 66.0;
     scene.ground = Role::Ground;
     axis.paint(FAULT_AT, (pod_y, axis_y), scene);
@@ -130,7 +130,7 @@ fn paint(samples: &[Sample], timeout: u64, now: Instant, width: f64, scene: &mut
     for (top, title, role) in titles {
         let [title_at, role_at] = match is_wide {
             true => [Point::new(0.0, top + 6.0), Point::new(0.0, top + 23.0)],
-            false => [Point::new(0.0, top - 11.0), Point::new(label_width(title) + 16.0, top - 11.0)],
+            false => [Point::new(0.0, top - 11.0), Point::new(label_width(title) + 26.0, top - 11.0)],
         };
         let label = scene.add_label(title_at, Role::Ink, Anchor::Start, format_args!("{title}"));
         (label.size, label.strong, label.halo) = (13.0, true, true);
@@ -181,13 +181,13 @@ fn paint_victim(samples: &[Sample], axis: &Axis, y: f64, is_wide: bool, scene: &
         let label =
             scene.add_label(Point::new(34.0, y), Role::Ink, Anchor::Start, format_args!("{}", VICTIM.1));
         (label.size, label.strong) = (13.0, true);
+        scene.add_label(
+            Point::new(death.x - 8.0, y - 18.0),
+            Role::InkSoft,
+            Anchor::End,
+            format_args!("heartbeats"),
+        );
     }
-    scene.add_label(
-        Point::new(death.x - 8.0, y - 18.0),
-        Role::InkSoft,
-        Anchor::End,
-        format_args!("heartbeats"),
-    );
     scene.add_label(Point::new(death.x, y - 18.0), Role::Bad, Anchor::Start, format_args!("killed")).strong =
         true;
     heartbeats.last().unwrap_or(&start).x

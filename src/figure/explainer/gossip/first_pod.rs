@@ -39,23 +39,19 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let has_typo = query.choice("join_members", &[("right", false), ("typo", true)])?;
     let trace = memoized(&format!("first pod {has_typo}"), || record(has_typo));
     let fast_joins =
-        trace.find(|event| matches!(event.log(), Some((_, LogTopic::JoinResult { is_fast: true }))));
-    let last_retry =
-        trace.find(|event| event.pod == 0 && matches!(event.log(), Some((_, LogTopic::Join)))).next_back();
+        trace.find(|event| matches!(event.log_line(), Some((_, LogTopic::JoinResult { is_fast: true }))));
+    let last_retry = trace
+        .find(|event| event.pod == 0 && matches!(event.log_line(), Some((_, LogTopic::Join))))
+        .next_back();
     let entries = || {
         trace.find(|event| {
             event.pod == 0 && matches!(event.kind, TraceKind::RingEntry { state: InstanceState::Active, .. })
         })
     };
-    // The retries are shown as what led to the last of them, so that no retry gets a callout.
-    let retries = last_retry.into_iter().flat_map(|line| trace.events[line].causes.iter().copied());
     let focus = Focus {
         observer: 0,
         subject: Subject::Ring,
-        events: fast_joins
-            .chain(entries())
-            .chain(retries.flat_map(|line| trace.events[line].causes.clone()))
-            .collect(),
+        events: fast_joins.chain(entries()).chain(last_retry).collect(),
         chosen: None,
         start: trace.start,
         end: trace.end,

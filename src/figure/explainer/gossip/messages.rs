@@ -31,7 +31,7 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let has_quote = |line: &LogLine| {
         line.message.contains(quote) || line.fields.iter().any(|(_, value)| value.contains(quote))
     };
-    let line = trace.find(|event| event.log().is_some_and(|(line, _)| has_quote(line))).next();
+    let line = trace.find(|event| event.log_line().is_some_and(|(line, _)| has_quote(line))).next();
     let focus = Focus::on_line(&trace, line.ok_or_else(|| query.invalid("quote"))?, trace.end);
     draw_diagram(&trace, focus, query, width, |_| String::new())
 }
@@ -64,11 +64,12 @@ pub(super) fn draw_diagram(
             legend { "Choose a log line to see what led to it" }
             @for pin in &listed {
                 @let event = &trace.events[pin.event];
-                label data-level=(pin.level.name()) {
+                @let line = event.log_line().expect("a pin is a log line").0;
+                label data-level=(line.level.name()) {
                     input type="radio" name="line" value=(pin.event) checked[focus.chosen == Some(pin.event)] disabled[pin.at > now];
                     span { (pin.at.since(focus.start).as_secs()) "\u{202f}s" }
                     span { (trace.pod_names[event.pod as usize]) }
-                    code { (pin.text) (event.log().map_or_else(String::new, |(line, _)| format_fields(line))) }
+                    code { "level=" (line.level.name()) " msg=" (format!("{:?}", line.message)) (format_fields(line)) }
                 }
             }
         }
@@ -93,7 +94,7 @@ fn explain_line(trace: &Trace, line: usize) -> String {
     let messages = || causes.iter().filter_map(|cause| cause.message());
     let count =
         |content: MessageContent| messages().filter(|message| message.content == content).count() as u64;
-    match event.log().map(|(_, topic)| topic) {
+    match event.log_line().map(|(_, topic)| topic) {
         Some(LogTopic::ProbeFailed { about }) => match count(MessageContent::IndirectPing) {
             0 => format!("{pod} pinged {} and got no ack. It knew no other pod to ask.", name(about)),
             helpers => format!(
@@ -125,7 +126,9 @@ fn explain_line(trace: &Trace, line: usize) -> String {
         }
         _ => {
             let lookups = count(MessageContent::Lookup);
-            let unanswered = lookups - count(MessageContent::LookupAnswer(DnsAnswer::NoSuchHost));
+            let has_address = messages().any(|message| {
+                matches!(message.content, MessageContent::LookupAnswer(DnsAnswer::Addresses(_)))
+            });
             let requests = || {
                 messages().filter(|message| message.from == Peer::Pod(event.pod) && message.to != Peer::Dns)
             };
@@ -141,9 +144,9 @@ fn explain_line(trace: &Trace, line: usize) -> String {
             reached.dedup();
             let times = if lookups == 1 { "once".to_owned() } else { format!("{lookups} times") };
             let facts = [
-                (lookups > 0 && unanswered == 0)
+                (lookups > 0 && !has_address)
                     .then(|| format!("asked DNS {times} for pods to join, and got no address")),
-                (unanswered > 0).then(|| format!("asked DNS {times} for pods to join")),
+                has_address.then(|| format!("asked DNS {times} for pods to join")),
                 (lost > 0).then(|| format!("sent {} that got no answer", plural(lost, "request"))),
                 (!reached.is_empty()).then(|| format!("swapped lists with {}", format_list(&reached))),
             ];

@@ -21,7 +21,7 @@ pub(super) const FAULT_AT: Instant = Instant::from_nanos(20_000_000_000);
 const PAUSE: Duration = Duration::from_secs(12);
 const LENGTH: Duration = Duration::from_secs(30);
 
-/// Five running ingesters, which stay down if they are killed. Its seed lets ingester-0 be the first to notice.
+/// Five running ingesters, which stay down if they are killed.
 pub(super) fn cluster(seed: u64, heartbeat_timeout: GoDuration) -> Simulation {
     let ingesters = PodGroup { name: "ingester".into(), count: 5, ..PodGroup::default() };
     let mut options = Options { groups: vec![ingesters], settled: true, ..Options::default() };
@@ -56,12 +56,15 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let trace = memoized(&format!("probe {seed} {is_paused}"), || record(seed, is_paused));
     let is_verdict = |topic| matches!(topic, LogTopic::MarkedDead { .. } | LogTopic::Refuted);
     let first_line = |has_topic: &dyn Fn(LogTopic) -> bool| {
-        trace.find(|event| event.log().is_some_and(|(_, topic)| has_topic(topic))).next()
+        trace.find(|event| event.log_line().is_some_and(|(_, topic)| has_topic(topic))).next()
     };
     let suspicion = first_line(&|topic| topic == LogTopic::ProbeFailed { about: VICTIM.0 });
     let suspicion = suspicion.ok_or_else(|| query.invalid("seed"))?;
-    let beliefs =
-        trace.find(|event| matches!(event.kind, TraceKind::Belief { about, .. } if about == VICTIM.0));
+    // Other pods whose countdown ends at about the same time would only repeat the story.
+    let beliefs = trace.find(|event| {
+        let was_told = event.causes.iter().all(|cause| trace.events[*cause].message().is_some());
+        was_told && matches!(event.kind, TraceKind::Belief { about, .. } if about == VICTIM.0)
+    });
     let focus = Focus {
         observer: trace.events[suspicion].pod,
         subject: Subject::Member(VICTIM.0),
@@ -94,7 +97,9 @@ fn describe(trace: &Trace, suspicion: usize, now: Instant, is_paused: bool) -> S
         })
         .collect();
     let confirmations = plural(deadlines.len().saturating_sub(1) as u64, "more pod");
-    let timeout = deadlines.last().map_or(0, |deadline| deadline.since(trace.events[suspicion].at).as_secs());
+    let timeout = deadlines
+        .last()
+        .map_or(0, |deadline| deadline.since(trace.events[suspicion].at).as_secs_f64().round() as u64);
     let belief = own_events().rev().find_map(|event| match event.kind {
         TraceKind::Belief { about, to, incarnation, .. } if about == VICTIM.0 => Some((to, incarnation)),
         _ => None,
