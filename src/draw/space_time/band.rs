@@ -38,10 +38,10 @@ pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f
         paint_tinted_box(&area, segment.role, scene);
         let fits = |text: &&String| label_width(text) + 10.0 <= area.width();
         let Some(text) = segment.texts.iter().find(fits).or(segment.texts.last()) else { continue };
-        let size = (12.0 * (area.width() - 2.0) / label_width(text)).min(12.0).floor();
-        if size >= 9.0 {
+        let size = (12.0 * (area.width() - 4.0) / label_width(text)).min(12.0).floor();
+        if size >= 8.0 {
             let padding = ((area.width() - label_width(text) * size / 12.0) / 2.0).min(10.0);
-            let at = Point::new(left + padding + 1.0, area.center().y);
+            let at = Point::new(left + padding, area.center().y);
             let label = scene.add_label(at, segment.role, Anchor::Start, format_args!("{text}"));
             (label.size, label.strong) = (size, true);
         }

@@ -97,7 +97,10 @@ impl SpaceTime {
             let event = &trace.events[index];
             diagram.arrows.extend(to_arrow(index));
             let Some(lane) = lane_of(Peer::Pod(event.pod)) else { continue };
-            match (&event.kind, event.causes.first().map(|cause| &trace.events[*cause])) {
+            match (
+                &event.kind,
+                event.causes.first().filter(|cause| shown.contains(cause)).map(|cause| &trace.events[*cause]),
+            ) {
                 // The band shows the observer's countdown.
                 (TraceKind::Timeout, Some(TraceEvent { kind: TraceKind::Countdown { .. }, .. }))
                     if lane == 0 => {}
@@ -261,7 +264,7 @@ fn build_band(trace: &Trace, focus: &Focus) -> Option<Band> {
                 }
                 let count = states.values().filter(|state| **state == InstanceState::Active).count();
                 let (role, texts) = match count {
-                    0 => (Role::InkSoft, vec!["no ACTIVE ingester yet".into(), "empty".into(), "0".into()]),
+                    0 => (Role::InkSoft, vec!["no ACTIVE ingester yet".into(), "empty".into()]),
                     1 => (Role::Warn, vec!["a ring of 1 ingester".into(), "ring of 1".into(), "1".into()]),
                     _ => (
                         Role::Good,

@@ -226,7 +226,7 @@ impl Painter<'_> {
                     ProcessChange::Exited(ExitReason::Failed) => (Role::Bad, "crashes"),
                 };
                 let center = self.point(at, index);
-                let places = [(0.0, -17.0), (0.0, 17.0), (18.0, 17.0), (-30.0, -12.0)];
+                let places = [(0.0, -17.0), (18.0, -17.0), (40.0, 15.0), (0.0, 17.0)];
                 let places =
                     places.map(|(dx, dy)| (Point::new(center.x + dx, center.y + dy), Anchor::Middle));
                 self.place_label(text, role, &places, at);
@@ -290,8 +290,10 @@ impl Painter<'_> {
             // As a last resort, above the first lane, where no arrow is.
             if arrow.from == 0 || arrow.to == 0 {
                 let x = if arrow.from == 0 { from.x } else { to.x };
-                let anchors = [Anchor::End, Anchor::Middle, Anchor::Start];
-                places.extend(anchors.map(|anchor| (Point::new(x, self.first_lane_y - 17.0), anchor)));
+                let anchors = [(0.0, Anchor::End), (0.0, Anchor::Middle), (8.0, Anchor::Start)];
+                places.extend(
+                    anchors.map(|(dx, anchor)| (Point::new(x + dx, self.first_lane_y - 17.0), anchor)),
+                );
             }
             if self.place_label(&arrow.label, arrow.role, &places, arrow.sent_at) {
                 labelled.push(&arrow.label);
