@@ -30,6 +30,11 @@ impl Wave<'_> {
         self.arrivals.last().map_or(Duration::ZERO, |arrival| arrival.after)
     }
 
+    pub(crate) fn mean_hops(self) -> f64 {
+        (self.arrivals.iter().map(|arrival| arrival.hops as f64).sum::<f64>() / self.arrivals.len() as f64)
+            .round()
+    }
+
     fn max_hops(self) -> usize {
         self.arrivals.iter().map(|arrival| arrival.hops).max().unwrap_or(0)
     }
@@ -49,8 +54,10 @@ pub(crate) fn paint(
     let heard_count = wave.arrivals.partition_point(|arrival| arrival.after <= now);
     let is_wide = width >= 700.0;
     let side = if is_wide { (width * 0.53).floor() } else { width.min(440.0) };
-    let center = Point::new(if is_wide { side } else { width } / 2.0, side / 2.0 + 14.0);
+    let center = Point::new(if is_wide { side } else { width } / 2.0, side / 2.0 + 16.0);
     paint_pods(wave, heard_count, center, side / 2.0 - 8.0, scene);
+    let top = Point::new(center.x, 8.0);
+    scene.add_label(top, Role::InkSoft, Anchor::Middle, format_args!("hops from ingester-{origin}"));
     scene.add_layer(Role::owner(origin), Style::Fill).disc(center, 14.0);
     let text_role = Role::owner(origin).text_role();
     scene.add_label(center, text_role, Anchor::Middle, format_args!("{origin}")).strong = true;
@@ -61,7 +68,7 @@ pub(crate) fn paint(
         (Point::new(0.0, side + 28.0), 220.0)
     };
     paint_chart([wave, other], heard_count, top_left, Point::new(width, top_left.y + chart_height), scene);
-    Size { width, height: if is_wide { side + 16.0 } else { top_left.y + chart_height } }
+    Size { width, height: if is_wide { side + 20.0 } else { top_left.y + chart_height } }
 }
 
 /// A position around the origin. The angle is clockwise from the top.
@@ -78,23 +85,25 @@ impl Polar {
 }
 
 fn paint_pods(wave: Wave, heard_count: usize, center: Point, radius: f64, scene: &mut Scene) {
-    let max_hops = wave.max_hops();
-    // The circles in the middle hold the most pods, so they get more than an even share of the radius.
-    let radius_of = |hops: usize| 14.0 + (radius - 14.0) * (hops as f64 / max_hops as f64).powf(0.85);
-    let dot_radius = (0.36 * radius / (wave.arrivals.len() as f64).sqrt()).min(radius / 48.0);
+    let (max_hops, count) = (wave.max_hops(), wave.arrivals.len() as f64);
+    // Half of the radius is shared out by the number of pods, so that crowded circles have more room.
+    let radius_of = |hops: usize| {
+        let inside = wave.arrivals.iter().filter(|arrival| arrival.hops <= hops).count() as f64;
+        14.0 + (radius - 14.0) * ((hops as f64 / max_hops as f64).powf(0.8) + (inside / count).sqrt()) / 2.0
+    };
+    let dot_radius = (0.38 * radius / count.sqrt()).min(radius / 48.0);
     let places = place_pods(wave, radius_of, 2.3 * dot_radius);
-    let label_step = if radius / max_hops as f64 >= 15.0 { 1 } else { 2 };
-    for hops in 1..=max_hops {
-        scene.add_layer(Role::Line, Style::Stroke(1.0)).disc(center, radius_of(hops));
-        if hops % label_step == max_hops % label_step {
-            let at = Point::new(center.x, center.y - radius_of(hops));
+    let mut labelled_radius = 0.0;
+    for (hops, radius) in (1..=max_hops).map(|hops| (hops, radius_of(hops))) {
+        scene.add_layer(Role::Line, Style::Stroke(1.0)).disc(center, radius);
+        if radius >= labelled_radius + 14.0 {
+            let at = Point::new(center.x, center.y - radius);
             scene.add_label(at, Role::InkSoft, Anchor::Middle, format_args!("{hops}")).halo = true;
+            labelled_radius = radius;
         }
     }
-    let top = Point::new(center.x, center.y - radius - 14.0);
-    scene.add_label(top, Role::InkSoft, Anchor::Middle, format_args!("hops"));
 
-    let links = scene.add_layer(NEAR, Style::Stroke(dot_radius / 4.0)).with_opacity(0.4);
+    let links = scene.add_layer(NEAR, Style::Stroke(dot_radius / 4.0)).with_opacity(0.5);
     for (arrival, place) in wave.arrivals[..heard_count].iter().zip(&places).skip(1) {
         paint_link(places[arrival.sender], *place, center, links);
     }
@@ -178,7 +187,7 @@ fn paint_chart(waves: [Wave; 2], heard_count: usize, top_left: Point, end: Point
     let longest = wave.duration().max(other.duration()).as_secs_f64();
     // The slower curve ends early enough to leave room for its label.
     let at = |seconds: f64, share: f64| {
-        Point::new(left + (end.x - 92.0 - left) * seconds / longest, bottom + (top - bottom) * share)
+        Point::new(left + (end.x - 76.0 - left) * seconds / longest, bottom + (top - bottom) * share)
     };
     for percent in [0, 50, 100] {
         let Point { y, .. } = at(0.0, f64::from(percent) / 100.0);
@@ -191,7 +200,7 @@ fn paint_chart(waves: [Wave; 2], heard_count: usize, top_left: Point, end: Point
             format_args!("{percent}\u{202f}%"),
         );
     }
-    let tick_step = if longest < 1.5 { 0.25 } else { 0.5 * (longest / 2.0).ceil() };
+    let tick_step = 0.5 * (longest / 2.0).ceil();
     let ticks = (0..).map(|tick| f64::from(tick) * tick_step);
     for seconds in ticks.take_while(|seconds| at(*seconds, 0.0).x < end.x - 24.0) {
         let label = Point::new(at(seconds, 0.0).x, bottom + 16.0);
@@ -207,10 +216,10 @@ fn paint_chart(waves: [Wave; 2], heard_count: usize, top_left: Point, end: Point
         let curve: Vec<_> = wave.arrivals.iter().enumerate().map(point).collect();
         paint_curve(&curve[..count], bottom, role, scene);
         let (anchor, offset) = if is_slower { (Anchor::Start, -6.0) } else { (Anchor::End, -12.0) };
-        let (seconds, hops) = (wave.duration().as_secs_f64(), wave.max_hops());
+        let seconds = wave.duration().as_secs_f64();
         let x = at(seconds, 1.0).x + offset;
         scene.add_label(Point::new(x, top - 32.0), role, anchor, format_args!("{}", wave.name)).strong = true;
-        scene.add_label(Point::new(x, top - 16.0), role, anchor, format_args!("{seconds:.1} s, {hops} hops"));
+        scene.add_label(Point::new(x, top - 16.0), role, anchor, format_args!("all in {seconds:.1} s"));
     }
 }
 

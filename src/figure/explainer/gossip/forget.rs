@@ -27,21 +27,23 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let mut forgotten = before.clone();
     forgotten.apply(Desc::default(), &[SUBJECT.into()], None, after_noon(12));
     // Without heartbeats, all that can arrive is the old row, from a pod that hasn't heard of the tombstone.
-    let sender = if is_running { ring_with(next_heartbeat) } else { before.clone() };
+    let (sending_pod, note, sender) = if is_running {
+        (2, "still running", ring_with(next_heartbeat))
+    } else {
+        (1, "has the old row", before.clone())
+    };
     let merge = Merge::new(&forgotten, &sender, after_noon(next_heartbeat));
 
     let (width, flight) = (table::picture_width(width), Flight::at((progress - SENT_AT) / (1.0 - SENT_AT)));
     let [left, right] = Table::pair(width);
     let copy = if progress < FORGOTTEN_AT { &before } else { &forgotten };
-    let pod = Point::new(right.x + (right.width - 130.0) / 2.0, WAITING_Y + 16.0);
+    let pod = Point::new(right.x + (right.width - 80.0) / 2.0, WAITING_Y + 16.0);
     let shapes = html! {
         (left.copy(0, copy, if merge.is_accepted { flight.outcome } else { 0.0 }))
         (ring_page(right, if flight.outcome > 0.0 { &merge.result } else { copy }))
-        @if is_running {
-            (sending_pod(2, pod, &format!("a heartbeat every {} s", HEARTBEAT_PERIOD.as_secs())))
-        } @else {
-            (sending_pod(1, pod, "still has the old row"))
-        }
+        (table::disc(sending_pod, pod, 14.0))
+        text x=(pod.x + 20.0) y=(pod.y - 3.0) font-weight="600" { (ingester_name(sending_pod)) }
+        text x=(pod.x + 20.0) y=(pod.y + 13.0) font-size="12" fill="var(--ink-soft)" { (note) }
         (left.incoming_row(&merge, &flight, Point::new(right.x, WAITING_Y), Point::new(pod.x - 19.0, pod.y)))
     };
     let outcome = if merge.is_accepted {
@@ -50,7 +52,7 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
         "is dead, so only older rows arrive. They lose, and it stays forgotten"
     };
     let forgotten_at = table::format_heartbeat(&merge.ours);
-    let caption = format!("Forget leaves a tombstone: LEFT, stamped {forgotten_at}. {SUBJECT} {outcome}.");
+    let caption = format!("Forget leaves a tombstone: LEFT, stamped {forgotten_at}. The ingester {outcome}.");
     let mut drawing = Drawing { is_animating: progress < 1.0, ..table::drawing(width, &shapes, caption) };
     drawing.explanation.answer = if merge.is_accepted { "back" } else { "gone" }.to_owned();
     Ok(drawing)
@@ -62,7 +64,7 @@ fn ring_page(table: Table, copy: &Desc) -> Markup {
     let is_hidden = shown.remove_tombstones(None).removed > 0;
     let health = HeartbeatHealth::at(after_noon(12), HEARTBEAT_TIMEOUT);
     html! {
-        text x=(table.x + 2.0) y="23" font-weight="600" { "What its /ring shows" }
+        text x=(table.x + 2.0) y="23" font-size="13" font-weight="600" { "What its /ring shows" }
         (table.frame("var(--sunken)", 3.0))
         (table.rows(&shown, |entry| DisplayedState::from_instance(entry, health)))
         @if is_hidden {
@@ -72,14 +74,6 @@ fn ring_page(table: Table, copy: &Desc) -> Markup {
                 "the tombstone is hidden"
             }
         }
-    }
-}
-
-fn sending_pod(index: usize, center: Point, note: &str) -> Markup {
-    html! {
-        (table::disc(index, center, 14.0))
-        text x=(center.x + 20.0) y=(center.y - 3.0) font-weight="600" { (ingester_name(index)) }
-        text x=(center.x + 20.0) y=(center.y + 13.0) font-size="12" fill="var(--ink-soft)" { (note) }
     }
 }
 

@@ -126,7 +126,7 @@ impl Table {
     pub(super) fn copy(self, owner: usize, ring: &Desc, extra_rows: f64) -> Markup {
         html! {
             (disc(owner, Point::new(self.x + 13.0, 18.0), 13.0))
-            text x=(self.x + 33.0) y="23" font-weight="600" { (ingester_name(owner)) "’s copy" }
+            text x=(self.x + 31.0) y="23" font-size="13" font-weight="600" { (ingester_name(owner)) "’s copy" }
             (self.frame("var(--surface)", 3.0 + extra_rows))
             (self.rows(ring, |entry| DisplayedState::Stated(entry.state)))
         }
@@ -182,7 +182,7 @@ impl Table {
             g fill="none" stroke="var(--ink)" stroke-width="1.5" stroke-linecap="round" opacity=((4.0 * travel - 3.0).max(0.0)) {
                 path stroke-dasharray="0.5 5" d={
                     "M" (trail_start.x) " " (trail_start.y) "C" (trail_start.x) " " (WAITING_Y + 20.0) " "
-                    (tip.x + side * 30.0) " " (tip.y) " " (tip.x) " " (tip.y)
+                    (tip.x + side * 20.0) " " (tip.y) " " (tip.x) " " (tip.y)
                 } {}
                 path d={ "M" (tip.x + side * 6.0) " " (tip.y - 4.0) "L" (tip.x) " " (tip.y) "l" (side * 6.0) " 4" } {}
             }
@@ -200,11 +200,11 @@ impl Table {
         let (heartbeat_x, half_width) = (self.columns().1, if self.has_names() { 42.0 } else { 33.0 });
         html! {
             @if has_won {
-                rect x=(heartbeat_x - half_width) y="4.5" width=(2.0 * half_width) height="23" rx="5" fill="var(--good)" fill-opacity="0.15"
+                rect x=(heartbeat_x - half_width) y="4.5" width=(2.0 * half_width) height="23" rx="5" fill="var(--good)" fill-opacity="0.08"
                     stroke="var(--good)" stroke-width="1.5" opacity=(progress) {}
             } @else {
                 rect x="2" width=(self.width - 4.0) height=(ROW_HEIGHT) rx="8" fill="var(--surface)" opacity=(0.3 * progress) {}
-                path d={ "M8 16h" ((self.width - 16.0) * progress) } stroke="var(--line-strong)" stroke-width="1.5" {}
+                path d={ "M8 16h" ((self.width - 16.0) * progress) } stroke="var(--line-strong)" {}
             }
         }
     }

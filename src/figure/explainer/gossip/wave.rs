@@ -17,10 +17,10 @@ use crate::figure::explainer::query::Query;
 const ANIMATION: Duration = Duration::from_secs(4);
 /// Each size, with the run that What if finds to be the median for it. Finding it here would take 20 runs.
 const SIZES: [(&str, (usize, u32)); 5] =
-    [("100", (100, 0)), ("200", (200, 0)), ("300", (300, 0)), ("500", (500, 0)), ("1000", (1_000, 0))];
+    [("100", (100, 12)), ("200", (200, 16)), ("300", (300, 10)), ("500", (500, 4)), ("1000", (1_000, 10))];
 
 pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
-    let Config { gossip_nodes: default_fan_out, gossip_interval, .. } = Config::dskit();
+    let default_fan_out = Config::dskit().gossip_nodes;
     let size = query.choice("pods", &SIZES)?;
     let fan_out = query.number("fan_out", 1..=8)?.map_or(default_fan_out, |fan_out| fan_out as usize);
     let progress = progress(query.elapsed()?, ANIMATION);
@@ -41,11 +41,12 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let picture_size = wave::paint(shown, other, 2, shown.duration().mul_f64(progress), width, &mut scene);
     let [seconds, other_seconds] = [shown, other].map(|wave| format!("{:.1}", wave.duration().as_secs_f64()));
     let caption = format!(
-        "All {} have heard it {seconds}\u{a0}s after ingester-2 sent it; with {}, it takes {other_seconds}\u{a0}s. \
-         Each pod that hears it tells {fan_out} more every {}\u{a0}ms, so the number that know multiplies.",
+        "All {} have heard it {seconds}\u{a0}s after it was sent; with {}, after {other_seconds}\u{a0}s. Each pod \
+         that hears it tells {fan_out} more, so the news multiplies: it takes {} hops on average, against {}.",
         describe_size(size),
         other.name,
-        gossip_interval.as_millis(),
+        shown.mean_hops(),
+        other.mean_hops(),
     );
     let mut drawing = Drawing::from_scene(&scene, picture_size, caption);
     drawing.explanation.answer = seconds;
