@@ -31,8 +31,7 @@ impl Wave<'_> {
     }
 
     pub(crate) fn mean_hops(self) -> f64 {
-        (self.arrivals.iter().map(|arrival| arrival.hops as f64).sum::<f64>() / self.arrivals.len() as f64)
-            .round()
+        self.arrivals.iter().map(|arrival| arrival.hops as f64).sum::<f64>() / self.arrivals.len() as f64
     }
 
     fn max_hops(self) -> usize {

@@ -192,7 +192,8 @@ impl Table {
                 rect x="3" y="1" width=(self.width - 6.0) height="30" rx="7" fill="none" stroke="var(--ink)" stroke-width="1.5" {}
                 (self.mark(merge.is_accepted, outcome))
             }
-            text x=(self.x + self.width / 2.0) y=(verdict_y) text-anchor="middle" font-weight="600" fill=(ink) opacity=(outcome) { (verdict) }
+            text x=(self.x + self.width / 2.0) y=(verdict_y) text-anchor="middle" font-weight="600" fill=(ink)
+                opacity=((4.0 * outcome - 3.0).max(0.0)) { (verdict) }
         }
     }
 

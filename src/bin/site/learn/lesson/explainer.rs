@@ -24,7 +24,7 @@ pub(in crate::learn) struct Explainer {
     /// The slider that moves by itself at first sight, from its start to its initial value.
     sweep: Option<String>,
     /// Whether the diagram is wider than the text.
-    is_wide: bool,
+    pub(super) is_wide: bool,
     /// What the reader can do in the diagram itself.
     hint: Option<String>,
 }

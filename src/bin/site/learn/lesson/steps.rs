@@ -19,6 +19,8 @@ const MAX_ESSAY_STEP_WORDS: usize = 200;
 /// The size of a lesson's cover, in CSS pixels.
 const COVER_SIZE: Size = Size { width: 300.0, height: 190.0 };
 const ESSAY_COVER_WIDTH: f64 = 380.0;
+/// A wide explainer would stack its parts in less room.
+const WIDE_COVER_WIDTH: f64 = 700.0;
 const NO_FIGURE: &str = "a question, a `stream` block or a `{=…}` needs a figure in its step";
 
 /// Renders the steps of a lesson in order, and holds the state that carries over from one step to the next.
@@ -130,7 +132,10 @@ fn render_block(kind: BlockKind, lines: &[String], scene: Option<&LessonScene>) 
 
 fn draw_cover(subject: Subject<'_>) -> Result<String, String> {
     let mut scene = match subject {
-        Subject::Explainer(explainer) => return Ok(explainer.draw("", ESSAY_COVER_WIDTH)?.explanation.svg),
+        Subject::Explainer(explainer) => {
+            let width = if explainer.is_wide { WIDE_COVER_WIDTH } else { ESSAY_COVER_WIDTH };
+            return Ok(explainer.draw("", width)?.explanation.svg);
+        }
         Subject::Figure(lines) => LessonScene::from_lines(lines)?,
     };
     let (figure, mut shapes) = (scene.figure_mut(), Shapes::default());
