@@ -28,7 +28,7 @@ pub(super) fn draw(settings: &Settings, width: f64) -> Explanation {
 
     // The last column is the query's answer.
     let row =
-        Row { width: width.min(630.0), height: lines.len() as f64 * LINE_HEIGHT + 72.0, count: count + 1 };
+        Row { width: width.min(630.0), height: lines.len() as f64 * LINE_HEIGHT + 66.0, count: count + 1 };
     let answer_role = if has_failures { Role::Bad } else { Role::Ink };
     let shapes = html! {
         @for column in 0..=count {
@@ -40,7 +40,7 @@ pub(super) fn draw(settings: &Settings, width: f64) -> Explanation {
         @for (line, push) in lines.iter().enumerate() {
             @for &(index, has) in &push.ingesters {
                 @let look = if has { Slip::Filled(Role::owner(index)) } else { Slip::Empty(Role::InkSoft, "missed") };
-                g opacity=(if is_dead(index) && !is_lost(line) { "0.35" } else { "1" }) { (slip(&row, index as usize, line, look)) }
+                g opacity=(if is_dead(index) && !is_lost(line) { "0.45" } else { "1" }) { (slip(&row, index as usize, line, look)) }
             }
             (slip(&row, count, line, if is_lost(line) { Slip::Empty(Role::Bad, "missing") } else { Slip::Filled(Role::Ink) }))
         }
@@ -49,10 +49,9 @@ pub(super) fn draw(settings: &Settings, width: f64) -> Explanation {
     };
     let caption = match (0..lines.len()).find(|line| is_lost(*line)) {
         Some(line) => {
-            let holders = lines[line].ingesters.iter().filter(|(_, has)| *has);
-            let names: Vec<_> = holders.map(|(index, _)| ingester_name(*index as usize)).collect();
-            let (number, names) = (line + 1, format_list(&names));
-            format!("Line {number} is only on {names}. The answer would have a hole, so the query fails.")
+            let holders = (0..count).filter(|index| lines[line].ingesters.contains(&(*index as u32, true)));
+            let (number, names) = (line + 1, format_list(&holders.map(ingester_name).collect::<Vec<_>>()));
+            format!("Line {number} was acknowledged, but is only on {names}. The answer would lack it, so the query fails.")
         }
         None if has_failures => {
             "These lines are all found, but another stream may have a line on just the dead ingesters. The query can’t tell, so it fails.".to_owned()
@@ -92,6 +91,6 @@ fn slip(row: &Row, column: usize, line: usize, look: Slip) -> Markup {
     html! {
         rect x=(x - width / 2.0) y=(y + 3.0) width=(width) height="28" rx="5" fill=(fill) stroke=(colour(rim)) stroke-width="1.5"
             stroke-dasharray=[matches!(look, Slip::Empty(..)).then_some("4 3")] {}
-        text x=(x) y=(y + 22.0) font-size="14" font-weight="600" fill=(colour(ink)) { (text) }
+        text x=(x) y=(y + 21.5) font-size="13" font-weight="600" fill=(colour(ink)) { (text) }
     }
 }

@@ -14,7 +14,7 @@ use super::glossary::legend_popover;
 use super::html::{anchor_id, heading_text, render_inline, render_plain};
 use super::lesson::Lesson;
 use super::lesson::explainer::Explainer;
-use super::lesson::scene::{FigureAttributes, LessonScene, figure_element};
+use super::lesson::scene::{LessonScene, figure_element};
 use super::page_layout::{PageHead, PageLayout};
 use super::source::{BlockKind, LessonSource, LessonStep, split_key_value, texts};
 use crate::pictures::find_quote;
@@ -42,17 +42,12 @@ pub(super) struct ErrorPage {
     sections: Markup,
     /// The name of the lesson that explains the background.
     lesson: String,
-    figure: ErrorFigure,
-}
-
-#[derive(Debug)]
-enum ErrorFigure {
-    /// The simulator lacks this fault.
-    None,
-    /// A running cluster, and a line on how it relates to the error.
-    Cluster(FigureAttributes, Markup),
-    ExplainerAbove(Markup),
-    ExplainerBeside(Markup),
+    /// The diagram with which the page opens, or else the one beside its text. A fault that the simulator lacks
+    /// has neither.
+    above: Option<Markup>,
+    beside: Option<Markup>,
+    /// The script that runs the diagram.
+    script: &'static str,
 }
 
 /// Builds the pages of `content/errors.md`, which must be those that the catalogue names.
@@ -104,16 +99,15 @@ impl ErrorPage {
                 }
                 None => render_inline(&field("note")?),
             };
-            Ok::<_, String>(ErrorFigure::Cluster(scene.to_attributes()?, note))
+            let figure = figure_element(&scene.to_attributes()?);
+            Ok::<_, String>(html! { (figure) p class="quote" { (note) } (legend_popover()) })
         };
-        let figure = match step.block(BlockKind::Explainer) {
-            Some(lines) if head.contains_key("beside") => {
-                ErrorFigure::ExplainerBeside(Explainer::parse(lines)?.to_html()?)
-            }
-            Some(lines) => ErrorFigure::ExplainerAbove(
-                Explainer::parse(&[lines, &["wide: yes".into()]].concat())?.to_html()?,
-            ),
-            None => step.block(BlockKind::Figure).map_or(Ok(ErrorFigure::None), build_figure)?,
+        let explainer = step.block(BlockKind::Explainer);
+        let build_explainer = |lines: &[String]| Explainer::parse(lines)?.to_html();
+        let (above, beside) = match explainer {
+            Some(lines) if head.contains_key("beside") => (None, Some(build_explainer(lines)?)),
+            Some(lines) => (Some(build_explainer(&[lines, &["wide: yes".into()]].concat())?), None),
+            None => (None, step.block(BlockKind::Figure).map(build_figure).transpose()?),
         };
         let entries: Vec<_> =
             ids.iter().filter_map(|id| Some(&catalogue.entries[catalogue.index_of(id)?])).collect();
@@ -125,7 +119,9 @@ impl ErrorPage {
             entries,
             sections: render_sections(texts(&step.parts).collect(), intro)?,
             lesson: field("lesson")?,
-            figure,
+            above,
+            beside,
+            script: if explainer.is_some() { "error-page.js" } else { "ringside.js" },
             name,
         })
     }
@@ -136,10 +132,6 @@ impl ErrorPage {
 
     pub(super) fn render_page(&self, layout: &PageLayout, lessons: &[Lesson]) -> String {
         let entry = self.entries[0];
-        let script = match self.figure {
-            ErrorFigure::None | ErrorFigure::Cluster(..) => "ringside.js",
-            ErrorFigure::ExplainerAbove(_) | ErrorFigure::ExplainerBeside(_) => "error-page.js",
-        };
         let main_html = html! {
             main class="lesson error-page" id="main" tabindex="-1" {
                 header {
@@ -147,12 +139,9 @@ impl ErrorPage {
                     h1 { (self.message) }
                     p class="lead" { (rating_badge(entry.verdict)) " " (inline(&self.summary)) }
                 }
-                @if let ErrorFigure::ExplainerAbove(explainer) = &self.figure { (explainer) }
+                @if let Some(diagram) = &self.above { (diagram) }
                 (self.sections)
-                @if let ErrorFigure::ExplainerBeside(explainer) = &self.figure { div class="beside" { (explainer) } }
-                @if let ErrorFigure::Cluster(attributes, note) = &self.figure {
-                    div class="beside" { (figure_element(attributes)) p class="quote" { (note) } (legend_popover()) }
-                }
+                @if let Some(diagram) = &self.beside { div class="beside" { (diagram) } }
                 (self.related_messages())
                 (self.further_reading(lessons))
             }
@@ -161,7 +150,7 @@ impl ErrorPage {
             file: &self.file_name(),
             title: &format!("{}: what it means in Loki, and how to fix it", self.message),
             description: &format!("{}. {}", entry.title.trim_end_matches('.'), entry.why).replace('`', ""),
-            scripts: &[script, "copy.js"],
+            scripts: &[self.script, "copy.js"],
         };
         layout.render_page(&head, &main_html)
     }
