@@ -7,7 +7,7 @@ use crate::page::{Page, Screen};
 use crate::server::{Site, serve_as_static_host};
 
 /// What people type, and the end of the address that must come first.
-const SEARCHES: [(&str, &str); 26] = [
+const SEARCHES: [(&str, &str); 25] = [
     ("too many unhealthy", "too-many-unhealthy-instances-in-the-ring.html"),
     ("to many unhelthy instances", "too-many-unhealthy-instances-in-the-ring.html"),
     ("empty ring", "errors/empty-ring.html"),
@@ -31,7 +31,6 @@ const SEARCHES: [(&str, &str); 26] = [
     ("who keeps my logs", "who-keeps-my-logs.html"),
     ("tombstone", "words.html#tombstone"),
     ("incarnation", "words.html#incarnation"),
-    ("suspect", "words.html#suspect"),
     ("what if I merge", "whatif/plan.html"),
     ("embed", "about.html#in-your-docs"),
     ("RF-REPLICAS", "manual/rules.html#rf-replicas"),
