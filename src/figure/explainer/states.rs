@@ -9,6 +9,7 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring::Rect;
 use crate::draw::scene::{Anchor, Label, Scene, Style};
+use crate::draw::space_time::band::{paint_death, paint_pod_disc, paint_tinted_box};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::InstanceState;
 use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation, TimedCommand};
@@ -51,7 +52,7 @@ pub(super) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> 
     let now = query.number("time", 0..=LAST_SECS)?.unwrap_or(LAST_SECS);
     let run = memoized(&format!("states {end:?}"), || simulate(end));
     let entry = run.as_deref().ok_or_else(|| query.invalid("end"))?[now as usize];
-    let (size, mut scene) = (Size { width: width.min(480.0), height: 360.0 }, Scene::default());
+    let (size, mut scene) = (Size { width: width.min(480.0), height: 368.0 }, Scene::default());
     paint(entry, now > END_SECS, size.width, &mut scene);
     Ok(Drawing::from_scene(&scene, size, format!("At {now} s, {}.", describe(entry, now > END_SECS))))
 }
@@ -72,8 +73,9 @@ fn simulate(end: End) -> Option<Vec<Option<Entry>>> {
         End::Kill => Command::Kill { pod: POD.into(), dark: false },
     };
     let first_command = Command::Scale { group: "ingester".into(), count: 5 };
-    for (at, command) in [(0, first_command), (END_SECS, last_command)] {
-        let step = TimedCommand { at: GoDuration::secs(at), command, note: String::new() };
+    // The end comes just after a heartbeat, so that the heartbeat's age is also the time since the end.
+    for (at, command) in [(0, first_command), (END_SECS * 1_000 + 900, last_command)] {
+        let step = TimedCommand { at: GoDuration::millis(at), command, note: String::new() };
         simulation.schedule_command(step).ok()?;
     }
     let read_entry = |secs| {
@@ -112,7 +114,7 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
     add_text(Point::new(box_width / 2.0, 12.0), "What it writes", scene);
     add_text(Point::new(x, 12.0), "What readers conclude", scene);
     let alarm = entry.filter(|entry| entry.is_unhealthy).map(|_| Role::Bad);
-    paint_box(verdict, "UNHEALTHY", alarm, Style::Dashed(1.5), scene);
+    paint_box(verdict, "UNHEALTHY", alarm, scene);
     add_text(Point::new(x, y + 20.0), "if the heartbeat is old", scene);
     for (row, (state, step)) in STATES.into_iter().enumerate() {
         let bounds = Rect::new(Point::new(1.0, top_left.y + row as f64 * ROW_SPACING), box_width, BOX_HEIGHT);
@@ -120,7 +122,7 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
         let is_current = entry.map(|entry| entry.state) == state && (state.is_some() || has_ended);
         let role = if state == Some(InstanceState::Active) { Role::Good } else { Role::Ink };
         let name = state.map_or("gone", InstanceState::name);
-        paint_box(bounds, name, is_current.then_some(role), Style::Stroke(1.5), scene);
+        paint_box(bounds, name, is_current.then_some(role), scene);
         if state.is_some() {
             let (below, gap) = (Point::new(marker.x, bounds.to.y), ROW_SPACING - BOX_HEIGHT);
             paint_arrow(below, Point::new(below.x, below.y + gap), Role::LineStrong, scene);
@@ -129,12 +131,11 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
             paint_arrow(Point::new(bounds.to.x, marker.y), Point::new(top_left.x, marker.y), role, scene);
         }
         if let Some(entry) = entry.filter(|_| is_current) {
-            let (style, text_role) = match entry.is_pod_up {
-                true => (Style::Fill, Role::owner(4).text_role()),
-                false => (Style::Stroke(2.0), Role::InkSoft),
-            };
-            scene.add_layer(Role::owner(4), style).disc(marker, 12.0);
-            add_text(marker, "4", scene).role = text_role;
+            if entry.is_pod_up {
+                paint_pod_disc(marker, 4, POD, scene);
+            } else {
+                paint_death(marker, scene);
+            }
             let age = format!("heartbeat: {} s old", entry.age_secs);
             add_text(Point::new(x, verdict.to.y - 20.0), &age, scene).role = alarm.unwrap_or(Role::Ink);
         }
@@ -142,12 +143,8 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
 }
 
 /// Draws a state. The one that the pod is in has a `highlight`.
-fn paint_box(bounds: Rect, name: &str, highlight: Option<Role>, border: Style, scene: &mut Scene) {
-    bounds.add_rounded_outline(
-        8.0,
-        scene.add_layer(highlight.unwrap_or(Role::Ground), Style::Fill).with_opacity(0.1),
-    );
-    bounds.add_rounded_outline(8.0, scene.add_layer(highlight.unwrap_or(Role::Mute), border));
+fn paint_box(bounds: Rect, name: &str, highlight: Option<Role>, scene: &mut Scene) {
+    paint_tinted_box(&bounds, highlight.unwrap_or(Role::Mute), scene);
     let label = add_text(bounds.center(), name, scene);
     (label.role, label.size, label.strong) = (highlight.unwrap_or(Role::InkSoft), 14.0, true);
 }
@@ -186,8 +183,8 @@ mod tests {
     }
 
     #[test]
-    fn the_picture_and_the_caption_give_the_heartbeat_the_same_age() {
-        let age = format!("{} s old", simulate(End::Kill).unwrap()[100].unwrap().age_secs);
+    fn the_picture_and_the_caption_count_the_heartbeats_age_from_the_kill() {
+        let age = format!("{} s old", 100 - END_SECS);
         let drawing = draw(&Query::parse("end=kill&time=100"), 280.0).unwrap().explanation;
         assert!(
             drawing.caption.starts_with("At 100 s") && drawing.caption.contains(&age),

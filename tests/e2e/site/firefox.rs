@@ -17,7 +17,7 @@ fn figures_accept_faults_and_lessons_and_search_work() {
     page.click("ringside-figure >> [data-action=cut]");
     page.wait_for_text("ringside-figure >> .figure-sentence", "The network is cut in two.");
     page.navigate("learn/what-can-i-lose.html");
-    page.wait_for_text("ringside-figure >> .figure-sentence", "ingester-3 was killed");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "loki-4 was killed");
     page.click("#and-a-second-one label");
     page.click("#and-a-second-one button");
     page.wait_for_text("#and-a-second-one .right", "All of them fail");

@@ -30,7 +30,7 @@ fn a_figure_starts_only_near_the_screen_and_waits_at_its_moment() {
             &[json!(step)],
         )
     };
-    page.wait_for_text(&caption_of("one-is-gone"), "ingester-3 was killed 5");
+    page.wait_for_text(&caption_of("one-is-gone"), "loki-4 was killed 5");
     let first_time = time_of("one-is-gone");
     assert_eq!(time_of("a-whole-zone"), 0);
     scroll_to_step(&page, "a-whole-zone");
@@ -44,8 +44,8 @@ fn a_wrong_prediction_is_explained_whatever_the_reader_did_to_the_figure() {
     let site = Site::start();
     let page = open_lesson(&site.address, "what-can-i-lose", Screen::DESKTOP);
     scroll_to_step(&page, "and-a-second-one");
-    page.wait_for_text(&caption_of("and-a-second-one"), "ingester-3 was killed");
-    page.eval("document.querySelector('#and-a-second-one ringside-figure').seek(40)", &[]);
+    page.wait_for_text(&caption_of("and-a-second-one"), "loki-4 was killed");
+    page.eval("document.querySelector('#and-a-second-one ringside-figure').seek(170)", &[]);
     page.wait_for_text(&caption_of("and-a-second-one"), "All ingesters");
     page.click(".predict label");
     page.click(".predict button");
