@@ -100,7 +100,7 @@ fn describe(entry: Option<Entry>, has_ended: bool) -> String {
         Some(Entry { state, age_secs, is_unhealthy, .. }) => {
             let verdict = if is_unhealthy { "conclude UNHEALTHY" } else { "believe it" };
             format!(
-                "{POD} is dead, but its entry says {state}. The heartbeat is {age_secs} s old, so readers {verdict}"
+                "{POD} is dead, but its entry says {state}. The heartbeat is {age_secs}\u{a0}s old, so readers {verdict}"
             )
         }
     }
@@ -111,11 +111,11 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
     let top_left = Point::new(width - box_width - 1.0, 30.0);
     let verdict = Rect::new(top_left, box_width, ROW_SPACING * 3.0 + BOX_HEIGHT);
     let Point { x, y } = verdict.center();
-    add_text(Point::new(box_width / 2.0, 12.0), "What it writes", scene);
-    add_text(Point::new(x, 12.0), "What readers conclude", scene);
+    add_text(Point::new(box_width / 2.0, 12.0), "The ingester writes", scene);
+    add_text(Point::new(x, 12.0), "Readers conclude", scene);
     let alarm = entry.filter(|entry| entry.is_unhealthy).map(|_| Role::Bad);
     paint_box(verdict, "UNHEALTHY", alarm, scene);
-    add_text(Point::new(x, y + 20.0), "if the heartbeat is old", scene);
+    add_text(Point::new(x, y + 20.0), "if heartbeats stop", scene);
     for (row, (state, step)) in STATES.into_iter().enumerate() {
         let bounds = Rect::new(Point::new(1.0, top_left.y + row as f64 * ROW_SPACING), box_width, BOX_HEIGHT);
         let marker = Point::new(21.0, bounds.center().y);
@@ -187,7 +187,7 @@ mod tests {
         let age = format!("{} s old", 100 - END_SECS);
         let drawing = draw(&Query::parse("end=kill&time=100"), 280.0).unwrap().explanation;
         assert!(
-            drawing.caption.starts_with("At 100 s") && drawing.caption.contains(&age),
+            drawing.caption.starts_with("At 100 s") && drawing.caption.replace('\u{a0}', " ").contains(&age),
             "{}",
             drawing.caption
         );
