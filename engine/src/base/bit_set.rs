@@ -7,12 +7,12 @@ use super::prefetch::touch_cache_lines;
 pub(crate) struct BitSet(Vec<u64>);
 
 impl BitSet {
-    #[inline(always)]
+    #[inline]
     pub(crate) fn contains(&self, number: usize) -> bool {
         self.word(number / 64) >> (number % 64) & 1 != 0
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn insert(&mut self, number: usize) {
         if number / 64 >= self.0.len() {
             self.grow(number / 64 + 1);
@@ -25,7 +25,7 @@ impl BitSet {
         self.0.resize(word_count, 0);
     }
 
-    #[inline(always)]
+    #[inline]
     pub(crate) fn remove(&mut self, number: usize) {
         if number / 64 < self.0.len() {
             self.0.as_mut_slice()[number / 64] &= !(1 << (number % 64));
@@ -37,7 +37,7 @@ impl BitSet {
     ///
     /// `superset` must contain all of `numbers`; it bounds the size of the result, so the scan can stop
     /// early. The scan starts at the end of `numbers`, where the missing ones usually are.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn find_missing<'a>(
         &mut self,
         numbers: &[u32],
@@ -70,7 +70,7 @@ impl BitSet {
     }
 
     /// Overwrites this set with `other`, reusing the allocation.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn copy_from(&mut self, other: &Self) {
         if self.0.len() != other.0.len() {
             self.0.resize(other.0.len(), 0);
@@ -94,7 +94,7 @@ impl BitSet {
     }
 
     /// The bits for the 64 numbers that start at `64 * index`; 0 past the end.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn word(&self, index: usize) -> u64 {
         if index < self.0.len() { self.0.as_slice()[index] } else { 0 }
     }
@@ -105,7 +105,7 @@ impl BitSet {
 
     /// Loads the whole set into the CPU cache. The result is meaningless; it only keeps the reads from being
     /// optimized away.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn prefetch(&self) -> usize {
         touch_cache_lines(&self.0, |word| word as usize)
     }

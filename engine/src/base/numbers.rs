@@ -20,6 +20,7 @@ pub fn format_whole_percent(value: f64) -> String {
 
 /// Parses a number such as `12`, `-0.25`, `.5` or `1e3`. `str::parse` would add 11 kB of tables to a figure's
 /// WASM module, which contains a JSON parser anyway.
+#[inline]
 pub fn parse_number(text: &str) -> Option<f64> {
     let (sign, digits) =
         text.strip_prefix('-').map_or((1.0, text.strip_prefix('+').unwrap_or(text)), |rest| (-1.0, rest));

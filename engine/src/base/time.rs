@@ -87,7 +87,7 @@ impl Instant {
     }
 
     /// Saturates at [`Self::NEVER`].
-    #[inline(always)]
+    #[inline]
     pub(crate) const fn add_nanos(self, nanos: u64) -> Self {
         Self { nanos: self.nanos.saturating_add(nanos) }
     }

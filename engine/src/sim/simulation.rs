@@ -377,7 +377,7 @@ impl Simulation {
         while self.advance(until, u64::MAX) == AdvanceResult::OutOfBudget {}
     }
 
-    #[inline(always)]
+    #[inline]
     fn handle_event(&mut self, event: Event) {
         let Event { pod: index, epoch, what: event_kind } = event;
         if index == WORLD_POD_INDEX {

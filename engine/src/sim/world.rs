@@ -223,7 +223,7 @@ impl World {
 
     /// Dials memberlist at an address. Returns the index of the machine at that address, if there is one, and
     /// the result.
-    #[inline(always)]
+    #[inline]
     pub(super) fn dial(
         &mut self,
         from: u32,

@@ -34,20 +34,20 @@ pub(super) struct QueueSlice {
 impl QueueSlice {
     /// The message numbers that are not in `seen`, in the order of [`Self::numbers`]. The result is stored in
     /// `buffer`.
-    #[inline(always)]
+    #[inline]
     pub(super) fn unseen_numbers<'a>(&self, seen: &mut BitSet, buffer: &'a mut Vec<u32>) -> &'a mut [u32] {
         seen.find_missing(self.numbers(), &self.payload.number_set, buffer)
     }
 
     /// The message numbers in queue order. Messages of equal size are already in the order in which a
     /// receiver handles them.
-    #[inline(always)]
+    #[inline]
     pub(super) fn numbers(&self) -> &[u32] {
         self.payload.numbers.as_slice().split_at(self.start as usize).1
     }
 
     /// The table that the numbers refer to.
-    #[inline(always)]
+    #[inline]
     pub(super) fn table(&self) -> &MessageTable {
         &self.payload.table
     }

@@ -43,7 +43,7 @@ impl InstanceCounter {
     }
 
     /// Counts an entry, unless it has left or belongs to the counting instance.
-    #[inline(always)]
+    #[inline]
     pub(super) fn count_other(&mut self, id_hash: u64, zone_hash: u64, state: InstanceState, heartbeat: i64) {
         if id_hash == self.own_id_hash || state as u8 == InstanceState::Left as u8 {
             return;

@@ -159,7 +159,7 @@ impl MemberlistKv {
     /// Prefetches the memory needed to receive a packet or, if `is_sender`, for a gossip round. A
     /// `pointer_depth` of 0 reads this struct's fields, and higher depths follow their pointers. The result
     /// is a checksum that keeps the reads from being optimized away.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
         let fields_checksum =
             self.member_count ^ self.counters.received_broadcasts as usize ^ Arc::as_ptr(&self.table).addr();
@@ -184,7 +184,7 @@ impl MemberlistKv {
     }
 
     /// Ends a gossip round, so that the next packet doesn't share its payload with the previous one.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn end_gossip_round(&mut self) {
         self.local_queue.clear_cached_payload();
         self.gossip_queue.clear_cached_payload();
@@ -212,7 +212,7 @@ impl MemberlistKv {
     }
 
     /// Switches to the message table that `registry` currently uses.
-    #[inline(always)]
+    #[inline]
     fn sync_table(&mut self) {
         if !Arc::ptr_eq(&self.table, &self.registry.table) {
             self.switch_table();
@@ -269,7 +269,7 @@ impl MemberlistKv {
 
     /// Marks the messages as seen, and filters out those that would change nothing. Returns the rest, and
     /// whether they are all heartbeats, whose order doesn't matter.
-    #[inline(always)]
+    #[inline]
     fn filter_new<'a>(&mut self, numbers: &'a mut [u32]) -> (&'a mut [u32], bool) {
         let (metas, mut new_count, mut are_all_heartbeats) = (self.registry.metas.as_slice(), 0, true);
         for index in 0..numbers.len() {

@@ -45,7 +45,7 @@ impl BroadcastQueue {
     }
 
     /// Like `push`, for heartbeats of different instances whose total size is `bytes`.
-    #[inline(always)]
+    #[inline]
     pub(super) fn push_heartbeats(&mut self, numbers: &[u32], bytes: usize, registry: &MessageRegistry) {
         let metas = registry.metas.as_slice();
         for &number in numbers {
@@ -82,7 +82,7 @@ impl BroadcastQueue {
         self.clear_cached_payload();
     }
 
-    #[inline(always)]
+    #[inline]
     pub(super) fn clear_cached_payload(&mut self) {
         if self.cached_payload.is_some() {
             self.cached_payload = None;
@@ -109,7 +109,7 @@ impl BroadcastQueue {
     }
 
     /// Reads the queue's memory into the CPU cache; see [`super::MemberlistKv::prefetch`].
-    #[inline(always)]
+    #[inline]
     pub(super) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
         let numbers = self.retransmits.messages();
         match pointer_depth {
@@ -147,7 +147,7 @@ impl BroadcastQueue {
     /// Takes the messages that fit into `limit` bytes, at `overhead` extra bytes each, and counts one
     /// transmission for them. Drops those that reach the retransmit limit for a cluster of `node_count`
     /// nodes.
-    #[inline(always)]
+    #[inline]
     pub(super) fn take_broadcasts(
         &mut self,
         node_count: usize,

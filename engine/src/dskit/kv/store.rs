@@ -84,7 +84,7 @@ impl KvStore {
         }
     }
 
-    #[inline(always)]
+    #[inline]
     pub fn get(&self, key: Key) -> Option<&StoredRing> {
         self.values.as_slice().get(key.0 as usize)?.as_ref()
     }
@@ -122,7 +122,7 @@ impl KvStore {
         Some(is_later)
     }
 
-    #[inline(always)]
+    #[inline]
     pub(super) fn get_mut(&mut self, key: Key) -> Option<&mut StoredRing> {
         self.values.get_mut(key.0 as usize)?.as_mut()
     }
@@ -133,7 +133,7 @@ impl KvStore {
     }
 
     /// Reads the store's memory into the CPU cache; see [`super::MemberlistKv::prefetch`].
-    #[inline(always)]
+    #[inline]
     pub(super) fn prefetch(&self, pointer_depth: u8) -> usize {
         match (pointer_depth, self.values.as_slice()) {
             (0, values) => {

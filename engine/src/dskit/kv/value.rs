@@ -433,7 +433,7 @@ impl StoredRing {
 
     /// Like [`Self::is_later_heartbeat`], but identifies the shared entry by its address, which avoids
     /// loading it from memory.
-    #[inline(always)]
+    #[inline]
     pub(super) fn is_later_heartbeat_by_meta(&self, meta: &MessageMeta) -> Option<bool> {
         let (shared_entries, offsets, index) =
             (self.shared_entries.as_slice(), self.heartbeat_offsets.as_slice(), meta.index_hint as usize);
@@ -445,13 +445,13 @@ impl StoredRing {
     }
 
     /// Applies a heartbeat that [`Self::is_later_heartbeat_by_meta`] has found to be later.
-    #[inline(always)]
+    #[inline]
     pub(super) fn apply_heartbeat_by_meta(&mut self, meta: &MessageMeta) {
         self.heartbeat_offsets.as_mut_slice()[meta.index_hint as usize] = meta.heartbeat_offset;
         self.mark_changed();
     }
 
-    #[inline(always)]
+    #[inline]
     fn mark_changed(&mut self) {
         if self.cached_desc.get().is_some() {
             self.cached_desc = OnceLock::new();
@@ -460,7 +460,7 @@ impl StoredRing {
     }
 
     /// Touches this ring's memory so that the CPU caches it. See [`super::MemberlistKv::prefetch`].
-    #[inline(always)]
+    #[inline]
     pub(super) fn prefetch(&self, pointer_depth: u8) -> usize {
         match pointer_depth {
             1 => {

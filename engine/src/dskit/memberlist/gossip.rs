@@ -50,7 +50,7 @@ impl Memberlist {
     /// Warms the CPU cache with the memory needed to receive a packet or, if `is_sender`, to run a gossip
     /// round. A `pointer_depth` of 0 reads this struct's fields, and 1 follows their pointers. The result is
     /// meaningless; it only keeps the reads from being optimised away.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
         match (pointer_depth, is_sender) {
             (0, false) => self.members.live_count() ^ self.leave_state as usize,

@@ -65,7 +65,7 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     /// Appends new messages whose total size is `bytes`.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn push_all(&mut self, messages: &[M], bytes: usize) {
         match messages {
             [only] => self.messages.push(only.clone()),
@@ -74,7 +74,7 @@ impl<M: Clone> RetransmitQueue<M> {
         self.extend_runs(messages.len() as u32, bytes, 0);
     }
 
-    #[inline(always)]
+    #[inline]
     fn extend_runs(&mut self, message_count: u32, bytes: usize, transmits: u32) {
         let base_round = self.rounds.wrapping_sub(transmits);
         match self.runs.as_mut_slice() {
@@ -143,7 +143,7 @@ impl<M: Clone> RetransmitQueue<M> {
     }
 
     /// Whether all messages fit into `byte_limit` bytes, with `overhead` extra bytes each.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn all_messages_fit(&self, overhead: usize, byte_limit: usize) -> bool {
         self.total_bytes + overhead * self.len() < byte_limit
     }
@@ -156,7 +156,7 @@ impl<M: Clone> RetransmitQueue<M> {
 
     /// Loads the runs into the CPU cache. The result is meaningless; it only keeps the reads from being
     /// optimised away.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn prefetch_runs(&self) -> usize {
         touch_cache_lines(&self.runs, |run| run.bytes)
     }

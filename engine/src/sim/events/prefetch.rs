@@ -55,7 +55,7 @@ fn find_processes<'a>(
 }
 
 /// Reads the process's memory that lies `pointer_depth` pointers deep, and returns a checksum of it.
-#[inline(always)]
+#[inline]
 fn touch_process(process: &Process, pointer_depth: u8, is_sender: bool) -> usize {
     let mut checksum = process.epoch as usize ^ usize::from(process.exit.is_some());
     if let Some(memberlist) = &process.swim {

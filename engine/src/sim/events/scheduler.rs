@@ -92,7 +92,7 @@ impl<E> Scheduler<E> {
     }
 
     /// The next event and its lane, where 2 stands for the heap.
-    #[inline(always)]
+    #[inline]
     fn peek(&self) -> Option<(&QueuedEvent<E>, usize)> {
         let mut earliest = self.heap.peek().map(|queued| (queued, 2));
         for lane in [1, 0] {
@@ -117,7 +117,7 @@ impl<E> Scheduler<E> {
     }
 
     /// Takes the next event, unless it comes after `until`.
-    #[inline(always)]
+    #[inline]
     pub(crate) fn pop_until(&mut self, until: Instant) -> Option<DueEvent<E>> {
         let (_, lane) = self.peek().filter(|(queued, _)| queued.at_nanos <= until.nanos())?;
         let QueuedEvent { at_nanos: at, event, .. } = match self.lanes.get_mut(lane) {
@@ -174,7 +174,7 @@ impl<E> Scheduler<E> {
 }
 
 impl<E> QueuedEvent<E> {
-    #[inline(always)]
+    #[inline]
     fn is_before(&self, other: &Self) -> bool {
         self.at_nanos < other.at_nanos || self.at_nanos == other.at_nanos && self.sequence < other.sequence
     }

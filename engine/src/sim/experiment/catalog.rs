@@ -94,6 +94,8 @@ pub fn all() -> impl Iterator<Item = Scenario> {
     names_and_json().filter_map(|(_, text)| Scenario::parse(text).ok())
 }
 
+// Inlined for the same reason as `Scenario::parse`.
+#[inline]
 pub fn find(name: &str) -> Option<Scenario> {
     let (_, text) = names_and_json().find(|(candidate, _)| *candidate == name)?;
     Scenario::parse(text).ok()

@@ -236,7 +236,7 @@ impl Network {
             .flat_map(|(from, links)| links.iter().map(|(to, faults)| (*from, *to, faults)))
     }
 
-    #[inline(always)]
+    #[inline]
     fn has_faults(&self) -> bool {
         self.is_partitioned || !self.link_faults.is_empty() || !self.blocked_hosts.is_empty()
     }
@@ -380,7 +380,7 @@ struct ConnectionRandom {
 }
 
 impl ConnectionRandom {
-    #[inline(always)]
+    #[inline]
     fn random_u64(self, index: u64) -> u64 {
         // SplitMix64's finalizer, applied to a mix of the connection's fields and `index`.
         let mut z = self.seed

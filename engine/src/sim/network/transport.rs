@@ -78,7 +78,7 @@ impl WriterPool {
     }
 
     /// The writer that becomes free first, and the time at which it does.
-    #[inline(always)]
+    #[inline]
     fn earliest_free_writer(&self) -> (usize, Instant) {
         let free_times = self.free_at.as_slice();
         let (mut earliest_writer, mut earliest_at, mut writer) = (0, u64::MAX, 0);
@@ -99,7 +99,7 @@ impl WriterPool {
 
     /// Reads the pool's memory so that it is in the CPU cache for an upcoming event; see
     /// [`crate::sim::events::prefetch`].
-    #[inline(always)]
+    #[inline]
     pub(crate) fn prefetch(&self, pointer_depth: u8, is_sender: bool) -> usize {
         match (pointer_depth, self.free_at.as_slice()) {
             (0, free_times) => {

@@ -129,7 +129,7 @@ impl Process {
     }
 
     /// Whether this process accepts messages with the cluster label of the pod `sender`.
-    #[inline(always)]
+    #[inline]
     fn accepts_cluster_label_of(&self, sender: u32, world: &World) -> bool {
         let hosts = world.hosts.as_slice();
         let (own_label, sender_label) = (&hosts[self.pod as usize].label, &hosts[sender as usize].label);

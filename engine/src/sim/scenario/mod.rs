@@ -339,6 +339,7 @@ pub enum ScenarioError {
 
 impl Command {
     /// Parses a command as it appears in a step, such as `{"kill": {"pod": "loki-1"}}`.
+    #[inline]
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
         json::parse(json).map_err(|error| to_scenario_error("command", error))
     }
@@ -350,19 +351,24 @@ fn to_scenario_error(root_name: &str, error: JsonError) -> ScenarioError {
     ScenarioError::Shape { field, reason: error.reason }
 }
 
+// Whatever reads or writes JSON is `#[inline]`, so that it is compiled with its caller. In the page, that is
+// optimised for size, and shares one copy of serde's code.
 impl Scenario {
+    #[inline]
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
         let scenario: Self = json::parse(json).map_err(|error| to_scenario_error("scenario", error))?;
         scenario.check()?;
         Ok(scenario)
     }
 
+    #[inline]
     pub fn from_value(value: &Value) -> Result<Self, ScenarioError> {
         Self::parse(&value.to_string())
     }
 
     /// Returns a copy with `(path, value)` settings applied. A path is a dotted JSON path, with or without
     /// its leading `options.`, and a value is JSON or plain text.
+    #[inline]
     pub fn with_settings(&self, settings: &[(String, String)]) -> Result<Self, ScenarioError> {
         let mut value = self.to_value();
         for (path, text) in settings {
@@ -384,6 +390,7 @@ impl Scenario {
     }
 
     /// The scenario as JSON that includes every setting, even those that files omit.
+    #[inline]
     pub fn to_value(&self) -> Value {
         let mut value = serde_json::to_value(self).unwrap_or_default();
         if let Some(options) = value.get_mut("options") {
@@ -394,6 +401,7 @@ impl Scenario {
     }
 
     /// The scenario in its file format.
+    #[inline]
     pub fn to_json(&self) -> String {
         serde_json::to_string_pretty(self).unwrap_or_default()
     }
