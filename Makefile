@@ -37,7 +37,7 @@ endif
 WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
 MODULES := $(foreach name,web simulator whatif figure explainer gossip,--bin ringside-$(name))
-SITE := target/debug/ringside-site
+SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
 SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml engine/Cargo.toml \
@@ -77,11 +77,11 @@ modules: toolchain
 quick-modules: toolchain
 	cargo build $(WEB) --profile quick $(MODULES)
 
-# With the same features as the tests, so that they can reuse the library. build.rs asks for fewer.
-SITE_BUILD ?= --bin ringside
+# It has the same features as the tests, so that they can reuse the library; build.rs asks for fewer. Only the program itself is
+# optimised, for the sake of compression. The tests would replace it, so it is copied.
 $(SITE): $(SOURCES) | toolchain
-	cargo build --locked --bin ringside-site $(SITE_BUILD)
-	@touch $@
+	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=1
+	cp target/debug/ringside-site $@
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
 	$(SITE) single dist ringside.html $(FIGURE)
