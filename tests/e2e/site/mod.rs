@@ -3,6 +3,7 @@
 pub(crate) mod accessibility;
 mod display;
 mod firefox;
+mod gossip;
 mod home;
 mod hosting;
 mod keyboard;

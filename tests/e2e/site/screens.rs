@@ -14,13 +14,15 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 22] = [
+pub(crate) const ROUTES: [(&str, &str); 24] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
     ("learn/what-can-i-lose.html", "lesson-4"),
     ("learn/who-keeps-my-logs.html", "essay"),
+    ("learn/how-gossip-spreads.html", "essay-on-gossip"),
     ("errors/empty-ring.html", "error"),
+    ("errors/suspect-has-failed-no-acks-received.html", "error-with-messages"),
     ("learn/about.html", "about"),
     ("learn/is-my-ring-healthy.html", "lesson-5"),
     ("learn/alerts.html", "alerts"),

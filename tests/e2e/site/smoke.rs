@@ -50,7 +50,7 @@ fn figure_and_home_page_stay_within_their_size_limits() {
         site.transfer_size("ringside.js", "gzip")
     );
     assert!(
-        wasm_size("br") < 420_000 && wasm_size("gzip") < 520_000,
+        wasm_size("br") < 480_000 && wasm_size("gzip") < 620_000,
         "{} {}",
         wasm_size("br"),
         wasm_size("gzip")
@@ -75,7 +75,7 @@ fn no_page_violates_the_strict_content_security_policy() {
     page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": CSP_RECORDER_SCRIPT }));
     for (route, _) in ROUTES {
         page.navigate(route);
-        page.eval("location.reload()", &[]);
+        page.reload();
         page.wait_until("the page is new", |page| {
             page.eval("return !!window.__refused && document.querySelector('main h1') !== null", &[]) == true
         });

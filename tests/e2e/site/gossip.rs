@@ -1,0 +1,69 @@
+//! Tests the essay on gossip, and the space-time diagram on other pages.
+
+use serde_json::json;
+
+use super::accessibility::assert_no_violation;
+use crate::page::{Page, Screen};
+use crate::server::{Site, fetch_text};
+
+const ESSAY: &str = "learn/how-gossip-spreads.html";
+const PROBE: &str = "#a-pod-without-cpu-time";
+
+fn wait_until_figures_run(page: &Page) {
+    page.wait_until("the figures run", |page| page.count("figcaption[aria-live=polite]") == 0);
+}
+
+fn press_on(page: &Page, selector: &str, key: &str) {
+    page.eval("document.querySelector(arguments[0]).focus()", &[json!(selector)]);
+    page.press(key);
+}
+
+#[test]
+fn every_figure_of_the_essay_works_by_keyboard() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}{ESSAY}", site.address), Screen::DESKTOP);
+    wait_until_figures_run(&page);
+    for (step, control, key, caption) in [
+        ("#two-lists", "button[value=older]", "Enter", "keeps its own row"),
+        ("#forget", "[value=running][name=state]", "ArrowRight", "stays forgotten"),
+        ("[id='100-ingesters']", "[name=pods]", "Home", "All 100 pods"),
+        (PROBE, "[value=killed]", "ArrowRight", "is refuted"),
+        (PROBE, "[name=time]", "Home", "no other pod knows yet"),
+        ("#two-detectors-two-opinions", "[name=timeout]", "Home", "UNHEALTHY"),
+        ("#the-first-pod", "[value=right]", "ArrowRight", "the error is real"),
+        ("#the-first-pod", "[name=line]", "Space", "got no address"),
+    ] {
+        press_on(&page, &format!("{step} .explainer {control}"), key);
+        page.wait_for_text(&format!("{step} figcaption"), caption);
+    }
+    for screen in [Screen::DESKTOP.dark(), Screen::PHONE] {
+        page.set_screen(screen);
+        assert_no_violation(&page, ESSAY);
+    }
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_first_figure_does_not_wait_for_the_engine() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/about.html", site.address), Screen::PHONE);
+    page.devtools("Network.enable", json!({}));
+    page.devtools("Network.setBlockedURLs", json!({ "urls": ["*ringside-gossip*", "*ringside-figure*"] }));
+    page.eval("location.href = 'how-gossip-spreads.html'", &[]);
+    page.wait_for_text(&format!("{PROBE} .error"), "didn’t load");
+    page.click("#two-lists button[value=older]");
+    page.wait_for_text("#two-lists figcaption", "keeps its own row");
+}
+
+#[test]
+fn an_error_page_opens_with_the_cause_of_its_line_also_without_scripts() {
+    let site = Site::start();
+    let address = format!("{}errors/suspect-has-failed-no-acks-received.html", site.address);
+    assert!(fetch_text(&address).contains("ping it for me"));
+    let page = Page::open(&address, Screen::PHONE);
+    wait_until_figures_run(&page);
+    page.wait_for_text(".explainer figcaption", "got no ack");
+    page.click(".log-lines label:last-of-type input");
+    page.wait_for_text(".explainer figcaption", "no refutation came");
+    page.assert_console_is_clean();
+}
