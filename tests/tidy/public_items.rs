@@ -176,7 +176,11 @@ impl Collector {
         }
         let internal = self.originals_by_module.iter().filter(|(module, _)| is_internal(module));
         let internal: BTreeSet<_> = internal.flat_map(|(_, names)| names).collect();
-        self.members.retain(|(owner, _)| exported.contains(owner) || !internal.contains(owner));
+        // A released type that a method returns has no path of its own, until `internal` gives it one.
+        let was_released = |owner: &str| RELEASED.contains(&format!("\n{owner}: "));
+        self.members.retain(|(owner, _)| {
+            exported.contains(owner) || !internal.contains(owner) || was_released(owner)
+        });
         items.into_iter().chain(self.members).collect()
     }
 }

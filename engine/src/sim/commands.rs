@@ -11,7 +11,7 @@ use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver_to_process;
 use super::trace::ProcessChange;
-use super::trace::recorder::Step;
+use super::world::recorder::Step;
 use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
 use crate::base::prng::Ratio;
 use crate::base::sort;

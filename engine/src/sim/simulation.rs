@@ -10,7 +10,7 @@ use super::events::journal::JournalEvent;
 use super::events::prefetch;
 use super::kubernetes::pod::Pod;
 use super::process::config::enabled_rings;
-use super::trace::recorder::Step;
+use super::world::recorder::Step;
 use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
 use crate::base::bit_set::BitSet;
 use crate::base::prng::Prng;

@@ -60,8 +60,11 @@ const JOURNAL_RETENTION: Duration = Duration::from_secs(4);
 /// cheap.
 const STEP_BACK_MARGIN: u64 = 300;
 
+// Whatever clones a simulation is `#[inline]`, so that it is compiled with its caller. In the page, that is
+// optimised for size, and has its own copy of that code anyway.
 impl Timeline {
     /// Creates a timeline at the start of `scenario`.
+    #[inline]
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
         let simulation = Simulation::from_scenario(&scenario)?;
         let (bytes, checkpoints) = (simulation.bytes_per_clone(), vec![Arc::new(simulation.clone())]);
@@ -94,6 +97,7 @@ impl Timeline {
 
     /// Runs up to `until`, using at most `work_budget` of [`Simulation::total_work`], and saves checkpoints
     /// along the way.
+    #[inline]
     pub fn advance(&mut self, until: Instant, work_budget: u64) -> AdvanceResult {
         let mut remaining_budget = work_budget;
         loop {
@@ -114,6 +118,7 @@ impl Timeline {
     }
 
     /// Executes exactly one event.
+    #[inline]
     pub fn step(&mut self) {
         if self.next_checkpoint_work() <= self.simulation.total_work() {
             self.save_checkpoint();
@@ -122,6 +127,7 @@ impl Timeline {
     }
 
     /// Goes back by one event.
+    #[inline]
     pub fn step_back(&mut self) {
         let target_event_count = self.simulation.event_count().saturating_sub(1);
         self.rewind_to_step(target_event_count);
@@ -130,12 +136,14 @@ impl Timeline {
 
     /// Restores the newest checkpoint with at most `event_count` events, without running anything. Call
     /// [`Self::advance_to_step`] to run the remaining events.
+    #[inline]
     pub fn rewind_to_step(&mut self, event_count: u64) {
         self.restore_checkpoint(|checkpoint| checkpoint.event_count() <= event_count);
     }
 
     /// Runs until `event_count` events have been processed, using at most `work_budget` of
     /// [`Simulation::total_work`]. Returns whether it finished.
+    #[inline]
     pub fn advance_to_step(&mut self, event_count: u64, work_budget: u64) -> bool {
         let work_limit = self.simulation.total_work().saturating_add(work_budget);
         while self.simulation.event_count() < event_count && self.simulation.total_work() < work_limit {
@@ -151,6 +159,7 @@ impl Timeline {
     }
 
     /// Moves to the time `to`, which may be in the past or the future.
+    #[inline]
     pub fn seek(&mut self, to: Instant) {
         self.rewind(to);
         while self.advance(to, u64::MAX) == AdvanceResult::OutOfBudget {}
@@ -158,6 +167,7 @@ impl Timeline {
 
     /// Moves as close to `to` as checkpoints allow, without passing it or running anything. Call
     /// [`Self::advance`] to run the remaining events.
+    #[inline]
     pub fn rewind(&mut self, to: Instant) {
         let break_even_work = self.simulation.total_work() + clone_work(self.checkpoint_bytes);
         let has_useful_checkpoint_ahead = self
@@ -190,6 +200,7 @@ impl Timeline {
     /// Returns this run with different commands, without rerunning the common prefix. The new timeline is at
     /// the current time if all differences lie in the future, and otherwise at the last checkpoint before the
     /// first difference.
+    #[inline]
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
         let scenario = Scenario { steps, ..self.scenario.clone() };
         // Validate the commands exactly as those of a scenario file.
@@ -209,6 +220,7 @@ impl Timeline {
     }
 
     /// Creates an independent branch at the current time.
+    #[inline]
     pub fn fork(&self) -> Self {
         self.clone()
     }
@@ -241,11 +253,13 @@ impl Timeline {
 
     /// Saves a checkpoint unless there is a recent one. Call this before the user moves back and forth around
     /// the current time.
+    #[inline]
     pub fn save_checkpoint_unless_recent(&mut self) {
         self.save_checkpoint_after_work(min_checkpoint_spacing(self.checkpoint_bytes));
     }
 
     /// Saves a checkpoint if at least `min_work` has been done since the last one.
+    #[inline]
     fn save_checkpoint_after_work(&mut self, min_work: u64) {
         if self.simulation.total_work() - self.checkpoints[self.past_checkpoint_count() - 1].total_work()
             >= min_work
@@ -254,6 +268,7 @@ impl Timeline {
         }
     }
 
+    #[inline]
     fn save_checkpoint(&mut self) {
         let mut checkpoint = self.simulation.clone();
         checkpoint
@@ -286,6 +301,7 @@ impl Timeline {
     }
 
     /// Restores the newest checkpoint that matches `predicate`, with the current commands.
+    #[inline]
     fn restore_checkpoint(&mut self, predicate: impl Fn(&Simulation) -> bool) {
         let Some(checkpoint) = self.checkpoints.iter().rev().find(|checkpoint| predicate(checkpoint)) else {
             return;

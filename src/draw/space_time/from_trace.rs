@@ -377,6 +377,8 @@ impl Focus {
             is_change && event.pod == affected && event.at <= first_at && first_at <= event.at + LEAD
         });
         let start = change.last().map_or(first_at, |change| trace.events[change].at);
+        // A story that begins with the run shares its clock, which the text and the log lines use.
+        let start = if start.since(trace.start) < Duration::from_secs(1) { trace.start } else { start };
         let outcomes = trace.find(|event| {
             let is_outcome = match (&event.kind, subject) {
                 (TraceKind::Belief { about, .. }, Subject::Member(subject)) => *about == subject,

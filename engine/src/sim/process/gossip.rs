@@ -18,7 +18,7 @@ use crate::sim::kubernetes::pod::Pod;
 use crate::sim::network::traffic::push_pull_bytes;
 use crate::sim::network::transport::PendingExchange;
 use crate::sim::network::{DialFailure, DialTiming};
-use crate::sim::trace::recorder::Step;
+use crate::sim::world::recorder::Step;
 use crate::sim::{Joiner, MessageKind, World};
 
 /// Describes one message of a full state exchange: whether it is the request or the reply, and whether it is

@@ -20,7 +20,7 @@ use crate::dskit::ring::{Desc, Ring, RingConfig};
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::kubernetes::pod::Pod;
-use crate::sim::trace::recorder::Step;
+use crate::sim::world::recorder::Step;
 use crate::sim::{StoreKind, World};
 
 const MAX_CAS_ATTEMPTS: u32 = 10;

@@ -1,17 +1,15 @@
 //! A causal trace: the messages, timers and log lines of a run, each with the events that led to it.
 //! Recording one has no effect on the run.
 
-pub(super) mod recorder;
+mod record;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use recorder::Recorder;
-
+use super::ExitReason;
 use super::network::dns::DnsAnswer;
-use super::{ExitReason, Simulation};
 use crate::base::logfmt::LogLine;
 use crate::base::time::Instant;
 use crate::dskit::memberlist::{Address, MemberState, MemberUpdate};
@@ -147,21 +145,6 @@ pub enum ProcessChange {
 }
 
 impl Trace {
-    /// Records what happens while `run` advances the simulation.
-    pub fn record(simulation: &mut Simulation, run: impl FnOnce(&mut Simulation)) -> Self {
-        let start = simulation.now();
-        simulation.world.recorder = Some(Box::new(Recorder::new(simulation)));
-        simulation.world.dns.keep_answers(true);
-        run(simulation);
-        simulation.world.dns.keep_answers(false);
-        Self {
-            events: simulation.world.recorder.take().map_or_else(Vec::new, |recorder| recorder.events),
-            start,
-            end: simulation.now(),
-            pod_names: simulation.pods.iter().map(|pod| Arc::clone(&pod.name)).collect(),
-        }
-    }
-
     /// The indices of these events, and of everything that led to them.
     pub fn with_causes(&self, indices: impl IntoIterator<Item = usize>) -> BTreeSet<usize> {
         let (mut found, mut pending) = (BTreeSet::new(), indices.into_iter().collect::<Vec<_>>());

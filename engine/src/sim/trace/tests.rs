@@ -1,6 +1,6 @@
 use super::*;
 use crate::sim::experiment::{catalog, swarm};
-use crate::sim::{JournalEvent, Scenario};
+use crate::sim::{JournalEvent, Scenario, Simulation};
 
 fn record(scenario: &Scenario) -> (Simulation, Trace) {
     let mut simulation = Simulation::from_scenario(scenario).unwrap();

@@ -67,7 +67,7 @@ pub(super) fn draw_diagram(
                 @let line = event.log_line().expect("a pin is a log line").0;
                 label data-level=(line.level.name()) {
                     input type="radio" name="line" value=(pin.event) checked[focus.chosen == Some(pin.event)] disabled[pin.at > now];
-                    span { (pin.at.since(focus.start).as_secs()) "\u{202f}s" }
+                    span { (format!("{:.1}\u{202f}s", pin.at.since(focus.start).as_secs_f64())) }
                     span { (trace.pod_names[event.pod as usize]) }
                     code { "level=" (line.level.name()) " msg=" (format!("{:?}", line.message)) (format_fields(line)) }
                 }

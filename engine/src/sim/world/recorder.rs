@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::{LogTopic, MessageContent, Peer, ProcessChange, TraceEvent, TraceKind, TracedMessage};
+use super::World;
 use crate::base::logfmt::Level;
 use crate::base::time::Instant;
 use crate::dskit::kv::Batch;
@@ -18,7 +18,10 @@ use crate::dskit::memberlist::{
 };
 use crate::sim::network::dns::DnsAnswer;
 use crate::sim::process::joiner::JoinOutput;
-use crate::sim::{EventKind, JournalEvent, Simulation, World};
+use crate::sim::trace::{
+    LogTopic, MessageContent, Peer, ProcessChange, TraceEvent, TraceKind, TracedMessage,
+};
+use crate::sim::{EventKind, JournalEvent};
 
 /// What a pod is doing.
 pub(in crate::sim) enum Step<'a> {
@@ -78,10 +81,10 @@ enum Task {
 
 #[derive(Debug, Clone)]
 pub(in crate::sim) struct Recorder {
-    pub(super) events: Vec<TraceEvent>,
+    pub(in crate::sim) events: Vec<TraceEvent>,
     /// Always `Self::record`. The simulation calls it through this pointer, so that WASM modules that never
     /// record don't contain it.
-    pub(in crate::sim) on_step: fn(&mut Self, &World, u32, Step<'_>),
+    pub(super) on_step: fn(&mut Self, &World, u32, Step<'_>),
     /// The events of each pod's tasks so far.
     tasks: BTreeMap<(u32, Task), Vec<usize>>,
     /// The parts of each message, in the order of their IDs.
@@ -107,20 +110,16 @@ struct Handling {
 }
 
 impl Recorder {
-    pub(super) fn new(simulation: &Simulation) -> Self {
-        let mut recorder = Self {
-            events: Vec::new(),
+    /// A recorder that continues these events.
+    pub(in crate::sim) fn new(events: Vec<TraceEvent>) -> Self {
+        Self {
+            events,
             on_step: Self::record,
             tasks: BTreeMap::new(),
             messages: Vec::new(),
             join_waits: BTreeMap::new(),
             handling: Handling::default(),
-        };
-        for pod in simulation.pods.iter().filter(|pod| pod.process.is_some()) {
-            let change = if pod.paused { ProcessChange::Paused } else { ProcessChange::WasRunning };
-            recorder.push(simulation.now(), pod.index, TraceKind::Process(change), None);
         }
-        recorder
     }
 
     fn record(&mut self, world: &World, pod: u32, step: Step<'_>) {

@@ -1,6 +1,10 @@
 //! `World`: the state that all pods of a simulation share, and `Host`, a pod's machine.
 
+pub(super) mod recorder;
+
 use std::sync::Arc;
+
+use recorder::{Recorder, Step};
 
 use super::events::event::{Event, EventKind, PacketArrival};
 use super::events::heartbeat_trace::GossipPayload;
@@ -8,7 +12,6 @@ use super::events::journal::{JournalEvent, TracedHeartbeat};
 use super::network::addresses::AddressTable;
 use super::network::{DialFailure, DialTiming};
 use super::process::token_claims::TokenClaims;
-use super::trace::recorder::{Recorder, Step};
 use super::{
     CentralStore, Dns, HeartbeatDelivery, Journal, Ledger, Network, Options, Scheduler, StoreKind, Traffic,
 };
