@@ -70,8 +70,12 @@ impl SpaceTime {
             let cursor = painter.scene.add_layer(Role::Ink, Style::Stroke(1.0)).with_opacity(0.5);
             cursor.line(Point::new(x, band_top), Point::new(x, axis_y));
         }
-        let note =
-            ["1 tick is 1 second".to_owned()].iter().chain(&self.omissions).cloned().collect::<Vec<_>>();
+        let scale = if self.omissions.is_empty() {
+            "quiet time is squeezed: 1 tick is 1\u{202f}s"
+        } else {
+            "1 tick is 1\u{202f}s"
+        };
+        let note: Vec<_> = [scale].into_iter().chain(self.omissions.iter().map(String::as_str)).collect();
         scene.add_label(
             Point::new(right, axis_y + 38.0),
             Role::InkSoft,
@@ -162,8 +166,11 @@ impl Painter<'_> {
             let corner = point(set_at, deadline);
             edge.extend([corner, point(until.min(self.now), deadline)]);
             let seconds = deadline.since(start).as_secs_f64().round();
-            let name = if set_at == start && self.is_wide { "countdown: " } else { "" };
-            let text = format!("{name}{seconds}\u{202f}s");
+            let text = match (self.is_wide, set_at == start, until == end) {
+                (true, true, _) => format!("countdown: {seconds}\u{202f}s"),
+                (true, false, true) => format!("{seconds}\u{202f}s in all"),
+                _ => format!("{seconds}\u{202f}s"),
+            };
             if corner.x >= free_x {
                 free_x = corner.x + label_width(&text);
                 let at = Point::new(corner.x + 5.0, corner.y - 9.0);

@@ -72,7 +72,7 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
                 "ingester-1 logs the same error, and the pods never meet: each keeps a ring of 1. Here the error is real."
             }
             (1, ..) => "ingester-1 starts, and asks DNS for other pods.",
-            _ => "The error only meant “no other pod yet”. ingester-1 found ingester-0, and they share one ring, so it was harmless.",
+            _ => "The error only meant “no other pod yet”. Once ingester-0 was ready, DNS listed it, and ingester-1 found it. They share one ring, so the error was harmless.",
         }
         .to_owned()
     };

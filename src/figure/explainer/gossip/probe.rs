@@ -107,8 +107,8 @@ fn describe(trace: &Trace, suspicion: usize, now: Instant, is_paused: bool) -> S
     let helpers = plural(sent(MessageContent::IndirectPing), "other pod");
     match belief {
         Some((MemberState::Dead | MemberState::Left, _)) => format!(
-            "{victim} answered neither {name} nor {helpers}, so it became suspect. {confirmations} confirmed that, \
-             and it didn’t refute it within {timeout} seconds, so it is marked dead."
+            "{victim} answered neither {name} nor {helpers}, so it became suspect. Gossip from {confirmations} \
+             confirmed that, which cut its countdown to {timeout} seconds in all. It stayed silent, so it is dead."
         ),
         Some((MemberState::Alive, incarnation)) => format!(
             "{victim} woke up before the countdown ended, read the suspicion, and answered with incarnation \

@@ -42,7 +42,7 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let [seconds, other_seconds] = [shown, other].map(|wave| format!("{:.1}", wave.duration().as_secs_f64()));
     let caption = format!(
         "All {} have heard the heartbeat {seconds}\u{a0}s after it was sent; with {}, after \
-         {other_seconds}\u{a0}s. Each pod that has it tells {fan_out} more per round, so the news multiplies: \
+         {other_seconds}\u{a0}s. Each pod that has it tells {fan_out} more, again and again, so the news multiplies: \
          it takes {:.1} hops on average, against {:.1}.",
         describe_size(size),
         other.name,
