@@ -93,7 +93,7 @@ fn lessons_accept_custom_labels_and_cluster_sizes() {
     let site = Site::start();
     let page = open_lesson(&site.address, "remember", Screen::DESKTOP);
     page.fill("#stream-labels", "{app=\"api\"}");
-    page.wait_for_text(".stream [role=status]", "goes to ingester-");
+    page.wait_for_text(".stream [role=status]", "goes to loki-");
     page.fill("#stream-labels", "{app=");
     page.wait_until("the mistake is named", |page| {
         page.eval("return document.querySelector('#stream-labels').ariaInvalid", &[]) == "true"
