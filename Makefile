@@ -80,7 +80,7 @@ quick-modules: toolchain
 # It has the same features as the tests, so that they can reuse the library; build.rs asks for fewer. Only the program itself is
 # optimised, for the sake of compression. The tests would replace it, so it is copied.
 $(SITE): $(SOURCES) | toolchain
-	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=1
+	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=2 -C debug-assertions=off -C overflow-checks=off
 	cp target/debug/ringside-site $@
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
@@ -127,7 +127,7 @@ test-native: nginx caddy promtool | $(SITE) ## Tests of the library, the command
 
 # With the features and the profile of the page, to reuse its library.
 test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Chromium
-	cargo test $(WEB) --profile wasm-release --test web
+	CHROMEDRIVER=chromedriver cargo test $(WEB) --profile wasm-release --test web
 
 test-e2e: page chromium firefox nginx ## Tests of the built page in headless Chromium and Firefox
 	cargo test --locked --quiet --test e2e
@@ -200,6 +200,7 @@ soak: page chromium ## Watch a large ring and simulate a cluster for five minute
 bench: toolchain ## Native benchmarks
 	cargo bench --locked --features bench --bench engine --bench simulation --bench doctor --bench whatif
 
+bench-web: export CHROMEDRIVER := chromedriver
 bench-web: page chromium ## Benchmarks in headless Chromium
 	cargo bench $(WASM) --bench web
 	cargo bench $(WASM) --bench web_clusters
