@@ -52,6 +52,7 @@ let previous = settings();
 /** The number of the latest question. Answers to earlier ones are dropped. */
 let turn = 0;
 let isSimulating = false;
+let isExample = true;
 /** The table with everything filled in, as soon as that is there. */
 let markdown = Promise.resolve(main.dataset.markdown ?? "");
 
@@ -102,6 +103,7 @@ const showMore = (isOpen) => Object.assign(element("more"), { ariaExpanded: Stri
 /** @param {string} [note] Where the numbers came from. */
 const change = (note = "") => {
   previous = settings();
+  isExample = false;
   const changed = KEYS.filter((key) => previous[key] !== previous[`after_${key}`]);
   for (const key of KEYS) inputs(`after_${key}`).forEach((field) => field.classList.toggle("changed", changed.includes(key)));
   if (all(form, ".rare :checked", HTMLInputElement).some((field) => !field.defaultChecked)) showMore(true);
@@ -109,6 +111,7 @@ const change = (note = "") => {
   element("undo").ariaDisabled = String(!changed.length);
   element("streams").textContent = previous.streams_per_push === "1" ? "stream" : "streams";
   element("carried").textContent = note;
+  element("carried").classList.remove("warn");
   element("refused").textContent = "";
   updateAddress(previous);
   markdown = compute();
@@ -116,6 +119,8 @@ const change = (note = "") => {
 
 /** @param {string} key The setting that the reader changed. */
 const edit = (key) => {
+  // The page opens with an example, which must not slip into the reader's own question.
+  if (isExample && key !== "after_ingesters" && KEYS.includes(key.replace("after_", ""))) set("after_ingesters", settings().ingesters);
   // What the reader hasn't changed under After follows Now.
   if (KEYS.includes(key) && previous[key] === previous[`after_${key}`]) set(`after_${key}`, settings()[key]);
   if (KEYS.includes(key) && form.checkValidity()) storeCluster(settings());
@@ -165,6 +170,9 @@ source.addEventListener("click", async ({ target }) => {
     if (target.value === "now") undo();
     source.close();
     change(read.note);
+    if (read.settings.ingesters) return;
+    element("carried").classList.add("warn");
+    inputs(target.value === "now" ? "ingesters" : "after_ingesters")[0].select();
   } catch (error) {
     refusal.textContent = messageOf(error);
   }

@@ -100,7 +100,6 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("whatif/compare.html");
     page.wait_for_text("#headline", "With 4 ingesters, the busiest gets 1.5 times the logs.");
-    page.click("#undo");
     page.click("[name=after_replication_factor][value='2']");
     page.wait_for_text("#headline", "pushes fail 480 times as long");
     page.eval("navigator.clipboard.write = async ([item]) => (window.copied = await (await item.getType('text/plain')).text())", &[]);

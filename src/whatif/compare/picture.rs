@@ -58,7 +58,12 @@ fn ring(design: Design, places: usize, scale: f64, shows_removed: bool) -> Marku
                 @let angle = (360 * place + 180) as f64 / total as f64;
                 g class=[(!exists(place)).then_some("gone")] transform=(format!("rotate({angle:.1}) translate(0 -{orbit}) rotate(-{angle:.1})")) {
                     circle r=(format!("{:.1}", if exists(place) { radius } else { radius * 0.75 })) fill={ "var(--owner-" (hue(place)) ")" } {}
-                    @if radius >= 9.0 { text fill={ "var(--on-owner-" (hue(place)) ")" } { (place % places) } }
+                    @if radius >= 9.0 {
+                        text fill={ "var(--on-owner-" (hue(place)) ")" } {
+                            @if design.zones > 0 && radius >= 13.0 { (char::from(b'a' + (place / places) as u8)) }
+                            (place % places)
+                        }
+                    }
                 }
             }
         }

@@ -9,6 +9,8 @@ use crate::simulator::setup::own_cluster::ClusterShape;
 use crate::whatif::WhatIfQuery;
 use crate::whatif::breaking_points::Strategy;
 
+const NO_COUNT: &str = "Enter the number of ingesters: none was found in this text.";
+
 /// Returns the settings of the comparison that `text` decides, and a note on what was read and assumed.
 pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, String> {
     let Ok(page) = ring::parse(text) else { return read_values(text) };
@@ -26,6 +28,13 @@ pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, String> {
 }
 
 fn read_values(text: &str) -> Result<Value, String> {
+    if let Some(index) = text.lines().position(|line| line.trim_start().starts_with("%{")) {
+        return Err(format!(
+            "Line {} is a directive of Terraform. Paste the rendered values, or only the part on ingesters.",
+            index + 1
+        ));
+    }
+    let text = &restore_indent(text);
     let (report, assumed_mode) = examine_excerpt(text)?;
     let scenario = config::build_scenario(&report).map_err(|error| error.to_string())?.scenario;
     let (shape, topology) = (ClusterShape::of(&scenario), report.topology.as_ref());
@@ -50,7 +59,7 @@ fn read_values(text: &str) -> Result<Value, String> {
     });
     let Some(topology) = topology else {
         return Ok(
-            json!({ "settings": settings, "note": "A configuration doesn’t say how many ingesters run, so check that." }),
+            json!({ "settings": settings, "note": format!("{NO_COUNT} Read as Loki’s own configuration, without a chart’s defaults.") }),
         );
     };
     let has_count = values.is_some_and(|values| values.is_truthy(topology.ingesters_key));
@@ -74,9 +83,23 @@ fn read_values(text: &str) -> Result<Value, String> {
         note += &format!(" Assumed: {}.", format_list(&assumed));
     }
     if settings.get("ingesters").is_none() {
-        note += " They don’t say how many ingesters run, so check that.";
+        note = format!("{NO_COUNT} {note}");
     }
     Ok(json!({ "settings": settings, "note": note }))
+}
+
+/// Gives the first line the indent that a selection with the mouse leaves out.
+fn restore_indent(text: &str) -> String {
+    let lines: Vec<_> = text.lines().collect();
+    let has_value =
+        |line: &str| line.split_once(": ").is_some_and(|(_, value)| value.starts_with(char::is_alphanumeric));
+    let indent = match lines.split_first() {
+        Some((first, rest)) if has_value(first) && !first.starts_with(' ') => {
+            rest.iter().filter_map(|line| line.find(|c| c != ' ')).min().unwrap_or(0)
+        }
+        _ => 0,
+    };
+    " ".repeat(indent) + text
 }
 
 /// An excerpt often leaves out the mode, but the pods that it counts show which one is meant.

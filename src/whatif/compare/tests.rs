@@ -233,3 +233,9 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
         assert!(read(text)["error"].is_string(), "{text}");
     }
 }
+
+#[test]
+fn an_excerpt_may_have_lost_its_first_indent() {
+    let read = source::read_cluster("deploymentMode: Distributed\n  ingester:\n    replicas: 9\n").unwrap();
+    assert_eq!(read["settings"]["ingesters"], 9);
+}

@@ -23,7 +23,7 @@ pub(super) fn rows(comparison: &Comparison) -> Markup {
     html! {
         @for row in &comparison.rows {
             @let (label, note) = row.metric.label();
-            tr class=(trend_class(row)) {
+            tr class=(trend_class(row)) data-far-worse[row.is_far_worse()] {
                 th scope="row" { a href=(question_link(comparison, row.metric)) { (label) } small { (note) } }
                 @for cell in row.cells(comparison.runs.is_some()) { td { (cell) } }
             }

@@ -59,6 +59,10 @@ impl Row {
         Some(self.values[1]? / self.values[0].filter(|now| *now >= 1.0 / 60.0)?)
     }
 
+    pub(super) fn is_far_worse(&self) -> bool {
+        self.trend == Trend::Worse && self.ratio().is_some_and(|ratio| ratio >= LARGE_RATIO)
+    }
+
     fn texts(&self) -> [String; 2] {
         self.values.map(|value| value.map_or_else(|| "–".into(), |value| self.metric.format(value)))
     }
@@ -143,7 +147,7 @@ impl Comparison {
             None if now == after => "This cluster fails every push.".into(),
             None => format!("{subject}, every push fails."),
             _ if now != after => format!("{subject}, {}.", self.describe_row(&self.rows[0])),
-            _ if self.asked[0].ingesters == self.asked[1].ingesters => "Nothing changes.".into(),
+            _ if self.asked[0].ingesters == self.asked[1].ingesters => "Now and After are the same.".into(),
             _ => format!("You still get {} ingesters, {} in each zone.", after.ingesters, after.set_size()),
         }
     }
@@ -217,13 +221,13 @@ impl Comparison {
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
-            Some(gain) if deciding.trend == Trend::Worse => {
-                format!("In return, {}.", self.describe_row(gain))
-            }
             _ if now != after && self.asked[1].ingesters != after.ingesters => format!(
                 "The Helm chart rounds {} up to {}, so that all zones have the same size.",
                 self.asked[1].ingesters, after.ingesters
             ),
+            Some(gain) if deciding.trend == Trend::Worse => {
+                format!("What you gain: {}.", self.describe_row(gain))
+            }
             _ if spare == 0 => "The cluster can’t lose any ingester.".into(),
             _ if now != after && now.spare() == after.spare() && now.zones == after.zones => {
                 survives("still survives")
