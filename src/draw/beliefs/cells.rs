@@ -106,7 +106,7 @@ impl BeliefMatrix {
     /// because a wrong cell of only a pixel or two is easy to miss.
     pub(super) fn paint_mismatch_markers(&self, scene: &mut Scene) {
         let grid = self.grid;
-        let layer = scene.add_layers([Role::Warn].into_iter(), Style::Fill);
+        let layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Fill);
         let length = MARKER_LENGTH.min(grid.gap - 1.0);
         for (node, _) in (0_u32..).zip(&self.mismatches[0]).filter(|(_, has_mismatch)| **has_mismatch) {
             let origin = grid.cell_origin(Some(node), 0);

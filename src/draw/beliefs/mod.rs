@@ -15,9 +15,10 @@ use super::geometry::{Point, Size};
 use super::interaction::{BeliefCell, Hover, Interaction};
 use super::palette::Role;
 use super::scene::{Anchor, Scene, Style};
-use super::text_width::CHAR_WIDTH;
+use super::text_width::{CHAR_WIDTH, text_width};
 use crate::base::text::{format_count, plural};
 use crate::draw::snapshot::Snapshot;
+use crate::dskit::memberlist::MemberState;
 
 /// Rows and columns of at least this size are labelled with node names.
 const MIN_LABELLED_SIZE: f64 = 14.0;
@@ -127,6 +128,13 @@ impl BeliefMatrix {
             (1, 0) => "Only one node is running".to_owned(),
             (2, 0) => "Both running nodes agree".to_owned(),
             (_, 0) => format!("All {running} running nodes agree"),
+            _ if let Some((node, count)) = unnoticed_death(snapshot) => {
+                format!(
+                    "{} of {running} have yet to declare {} dead",
+                    format_count(count as u64),
+                    snapshot.node_name(node)
+                )
+            }
             (_, 1) => format!("1 of {running} nodes has a wrong view"),
             _ => format!("{wrong} of {running} nodes have a wrong view"),
         };
@@ -134,7 +142,8 @@ impl BeliefMatrix {
         let Point { x, y } = size.center();
         let y = if is_enough { y - 40.0 } else { self.grid.names_origin.y - TITLE_SPACE - 22.0 };
         let label = scene.add_label(Point::new(x, y), Role::Ink, Anchor::Middle, format_args!("{headline}"));
-        (label.size, label.strong) = (if is_enough && size.width > 560.0 { 24.0 } else { 17.0 }, true);
+        let fitting_size = ((size.width - MARGIN) / text_width(&headline, 1.0, true)).floor();
+        (label.size, label.strong) = (fitting_size.min(if is_enough { 24.0 } else { 17.0 }), true);
         if is_enough {
             let summary = summarize_nodes(snapshot);
             let details = [summary.as_str(), "Kill one to see the news spread."];
@@ -279,6 +288,18 @@ impl BeliefMatrix {
             }
         }
     }
+}
+
+/// The first node that is down, with the number of observers whose memberlist still counts on it.
+fn unnoticed_death(snapshot: &Snapshot) -> Option<(u32, usize)> {
+    let beliefs = &snapshot.beliefs;
+    let mut dead =
+        (0..).zip(beliefs.true_states()).filter(|(_, state)| state.member == Some(MemberState::Dead));
+    dead.find_map(|(node, state)| {
+        let rows = (0..beliefs.observer_count() as u32).filter_map(|observer| beliefs.row(observer));
+        let count = rows.filter(|row| !row[node as usize].member_agrees_with(*state)).count();
+        (count > 0).then_some((node, count))
+    })
 }
 
 impl Grid {

@@ -13,6 +13,7 @@ const RING_STATE_COUNT: u8 = DisplayedState::ALL.len() as u8 + 1;
 const AGE_STEP_COUNT: u8 = 9;
 /// The number of memberlist states that have a tint: one for each state, plus one for an unknown member.
 const MEMBER_STATE_COUNT: u8 = 5;
+const DEAD_RANK: u8 = 4;
 /// The tint index of the surface colour, which is visible between cells.
 pub(super) const BACKGROUND: u8 = 0;
 /// The tint index of the hatching over rows of nodes without a view.
@@ -29,9 +30,10 @@ pub(super) const fn is_highlighted(tint_index: u8) -> bool {
     tint_index >= HIGHLIGHT_RING_BASE
 }
 
-/// The tint of a whole cell: that of the ring, unless only memberlist is wrong.
+/// The tint of a whole cell: that of the ring, unless only memberlist is wrong, or rightly says dead.
 pub(super) const fn dominant_tint([ring_tint, member_tint]: [u8; 2]) -> u8 {
-    if is_highlighted(member_tint) && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
+    let is_notable = is_highlighted(member_tint) || member_tint == MUTED_MEMBER_BASE + DEAD_RANK;
+    if is_notable && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
 }
 
 /// The tint indices of a belief's two parts: ring, memberlist.
@@ -56,7 +58,7 @@ pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
         Some(MemberState::Left) => 1,
         Some(MemberState::Alive) => 2,
         Some(MemberState::Suspect) => 3,
-        Some(MemberState::Dead) => 4,
+        Some(MemberState::Dead) => DEAD_RANK,
     };
     [
         ring_tint,
@@ -106,8 +108,8 @@ const fn muted_colour(role: Role) -> (Role, f64) {
     match role {
         Role::Line => (Role::Line, 0.45),
         Role::LineStrong => (Role::LineStrong, 0.35),
-        Role::Good => (Role::Good, 0.32),
-        other => (other, 0.45),
+        Role::Good => (Role::Good, 0.16),
+        other => (other, 0.3),
     }
 }
 

@@ -16,8 +16,10 @@ use crate::dskit::ring::InstanceState;
 
 /// The dial turns to the warning colour when less than this fraction of the heartbeat timeout remains.
 const DIAL_WARN_FRACTION: f64 = 0.6;
-/// A smaller disc has no badge.
+/// A smaller disc has no room for a badge in its corner.
 const MIN_BADGED_RADIUS: f64 = 8.0;
+/// So few lost dots would be overlooked, so a badge covers each.
+const MAX_BADGED_DOTS: usize = 8;
 
 /// Draws all discs. The hovered and the selected disc get an extra outline.
 pub(super) fn paint(
@@ -35,6 +37,7 @@ pub(super) fn paint(
     }
     let shades = disc_shades(view, layout, shades);
     paint_fills(view, layout, &shades, scene);
+    let down_count = view.ingesters.iter().filter(|ingester| ingester.process == ProcessState::Down).count();
     for (index, (ingester, shade)) in view.ingesters.iter().zip(&shades).enumerate() {
         let (index, center) = (index as u32, layout.discs[index]);
         match (ingester.entry, layout.scale) {
@@ -49,7 +52,12 @@ pub(super) fn paint(
                 focus_outline.with_opacity(0.4);
             }
         }
-        paint_badge(ingester, center, radius, scene);
+        if radius >= MIN_BADGED_RADIUS {
+            let corner = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
+            paint_badge(ingester, corner, (radius * 0.36).max(6.0), scene);
+        } else if ingester.process == ProcessState::Down && down_count <= MAX_BADGED_DOTS {
+            paint_badge(ingester, center, MIN_BADGED_RADIUS, scene);
+        }
     }
     paint_disc_labels(view, layout, &shades, scene);
 }
@@ -121,17 +129,12 @@ fn paint_rim(entry: RingEntry, center: Point, radius: f64, scene: &mut Scene) {
 }
 
 /// Draws a badge on a process that is down, paused or in an unknown state.
-fn paint_badge(ingester: &IngesterView, center: Point, radius: f64, scene: &mut Scene) {
+fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, scene: &mut Scene) {
     let role = match ingester.process {
         ProcessState::Up | ProcessState::Waiting => return,
         ProcessState::Down => Role::Bad,
         ProcessState::Paused | ProcessState::Unknown => Role::InkSoft,
     };
-    if radius < MIN_BADGED_RADIUS {
-        return;
-    }
-    let badge_radius = (radius * 0.36).max(6.0);
-    let badge_center = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
     scene.add_layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
     scene.add_layer(role, Style::Fill).disc(badge_center, badge_radius);
     let symbol_radius = badge_radius * 0.42;

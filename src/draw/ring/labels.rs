@@ -23,7 +23,7 @@ const MAX_ADJACENT_DISTANCE: f64 = 12.0;
 /// A label without a leader line must be at least this much farther from every other disc than from its own.
 const MIN_CLEARANCE: f64 = 6.0;
 /// The distances from its disc that are tried, in order, for a label with a leader line.
-const LEADER_DISTANCES: [f64; 6] = [16.0, 24.0, 34.0, 46.0, 60.0, 80.0];
+const LEADER_DISTANCES: [f64; 8] = [16.0, 24.0, 34.0, 46.0, 60.0, 80.0, 110.0, 150.0];
 /// The directions that are tried for a label, in sixteenths of a turn from 12 o'clock, in order: beside,
 /// below, above, then in between.
 const DIRECTIONS: [u8; 16] = [4, 12, 8, 0, 6, 10, 2, 14, 7, 9, 5, 11, 1, 15, 3, 13];

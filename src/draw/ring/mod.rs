@@ -232,8 +232,13 @@ impl<'a> RingPainter<'a> {
         }
         let other_processes = links::paint_other_processes(view, &layout, occupancy, scene);
         links::paint(view, &layout, occupancy, scene);
+        let is_alone = stream.is_some()
+            && regions.strip.is_none()
+            && layout.scale == DetailLevel::Few
+            && layout.radius >= MIN_RADIUS_FOR_CENTER_BUTTON;
         // Whatever comes first gets the room.
         if let Some(stream) = &mut stream {
+            stream.explains_itself = is_alone && !overlays.is_bare;
             stream.place_badges(&layout, occupancy);
         }
         layout.zones = zones::label(view, &layout, occupancy, scene);
@@ -253,8 +258,7 @@ impl<'a> RingPainter<'a> {
             cloud.paint_beside_ring(view, (regions.header, regions.modulo), &shades, scene);
         }
         annotations::label_other_processes(&other_processes, occupancy, scene);
-        let is_alone = stream.is_some() && regions.strip.is_none() && layout.scale == DetailLevel::Few;
-        if is_alone && layout.radius >= MIN_RADIUS_FOR_CENTER_BUTTON {
+        if is_alone {
             occupancy.text_bounds.push(Rect::around(layout.center, CENTER_BUTTON));
         }
         let is_compact = overlays.is_compact;
@@ -277,6 +281,7 @@ impl<'a> RingPainter<'a> {
             occupancy,
             selected_ingester: selected,
             selected_message: message,
+            has_gossip: overlays.store.is_none() && !is_compact,
         };
         layout.heads = traffic.paint(messages, timing, scene);
         PaintedRing { layout, stream_label, store, free_area: regions.around_ring }

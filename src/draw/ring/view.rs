@@ -211,6 +211,8 @@ impl IngesterView {
             (_, Some(entry)) if entry.is_unhealthy() => "UNHEALTHY".into(),
             (ProcessState::Up, Some(entry)) => entry.state.to_string(),
             (_, Some(entry)) if entry.state == InstanceState::Leaving => "LEAVING".into(),
+            // The heartbeat's age would be a second clock beside the time since the kill.
+            (ProcessState::Down, Some(entry)) => format!("down, still {}", entry.state),
             (_, Some(entry)) => format!("silent for {} s", entry.silent.as_secs()),
         }
     }

@@ -129,7 +129,7 @@ pub(super) fn label(
         let inner_radius = ZoneArea::new(sector, layout).inner_radius;
         let mid_angle = (sector.from + sector.to) / 2.0;
         let angle_step = (sector.to - sector.from) / 8.0;
-        let mut candidates = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
+        let candidates = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].into_iter().flat_map(|step| {
             let angle = mid_angle + step * angle_step;
             // On the left and right of the ring, a wide text needs a larger offset to clear the ingesters.
             let offset = 4.0 + 9.0 * lines.len() as f64 * angle.cos().abs() + half_width * angle.sin().abs();
@@ -139,7 +139,14 @@ pub(super) fn label(
                 .filter(|distance| *distance >= MIN_CENTER_DISTANCE)
                 .map(move |distance| polar(layout.center, angle, distance))
         });
-        if candidates.any(|position| try_draw_lines(&lines, position, Anchor::Middle, occupancy, scene)) {
+        // A small ring may only have room in the corners around it.
+        let outside = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|step| {
+            polar(layout.center, mid_angle + step * angle_step, layout.radius + half_width + 12.0)
+        });
+        if candidates
+            .chain(outside)
+            .any(|position| try_draw_lines(&lines, position, Anchor::Middle, occupancy, scene))
+        {
             zone_rects.extend(
                 occupancy.text_bounds.iter().rev().take(lines.len()).map(|rect| (*rect, sector.zone)),
             );

@@ -72,7 +72,7 @@ impl SpaceTime {
             stage_height: None,
         };
         if hidden_count > 0 {
-            diagram.omissions.push(format!("{} not shown", plural(hidden_count as u64, "more pod")));
+            diagram.omissions.push(format!("{} involved", plural(hidden_count as u64, "more pod")));
         }
         let to_arrow = |index: usize| {
             let (event, message) = (&trace.events[index], trace.events[index].message()?);
@@ -216,7 +216,7 @@ fn build_lane(trace: &Trace, focus: &Focus, peer: Peer) -> Lane {
             _ => {}
         }
     }
-    Lane { peer, name, changes }
+    Lane { peer, name, hue: None, changes }
 }
 
 fn build_band(trace: &Trace, focus: &Focus) -> Option<Band> {

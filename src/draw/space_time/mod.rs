@@ -39,6 +39,8 @@ pub struct SpaceTime {
 
 #[derive(Debug, Clone)]
 struct Lane {
+    /// Set if a ring beside the diagram has another colour for the pod than that of its number.
+    hue: Option<u32>,
     peer: Peer,
     name: String,
     /// Starts with the state at the diagram's start, if the pod ran then.
@@ -96,4 +98,17 @@ pub(crate) struct Pin {
     /// Whether the text is shown in the diagram, if there is room.
     has_callout: bool,
     is_faded: bool,
+}
+
+#[cfg(feature = "web")]
+impl SpaceTime {
+    pub(crate) fn use_colours_of(&mut self, view: &super::ring::RingView) {
+        for lane in &mut self.lanes {
+            if let Peer::Pod(pod) = lane.peer
+                && let Some(Role::Owner { hue }) = view.ingester_index(pod).map(|index| view.colour(index))
+            {
+                lane.hue = Some(hue.into());
+            }
+        }
+    }
 }

@@ -63,7 +63,7 @@ impl SpaceTime {
         let axis_gap = if is_wide && has_lower_callouts { 28.0 + CALLOUT_ROW_HEIGHT } else { 28.0 };
         let lane_pitch = self.stage_height.map_or(LANE_PITCH, |height| {
             let gap_count = (self.lanes.len() - 1).max(1) as f64;
-            ((height - first_lane_y - axis_gap - 48.0) / gap_count).floor().clamp(32.0, 88.0)
+            ((height - first_lane_y - axis_gap - 48.0) / gap_count).floor().clamp(25.0, 88.0)
         });
         let mut painter = Painter {
             diagram: self,
@@ -194,7 +194,8 @@ impl Painter<'_> {
             };
             if corner.x >= free_x {
                 free_x = corner.x + label_width(&text);
-                let at = Point::new(corner.x + 5.0, corner.y - 9.0);
+                let at =
+                    Point::new((corner.x + 5.0).min(self.width - label_width(&text) * 1.25), corner.y - 9.0);
                 self.scene.add_label(at, Role::Warn, Anchor::Start, format_args!("{text}")).strong = true;
             }
         }
@@ -218,7 +219,13 @@ impl Painter<'_> {
             }
             let mut name_x = 0.0;
             if let Peer::Pod(pod) = lane.peer {
-                paint_pod_disc(Point::new(13.0, from.y), 12.0, pod, &lane.name, self.scene);
+                paint_pod_disc(
+                    Point::new(13.0, from.y),
+                    12.0,
+                    lane.hue.unwrap_or(pod),
+                    &lane.name,
+                    self.scene,
+                );
                 name_x = 34.0;
             }
             let group = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();

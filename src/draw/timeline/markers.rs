@@ -38,7 +38,16 @@ impl TimelineDiagram {
             }
         }
         let mut markers = self.markers.clone().unwrap_or_else(|| self.command_markers(overview, history));
-        markers.retain(|marker| area.window.contains(marker.at));
+        // Pods that were lost together are noticed one by one, and the first stands for all.
+        let mut noticed = Vec::new();
+        markers.retain(|marker| {
+            if marker.role != Role::Warn {
+                noticed.clear();
+            }
+            let is_repeat = noticed.contains(&marker.label);
+            noticed.push(marker.label);
+            !is_repeat && area.window.contains(marker.at)
+        });
         markers.dedup_by(|later, first| area.x_of(later.at) - area.x_of(first.at) < SPACING);
         let parts_at = self.parts_at.filter(|at| area.window.contains(*at));
         let dots = markers.iter().map(|marker| marker.at).chain([now]).map(|at| area.x_of(at));

@@ -8,7 +8,7 @@ use super::partition::partition_command;
 use crate::base::time::Instant;
 use crate::draw::ring::RingView;
 use crate::sim::{Command, GoDuration, Pod, Scenario, ScenarioError, Simulation, TimedCommand};
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::own_cluster::{ClusterShape, keep_settings};
 use crate::simulator::setup::settings;
 use crate::simulator::story::main_events;
 
@@ -175,7 +175,7 @@ pub(crate) fn zone_loss_scenario(running: &Scenario) -> Result<(Scenario, Instan
     let shape = ClusterShape::of(running);
     let ingesters = shape.ingesters.max(1).next_multiple_of(ZONE_COUNT).min(ClusterShape::MAX_INGESTERS);
     let zoned = ClusterShape { ingesters, zones: ZONE_COUNT, is_zone_aware: true, ..shape };
-    let mut scenario = zoned.scenario_after(running, running)?;
+    let mut scenario = keep_settings(zoned.preset()?, running, running)?;
     let last_zone = settings::zone_names(ZONE_COUNT).pop().expect("there are zones");
     let command = Command::Kill { pod: format!("zone:{last_zone}"), dark: true };
     scenario.steps.push(TimedCommand { at: GoDuration(ZONE_LOSS_AFTER), command, note: String::new() });

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ringside_engine::internal::{LogTopic, MessageContent, Peer, Trace, TraceEvent, TraceKind};
+use ringside_engine::internal::{
+    LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind,
+};
 
 use crate::base::text::plural;
 use crate::base::time::Instant;
@@ -39,10 +41,14 @@ impl MessageStory {
             let focus = Focus::on_line(trace, line, whole_second(at) + SPREAD_TIME);
             return Self::of(trace, focus, Instant::NEVER, explain_line(trace, line));
         }
-        Self::of_news(trace, at).or_else(|| Self::of_routine(trace, at)).unwrap_or_else(|| Self {
-            caption: "There is no gossip to show yet: it begins when two pods have found each other.".into(),
-            diagram: None,
-        })
+        Self::of_unnoticed_exit(trace, at)
+            .or_else(|| Self::of_news(trace, at))
+            .or_else(|| Self::of_routine(trace, at))
+            .unwrap_or_else(|| Self {
+                caption: "There is no gossip to show yet: it begins when two pods have found each other."
+                    .into(),
+                diagram: None,
+            })
     }
 
     pub(super) fn without_gossip(store: StoreKind) -> Self {
@@ -57,6 +63,48 @@ impl MessageStory {
     fn of(trace: &Trace, mut focus: Focus, now: Instant, caption: String) -> Self {
         focus.start = whole_second(focus.start);
         Self { caption, diagram: Some((SpaceTime::new(trace, &focus), now.min(focus.end))) }
+    }
+
+    /// A pod that has just exited, while the others carry on as if it hadn't.
+    fn of_unnoticed_exit(trace: &Trace, at: Instant) -> Option<Self> {
+        let index =
+            trace.find(|event| event.at <= at && matches!(event.kind, TraceKind::Process(_))).next_back()?;
+        let exit = &trace.events[index];
+        let is_news = |event: &TraceEvent| match event.kind {
+            TraceKind::Belief { to: MemberState::Left, about, .. } => about == exit.pod,
+            TraceKind::Belief { to: MemberState::Suspect, .. } => {
+                (exit.at..=at + LOOKAHEAD).contains(&event.at)
+            }
+            _ => false,
+        };
+        if !matches!(exit.kind, TraceKind::Process(ProcessChange::Exited(_)))
+            || at.since(exit.at) > MAX_JOIN_AGE
+            || trace.events.iter().any(is_news)
+        {
+            return None;
+        }
+        let start = exit.at.saturating_sub(LOOKAHEAD);
+        let acks = trace.find(|event| {
+            (start..=at).contains(&event.at)
+                && event.message().is_some_and(|message| message.content == MessageContent::Ack)
+        });
+        let events: Vec<_> = acks.rev().take(3).collect();
+        let focus = Focus {
+            observer: events.iter().map(|ack| trace.events[*ack].pod).find(|pod| *pod != exit.pod)?,
+            subject: Subject::Member(exit.pod),
+            events,
+            chosen: None,
+            start,
+            end: whole_second(at) + SPREAD_TIME,
+            shows_routine: false,
+        };
+        let name = &trace.pod_names[exit.pod as usize];
+        Some(Self::of(
+            trace,
+            focus,
+            at,
+            format!("{name} is down. The others won’t notice until one of them pings it."),
+        ))
     }
 
     /// The latest suspicion, death, refutation or join.

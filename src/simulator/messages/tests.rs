@@ -128,3 +128,10 @@ fn with_a_central_store_nothing_is_replayed() {
     assert!(caption(&mut replay, &mut run(scenario, 1), second(1)).contains("no gossip"));
     assert!(replay.is_none());
 }
+
+#[test]
+fn a_killed_pod_is_the_subject_before_any_ping_misses_it() {
+    let mut branch = run(kill_one_of(6), 41);
+    let caption = caption(&mut None, &mut branch, second(40) + Duration::from_millis(1));
+    assert!(caption.starts_with("ingester-4 is down."), "{caption}");
+}

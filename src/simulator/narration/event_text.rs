@@ -23,7 +23,12 @@ impl Event {
     pub(crate) fn describe(&self, previous: Option<&Self>, simulation: &Simulation) -> String {
         let tense = if self.at > simulation.now() { Tense::Future } else { Tense::Present };
         match &self.kind {
-            EventKind::Command(step) => describe_step(step, &self.pods, tense, simulation),
+            EventKind::Command(step) => {
+                // Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
+                let is_by_user =
+                    tense == Tense::Present && !step.at.0.subsec_nanos().is_multiple_of(1_000_000);
+                describe_step(step, &self.pods, tense, is_by_user, simulation)
+            }
             EventKind::Pods(change) => {
                 let is_known = self.pods.len() == 1 && previous.is_some_and(|event| event.pods == self.pods);
                 let pods = if is_known { Phrase::words("it") } else { name_pods(&self.pods, simulation) };
@@ -40,6 +45,14 @@ impl Event {
                 let verb = if level.has_failures() { "fail" } else { "work again" };
                 capitalize_ascii(&format!("{some}{requests} {will}{verb}"))
             }
+        }
+    }
+
+    /// A past event, for a reader who didn't cause it.
+    pub(crate) fn report(&self, simulation: &Simulation) -> String {
+        match &self.kind {
+            EventKind::Command(step) => describe_step(step, &self.pods, Tense::Present, false, simulation),
+            _ => self.describe(None, simulation),
         }
     }
 
@@ -93,9 +106,13 @@ const fn is_routine(command: &Command) -> bool {
     matches!(command, Command::Terminate { .. } | Command::Rollout { .. } | Command::OperatorRollout { .. })
 }
 
-fn describe_step(step: &TimedCommand, pods: &[Arc<str>], tense: Tense, simulation: &Simulation) -> String {
-    // Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
-    let is_by_user = tense == Tense::Present && !step.at.0.subsec_nanos().is_multiple_of(1_000_000);
+fn describe_step(
+    step: &TimedCommand,
+    pods: &[Arc<str>],
+    tense: Tense,
+    is_by_user: bool,
+    simulation: &Simulation,
+) -> String {
     match (pod_verb(step).filter(|_| !pods.is_empty()), &step.command) {
         (Some((verb, _)), _) if is_by_user => format!("You {verb} {}", name_pods(pods, simulation)),
         (Some((_, participle)), _) => {
@@ -160,6 +177,7 @@ fn name_pods(pods: &[Arc<str>], simulation: &Simulation) -> Phrase {
     let phrase = match ingesters.len() {
         0 if others.len() <= 2 => return Phrase::name(format_list(&others)),
         0 => return Phrase::name(plural(others.len() as u64, "pod")),
+        2 if is_all => Phrase::words("both ingesters"),
         count if is_all => Phrase::words(format!("all {}", plural(count as u64, "ingester"))),
         _ => list_ingesters(&ingesters, simulation),
     };

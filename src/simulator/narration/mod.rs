@@ -496,7 +496,8 @@ impl<'r> Narrator<'r> {
     /// the sentence uses for them.
     fn describe_lost_entries(&self, lost: &[LostIngester<'_>], referent: &str) -> String {
         let entries: Vec<_> = lost.iter().filter_map(|loss| Some((loss, loss.ingester.entry?))).collect();
-        let Some((loss, entry)) = entries.iter().find(|(_, entry)| !entry.is_unhealthy()) else {
+        let still_healthy = entries.iter().filter(|(_, entry)| !entry.is_unhealthy());
+        let Some((loss, entry)) = still_healthy.min_by_key(|(_, entry)| entry.silent) else {
             let was_listed =
                 |loss: &LostIngester<'_>| self.entered_phase_at(loss.ingester, Phase::Active).is_some();
             return if entries.is_empty() {

@@ -297,7 +297,15 @@ impl RunRecord {
             if let Some(pod) = pod.filter(|pod| !pod.is_up() || pod.epoch <= epoch) {
                 let change =
                     if state == MemberState::Suspect { PodChange::Suspected } else { PodChange::Dead };
-                self.pod_events.push(PodEvent::new(entry.at, change, &pod.name, simulation));
+                // Dials to lost hosts hold up memberlist's few writers, so running pods miss pings too. They refute
+                // that at once, and it would bury the events about the lost ones.
+                let is_side_effect = change == PodChange::Suspected
+                    && pod.is_responsive()
+                    && !simulation.world.network.is_partitioned()
+                    && !simulation.pods.iter().all(|pod| pod.is_up());
+                if !is_side_effect {
+                    self.pod_events.push(PodEvent::new(entry.at, change, &pod.name, simulation));
+                }
             }
         }
     }

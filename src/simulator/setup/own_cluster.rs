@@ -9,6 +9,7 @@ use crate::sim::experiment::catalog;
 use crate::sim::{Scenario, ScenarioError, StoreKind};
 
 const SCENARIO_NAME: &str = "my-own-cluster";
+const PRESET_NAME: &str = "preset-cluster";
 const MAX_REPLICATION_FACTOR: usize = 100;
 /// A larger cluster gets separate distributors and queriers. Every pod that serves requests sorts all tokens
 /// of the ring, which is too slow and too large if a thousand pods do it.
@@ -128,6 +129,16 @@ impl ClusterShape {
         if self.zones > 1 { format!("{ingesters} in {} zones", self.zones) } else { ingesters }
     }
 
+    /// What fits on a button: `6 ingesters · RF 3`, or `12 in 3 zones · RF 3`.
+    pub(crate) fn button_label(self) -> String {
+        let size = if self.zones > 1 || self.ingesters >= Self::MAX_INGESTERS {
+            self.short_label()
+        } else {
+            plural(self.ingesters as u64, "ingester")
+        };
+        format!("{size} · RF {}", self.replication_factor)
+    }
+
     /// This cluster with all pods ready and clients running, and with nothing scripted.
     pub(crate) fn scenario(self) -> Result<Scenario, ScenarioError> {
         let zones = settings::zone_names(self.zones);
@@ -156,29 +167,44 @@ impl ClusterShape {
         }))
     }
 
-    /// Like [`Self::scenario`], but keeps the settings that the user changed. `opened` is the scenario that
-    /// is running, and `edited` is the same with the changes that wait for a restart.
-    pub(crate) fn scenario_after(
-        self,
-        opened: &Scenario,
-        edited: &Scenario,
-    ) -> Result<Scenario, ScenarioError> {
+    /// Like [`Self::scenario`], but a small cluster has so few tokens that its ranges can be told apart.
+    pub(crate) fn preset(self) -> Result<Scenario, ScenarioError> {
         let mut scenario = self.scenario()?;
-        // A built-in scenario's own settings belong to its story, such as 8 tokens or a wrong join list.
-        let unedited = match opened.name.as_str() {
-            SCENARIO_NAME => scenario.clone(),
-            name => catalog::find(name).unwrap_or_else(|| opened.clone()),
+        scenario.options.lifecycler.num_tokens = match self.ingesters {
+            ..=6 => 8,
+            7..=30 => 4,
+            _ => return Ok(scenario),
         };
-        let edited = SettingValues::from_scenario(edited);
-        let changes = edited.changed_since(&SettingValues::from_scenario(&unedited));
-        let paths = changes.iter().map(|change| change.path.as_str()).filter(|path| {
-            settings::group_index(path).is_none()
-                && !matches!(*path, "replication_factor" | "zone_awareness_enabled" | "settled")
-        });
-        // The user's settings may describe a cluster that never settles.
-        scenario.options.settled = false;
-        Ok(settings::settled_if_possible(edited.copy_into(&scenario, paths)?))
+        scenario.name = PRESET_NAME.into();
+        scenario.about =
+            "Small presets start with a few tokens instead of Loki’s 128, so that you can see the ranges."
+                .into();
+        Ok(scenario)
     }
+}
+
+/// Copies the settings that the user changed into `scenario`. `opened` is the scenario that is running, and
+/// `edited` is the same with the changes that wait for a restart.
+pub(crate) fn keep_settings(
+    mut scenario: Scenario,
+    opened: &Scenario,
+    edited: &Scenario,
+) -> Result<Scenario, ScenarioError> {
+    // A built-in scenario's own settings belong to its story, such as 8 tokens or a wrong join list.
+    let unedited = match opened.name.as_str() {
+        SCENARIO_NAME => ClusterShape::of(&scenario).scenario().ok(),
+        PRESET_NAME => ClusterShape::of(opened).preset().ok(),
+        name => catalog::find(name),
+    };
+    let edited = SettingValues::from_scenario(edited);
+    let changes = edited.changed_since(&SettingValues::from_scenario(unedited.as_ref().unwrap_or(opened)));
+    let paths = changes.iter().map(|change| change.path.as_str()).filter(|path| {
+        settings::group_index(path).is_none()
+            && !matches!(*path, "replication_factor" | "zone_awareness_enabled" | "settled")
+    });
+    // The user's settings may describe a cluster that never settles.
+    scenario.options.settled = false;
+    Ok(settings::settled_if_possible(edited.copy_into(&scenario, paths)?))
 }
 
 /// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
@@ -225,7 +251,7 @@ mod tests {
     fn every_preset_starts_settled_with_exactly_its_numbers() {
         let previous = catalog::find("six-ingesters").unwrap();
         for shape in ClusterShape::PRESETS.into_iter().chain([TWELVE, ClusterShape::new(1_000, 26)]) {
-            let scenario = shape.scenario_after(&previous, &previous).unwrap();
+            let scenario = keep_settings(shape.scenario().unwrap(), &previous, &previous).unwrap();
             assert_eq!(scenario, shape.scenario().unwrap(), "nothing of the previous scenario is left");
             assert_eq!(ClusterShape::of(&scenario), shape);
             assert_eq!(opening_time(&scenario), Instant::START);
@@ -254,8 +280,8 @@ mod tests {
     fn settings_that_the_user_changed_are_kept_from_one_cluster_to_the_next() {
         let opened = catalog::find("six-ingesters").unwrap();
         let edited = settings::set(&opened, "lifecycler.num_tokens", "64").unwrap();
-        let first = TWELVE.scenario_after(&opened, &edited).unwrap();
-        let second = ClusterShape::new(3, 1).scenario_after(&first, &first).unwrap();
+        let first = keep_settings(TWELVE.preset().unwrap(), &opened, &edited).unwrap();
+        let second = keep_settings(ClusterShape::new(3, 1).preset().unwrap(), &first, &first).unwrap();
         assert_eq!([&first, &second].map(|scenario| scenario.options.lifecycler.num_tokens), [64, 64]);
         assert_eq!(ClusterShape::of(&second), ClusterShape::new(3, 1));
     }
@@ -288,5 +314,12 @@ mod tests {
         for broken in ["", "zones=3", "ingesters=many", "ingesters=9&zones=-1"] {
             assert_eq!(ClusterShape::from_query_string(broken), None, "{broken}");
         }
+    }
+
+    #[test]
+    fn a_presets_few_tokens_do_not_reach_the_users_own_cluster() {
+        let preset = TWELVE.preset().unwrap();
+        let own = keep_settings(TWELVE.scenario().unwrap(), &preset, &preset).unwrap();
+        assert_eq!([preset, own].map(|scenario| scenario.options.lifecycler.num_tokens), [4, 128]);
     }
 }

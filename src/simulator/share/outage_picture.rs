@@ -131,7 +131,7 @@ fn paint_events(run: &Branch, from: Instant, to: Instant, scene: &mut Scene) -> 
         } else {
             add_text(scene, (MARGIN, y), Role::InkSoft, 14.0, &event.at.format_stopwatch(0));
             scene.add_layer(event.role(), Style::Fill).disc(Point::new(EVENT_TEXT_X - 16.0, y), 4.0);
-            let text = ellipsize(&event.describe(None, run.simulation()), 110);
+            let text = ellipsize(&event.report(run.simulation()), 110);
             add_text(scene, (EVENT_TEXT_X, y), Role::Ink, 14.0, &text);
             if let Some(error) =
                 error_at(run, event).filter(|error| last_error.replace(*error) != Some(*error))

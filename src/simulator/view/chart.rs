@@ -82,17 +82,17 @@ const TARGET_TICK_COUNT: f64 = 4.0;
 impl ChartSubject {
     /// All charts in display order.
     pub const ALL: [Self; 6] =
-        [Self::Agreement, Self::Messages, Self::Bytes, Self::Pushes, Self::Queries, Self::Ownership];
+        [Self::Pushes, Self::Queries, Self::Agreement, Self::Ownership, Self::Messages, Self::Bytes];
 
     /// The title, with the unit.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Agreement => "Processes with a correct ring",
+            Self::Agreement => "Processes whose ring is up to date",
             Self::Messages => "Messages per second",
             Self::Bytes => "Bytes per second",
             Self::Pushes => "Pushes per second",
             Self::Queries => "Queries per second",
-            Self::Ownership => "Ownership spread, in % of an equal share",
+            Self::Ownership => "Ownership, in % of an equal share",
         }
     }
 
@@ -130,8 +130,8 @@ impl ChartSubject {
         let style = |name, role, marker| LineStyle { name, role, sign: marker };
         match self {
             Self::Agreement => vec![
-                style("correct", Role::Accent, Marker::Disc),
-                style("have the ring", Role::InkSoft, Marker::Square),
+                style("up to date", Role::Accent, Marker::Disc),
+                style("running", Role::InkSoft, Marker::Square),
             ],
             Self::Messages | Self::Bytes => {
                 MessageKind::ALL.map(|kind| style(kind.name(), message_role(kind), marker_for(kind))).to_vec()
@@ -140,7 +140,7 @@ impl ChartSubject {
                 vec![style("succeeded", Role::Good, Marker::Disc), style("failed", Role::Bad, Marker::Cross)]
             }
             Self::Ownership => vec![
-                style("largest", Role::Owner { hue: 1 }, Marker::Triangle),
+                style("largest", Role::Owner { hue: 3 }, Marker::Triangle),
                 style("smallest", Role::Owner { hue: 0 }, Marker::Disc),
             ],
         }
@@ -199,7 +199,8 @@ impl ChartSubject {
     /// Formats a tick of the value axis, without `/s`.
     pub fn format_tick(self, value: f64) -> String {
         match self {
-            Self::Bytes => text::format_bytes(value as usize),
+            Self::Bytes if value >= 1e9 => format!("{}\u{202f}GB", format_number(value / 1e9)),
+            Self::Bytes => text::format_bytes(value as usize).replace(".0", ""),
             Self::Ownership => format!("{value:.0}\u{202f}%"),
             _ => format_number(value),
         }

@@ -28,6 +28,8 @@ pub struct SnapshotBuilder {
     pods_by_name: Vec<(Arc<str>, u32)>,
     /// The next row of the belief matrix to update. Each row holds one process's view of all pods.
     next_row: usize,
+    /// Set if no further snapshots will follow soon, to fill in the rest of a large matrix.
+    pub(crate) updates_all_rows: bool,
     /// The newest entry of every instance when the last snapshot was taken.
     merged_ring: Desc,
 }
@@ -176,7 +178,8 @@ impl SnapshotBuilder {
 
     fn update_beliefs(&mut self, simulation: &Simulation, snapshot: &mut Snapshot) {
         let pods = &simulation.pods;
-        let rows_per_snapshot = (MAX_BELIEFS_PER_SNAPSHOT / pods.len().max(1)).clamp(1, pods.len().max(1));
+        let budget = if self.updates_all_rows { usize::MAX } else { MAX_BELIEFS_PER_SNAPSHOT };
+        let rows_per_snapshot = (budget / pods.len().max(1)).clamp(1, pods.len().max(1));
         for _ in 0..rows_per_snapshot.min(pods.len()) {
             let index = self.next_row % pods.len();
             self.next_row = index + 1;

@@ -13,7 +13,7 @@ fn a_preset_starts_at_once_and_undo_takes_it_back() {
     let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
     page.click("[data-testid=own-preset-12]");
     page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
-    assert_eq!(page.text(CLUSTER_BUTTON), "12 ingesters · 3 zones · RF 3");
+    assert_eq!(page.text(CLUSTER_BUTTON), "12 in 3 zones · RF 3");
     page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
     assert_eq!(page.count("[data-testid=own-cluster]"), 0);
     page.click("[data-testid=undo]");

@@ -6,10 +6,11 @@ use std::time::Duration;
 use crate::base::time::Instant;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
+use crate::draw::ring::area::Rect;
 use crate::draw::ring::layout::{DetailLevel, RingLayout};
 use crate::draw::ring::occupancy::{Occupancy, sample_line};
 use crate::draw::ring::view::{FollowedHeartbeat, RingView};
-use crate::draw::scene::{Layer, Scene, Style};
+use crate::draw::scene::{Anchor, Layer, Scene, Style};
 use crate::draw::snapshot::{Message, ProcessState};
 use crate::sim::MessageKind;
 
@@ -51,6 +52,7 @@ pub(in crate::draw::ring) struct TrafficPainter<'a> {
     pub occupancy: &'a Occupancy,
     pub selected_ingester: Option<u32>,
     pub selected_message: Option<u64>,
+    pub has_gossip: bool,
 }
 
 impl TrafficPainter<'_> {
@@ -70,12 +72,33 @@ impl TrafficPainter<'_> {
             self.draw_darts(&darts, Role::Traffic, width, scene);
             self.draw_darts(&lost, Role::Bad, width, scene);
             darts.extend(lost);
+            if !timing.least.is_zero() && self.has_gossip {
+                self.paint_key(scene);
+            }
             darts
         };
         if let Some(dart) = darts.iter().find(|dart| Some(dart.id) == self.selected_message) {
             scene.add_layer(Role::Ink, Style::Stroke(1.6)).disc(dart.head(), width * 1.7 + 4.0);
         }
         darts.iter().filter(|dart| dart.progress < 1.0).map(|dart| (dart.head(), dart.id)).collect()
+    }
+
+    /// Names the darts in the lower left corner. A label that flew with one would be gone before it is read.
+    fn paint_key(&self, scene: &mut Scene) {
+        let viewport = self.occupancy.viewport;
+        let from = Point::new(viewport.from.x + viewport.side_margin(), viewport.to.y - 24.0);
+        let bounds = Rect::new(Point::new(from.x, from.y - 8.0), 80.0, 16.0);
+        if self.view.ingesters.len() <= MAX_INGESTERS_FOR_GOSSIP && self.occupancy.is_free(&bounds) {
+            let dart =
+                Dart { id: 0, from, to: Point::new(from.x + 44.0, from.y), progress: 0.5, is_lost: false };
+            self.draw_darts(&[dart], Role::Traffic, 2.0, scene);
+            scene.add_label(
+                Point::new(from.x + 31.0, from.y),
+                Role::InkSoft,
+                Anchor::Start,
+                format_args!("gossip"),
+            );
+        }
     }
 
     /// The dart for a message; `None` if it isn't visible at this time, or isn't worth showing.
@@ -85,7 +108,9 @@ impl TrafficPainter<'_> {
         let is_selected = self.selected_ingester.is_some_and(|index| ends.contains(&index));
         let is_lost = message.arrives.is_none();
         let is_shown = if matches!(message.kind, MessageKind::Gossip | MessageKind::PushPull) {
-            is_selected || is_lost || view.ingesters.len() <= MAX_INGESTERS_FOR_GOSSIP
+            // Every pod passes a heartbeat on, so a sample keeps its burst to a few darts at any size.
+            let is_sampled = message.id.is_multiple_of(view.ingesters.len() as u64 + 1);
+            is_selected || is_sampled && (is_lost || view.ingesters.len() <= MAX_INGESTERS_FOR_GOSSIP)
         } else {
             // Pings are sent constantly, so they are only drawn for a pod that is unresponsive or selected.
             let is_silent = |index: &u32| view.ingesters[*index as usize].process != ProcessState::Up;

@@ -21,7 +21,7 @@ pub(super) const ROW_HEIGHT: f64 = BOX_HEIGHT + 8.0;
 
 struct Card {
     labels: String,
-    hash: String,
+    note: String,
     /// A stream that was dragged has a position, but no labels that hash to it.
     is_position: bool,
 }
@@ -30,7 +30,7 @@ impl Card {
     fn new(stream: &TracedStream, max_chars: usize) -> Self {
         let (is_position, key) = (stream.labels.is_empty(), format_count(stream.key.into()));
         let labels = if is_position { "no labels".to_owned() } else { ellipsize(&stream.labels, max_chars) };
-        Self { labels, hash: format!("{} {key}", if is_position { "position" } else { "hash" }), is_position }
+        Self { labels, note: format!("{} {key}", if is_position { "position" } else { "hash" }), is_position }
     }
 
     fn labels_line(&self) -> TextLine<'_> {
@@ -38,8 +38,8 @@ impl Card {
         TextLine { is_monospace: true, ..TextLine::plain(&self.labels, FONT_SIZE, role) }
     }
 
-    fn hash_line(&self) -> TextLine<'_> {
-        TextLine::plain(&self.hash, 12.0, Role::InkSoft)
+    fn note_line(&self) -> TextLine<'_> {
+        TextLine::plain(&self.note, 12.0, Role::InkSoft)
     }
 
     fn box_width(&self) -> f64 {
@@ -58,12 +58,12 @@ impl Card {
 pub(super) fn paint_in_row(stream: &TracedStream, row: Rect, scene: &mut Scene) -> Rect {
     const GAP: f64 = 10.0;
 
-    let hash_width = Card::new(stream, 1).hash_line().width() + GAP;
+    let hash_width = Card::new(stream, 1).note_line().width() + GAP;
     let room = row.width() - hash_width - 2.0 * PADDING - 8.0;
     let card = Card::new(stream, ((room / (FONT_SIZE * MONO_CHAR_WIDTH)) as usize).max(4));
     let left = row.center().x - (card.box_width() + hash_width) / 2.0;
     let bounds = card.paint_box(Point::new(left, row.from.y + 4.0), scene);
-    draw_lines(&[card.hash_line()], Point::new(bounds.to.x + GAP, bounds.center().y), Anchor::Start, scene);
+    draw_lines(&[card.note_line()], Point::new(bounds.to.x + GAP, bounds.center().y), Anchor::Start, scene);
     bounds
 }
 
@@ -71,6 +71,7 @@ pub(super) fn paint_in_row(stream: &TracedStream, row: Rect, scene: &mut Scene) 
 /// the box.
 pub(super) fn paint_beside(
     stream: &TracedStream,
+    explains_itself: bool,
     layout: &RingLayout,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
@@ -79,8 +80,11 @@ pub(super) fn paint_beside(
     const MAX_ADJACENT_DISTANCE: f64 = 30.0;
 
     let (card, bounds) = [36, 24, 14].into_iter().find_map(|max_chars| {
-        let card = Card::new(stream, max_chars);
-        let width = card.box_width().max(card.hash_line().width());
+        let mut card = Card::new(stream, max_chars);
+        if explains_itself {
+            card.note = "a log stream".into();
+        }
+        let width = card.box_width().max(card.note_line().width());
         let bounds = find_room(stream.key, width, layout, occupancy)?;
         Some((card, bounds))
     })?;
@@ -106,7 +110,7 @@ pub(super) fn paint_beside(
     }
     occupancy.text_bounds.push(bounds);
     let x = bounds.center().x;
-    draw_lines(&[card.hash_line()], Point::new(x, bounds.to.y - 7.0), Anchor::Middle, scene);
+    draw_lines(&[card.note_line()], Point::new(x, bounds.to.y - 7.0), Anchor::Middle, scene);
     Some(card.paint_box(Point::new(x - card.box_width() / 2.0, bounds.from.y), scene))
 }
 

@@ -25,7 +25,7 @@ pub(super) fn paint_arrowhead(tip: Point, angle: f64, scene: &mut Scene) {
 
 /// Says which copy of the stream an ingester keeps. It has an ordinal, because ingesters have plain numbers.
 pub(super) struct CopyBadge {
-    text: String,
+    pub(super) text: String,
     is_refused: bool,
 }
 
@@ -42,7 +42,7 @@ impl CopyBadge {
     }
 
     pub(super) fn size(&self) -> Size {
-        Size { width: text_width(&self.text, 12.0, false).max(26.0) + 10.0, height: 20.0 }
+        Size { width: text_width(&self.text, 12.0, true).max(26.0) + 10.0, height: 20.0 }
     }
 
     pub(super) fn paint(&self, center: Point, scene: &mut Scene) {

@@ -49,6 +49,8 @@ pub(super) struct StreamPainter<'a> {
     progress: Progress,
     /// The bounds of the badges on the discs, by copy.
     badges: Vec<Rect>,
+    /// Set if no strip or text says what the stream and the badges are.
+    pub(super) explains_itself: bool,
 }
 
 impl<'a> StreamPainter<'a> {
@@ -60,7 +62,7 @@ impl<'a> StreamPainter<'a> {
         let max_stop_count = regions.strip.map_or(MAX_STOPS, strip::max_stop_count);
         let stops = walk.map_or_else(Vec::new, |walk| walk.condensed(max_stop_count));
         let progress = Progress::new(elapsed, stops.len());
-        Self { view, stream, is_held, regions, stops, progress, badges: Vec::new() }
+        Self { view, stream, is_held, regions, stops, progress, badges: Vec::new(), explains_itself: false }
     }
 
     /// The stops that the arrow has reached.
@@ -69,7 +71,11 @@ impl<'a> StreamPainter<'a> {
     }
 
     fn badge(&self, copy: usize) -> CopyBadge {
-        CopyBadge::new(copy + 1, self.stream.copies.len(), !self.stream.copies[copy].1)
+        let mut badge = CopyBadge::new(copy + 1, self.stream.copies.len(), !self.stream.copies[copy].1);
+        if self.explains_itself && self.stream.copies.len() > 1 {
+            badge.text.push_str(" copy");
+        }
+        badge
     }
 
     /// Reserves room for a badge beside each replica. A badge is never left out, even if it covers a neighbour.
@@ -77,18 +83,22 @@ impl<'a> StreamPainter<'a> {
         for (copy, (index, _)) in self.stream.copies.iter().enumerate() {
             let (disc, size) = (layout.discs[*index as usize], self.badge(copy).size());
             let outwards = angle_at(layout.center, disc);
-            // Below one of many discs, a badge could belong to its neighbour.
-            let angles = match layout.scale {
-                DetailLevel::Few => [PI, 0.0, outwards + PI, outwards],
-                _ => [PI, 0.0, PI - 0.7, PI + 0.7].map(|turn| outwards + turn),
+            // Beside one of many discs, a badge could belong to its neighbour, so it gets a line.
+            let (angles, gaps): (_, &[f64]) = match layout.scale {
+                DetailLevel::Few => ([PI, 0.0, outwards + PI, outwards], &[3.0]),
+                _ => (
+                    [0.0, -0.4, 0.4, 0.8].map(|turn| outwards + PI + turn),
+                    &[9.0, 20.0, 35.0, 50.0, 70.0, 90.0, 115.0, 140.0],
+                ),
             };
             let beside =
                 |gap: f64| angles.map(|angle| Rect::beside(disc, angle, layout.rim_radius() + gap, size));
-            let free = beside(3.0).into_iter().find(|bounds| occupancy.is_free(bounds));
-            let cramped = beside(-layout.rim_margin());
+            let free = gaps.iter().flat_map(|gap| beside(*gap)).find(|bounds| occupancy.is_free(bounds));
+            let cramped =
+                beside(if layout.scale == DetailLevel::Dots { gaps[0] } else { -layout.rim_margin() });
             let bounds = free.or_else(|| cramped.into_iter().find(|bounds| occupancy.is_off_texts(bounds)));
             self.badges.push(bounds.unwrap_or(cramped[0]));
-            occupancy.text_bounds.push(self.badges[copy]);
+            occupancy.text_bounds.push(self.badges[copy].grown(4.0));
         }
     }
 
@@ -114,9 +124,15 @@ impl<'a> StreamPainter<'a> {
         for (copy, bounds) in
             self.badges.iter().enumerate().take(self.badges.len().saturating_sub(ahead_count))
         {
-            if layout.scale == DetailLevel::Dots {
-                let dot = layout.discs[self.stream.copies[copy].0 as usize];
-                scene.add_layer(Role::Ink, Style::Stroke(2.0)).disc(dot, layout.disc + 1.0);
+            let (index, is_available) = self.stream.copies[copy];
+            let disc = layout.discs[index as usize];
+            if layout.scale != DetailLevel::Few {
+                let layer = scene.add_layer(Role::Ink, Style::Stroke(ARROW_WIDTH));
+                let rim = layout.rim_radius().max(if is_available { 0.0 } else { 9.0 });
+                layer.line(polar(disc, angle_at(disc, bounds.center()), rim), bounds.center());
+                if layout.scale == DetailLevel::Dots && is_available {
+                    layer.disc(disc, rim);
+                }
             }
             self.badge(copy).paint(bounds.center(), scene);
         }
@@ -156,7 +172,7 @@ impl<'a> StreamPainter<'a> {
             _ if is_bare && self.stream.labels.is_empty() => None,
             None if occupancy.viewport.width() < regions::MIN_WIDTH => None,
             Some(row) => Some(card::paint_in_row(self.stream, row, scene)),
-            None => card::paint_beside(self.stream, layout, occupancy, scene),
+            None => card::paint_beside(self.stream, self.explains_itself, layout, occupancy, scene),
         }
     }
 }

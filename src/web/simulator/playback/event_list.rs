@@ -7,6 +7,7 @@ use wasm_bindgen::JsCast;
 use crate::base::time::Instant;
 use crate::simulator::narration::event_text::events_around;
 use crate::web::simulator::session::SimulatorSession;
+use crate::web::surface;
 use crate::web::text::render_prose;
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -44,6 +45,7 @@ pub(crate) fn EventList() -> impl IntoView {
     });
     let last_past = Memo::new(move |_| rows.with(|rows| Some(rows.iter().rfind(|row| row.is_past)?.index)));
     let list_ref = NodeRef::<Ol>::new();
+    list_ref.on_load(move |list| surface::watch_size(&list, move || _ = scroll_to_now(list_ref)));
     Effect::new(move || {
         rows.track();
         request_animation_frame(move || _ = scroll_to_now(list_ref));
@@ -87,7 +89,11 @@ fn scroll_to_now(list_ref: NodeRef<Ol>) -> Option<()> {
     let list = list_ref.try_get_untracked()??;
     let now = list.query_selector("[aria-current]").ok()??.dyn_into::<web_sys::HtmlElement>().ok()?;
     // Whole rows above Now, in up to two fifths of the list.
-    let row_height = now.offset_height().max(1);
-    list.set_scroll_top(now.offset_top() - list.client_height() * 2 / 5 / row_height * row_height);
+    let rows =
+        std::iter::successors(Some(now.clone()), |row| row.previous_element_sibling()?.dyn_into().ok());
+    let tops = rows.map(|row| row.offset_top());
+    list.set_scroll_top(
+        tops.take_while(|top| now.offset_top() - top <= list.client_height() * 2 / 5).last()?,
+    );
     Some(())
 }

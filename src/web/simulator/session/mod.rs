@@ -572,6 +572,7 @@ impl SimulatorState {
             messages: if shows_messages { self.message_window() } else { Duration::ZERO },
             beliefs: shows(PaneKind::Beliefs),
         };
+        self.snapshot_builder.updates_all_rows = force_rebuild;
         self.snapshot_builder.update(self.simulator.simulation(), request, &mut self.snapshot);
         // Building a ring is expensive, so rebuild it less often than the snapshot.
         let is_large = self.snapshot.nodes.len() > 100;

@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use crate::simulator::setup::own_cluster::{ClusterShape, ShapeErrors, cluster_label};
+use crate::sim::{Scenario, ScenarioError};
+use crate::simulator::setup::own_cluster::{ClusterShape, ShapeErrors, cluster_label, keep_settings};
 use crate::web::browser;
 use crate::web::handover::{CarriedCluster, Origin};
 use crate::web::simulator::session::settings_state::SettingsPanelContext;
@@ -21,18 +22,18 @@ pub(crate) fn ClusterForm() -> impl IntoView {
         Memo::new(move |_| ClusterShape::parse(&ingesters.get(), &zones.get(), &replication_factor.get()));
     let has_zones = move || zones.with(|zones| zones.trim().parse().is_ok_and(|zones: usize| zones > 1));
     let start_error = RwSignal::new(None::<String>);
-    let start = move |shape| {
-        if let Err(error) = start_cluster(panel, shape) {
+    let start = move |scenario| {
+        if let Err(error) = start_cluster(panel, scenario) {
             start_error.set(Some(error));
         }
     };
     let on_submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         match parsed.get_untracked() {
-            Ok(shape) => start(ClusterShape {
-                is_zone_aware: shape.zones > 1 && is_zone_aware.get_untracked(),
-                ..shape
-            }),
+            Ok(shape) => start(
+                ClusterShape { is_zone_aware: shape.zones > 1 && is_zone_aware.get_untracked(), ..shape }
+                    .scenario(),
+            ),
             Err(ShapeErrors { ingesters: Some(_), .. }) => browser::focus("own-ingesters"),
             Err(ShapeErrors { zones: Some(_), .. }) => browser::focus("own-zones"),
             Err(_) => browser::focus("own-replication-factor"),
@@ -45,7 +46,7 @@ pub(crate) fn ClusterForm() -> impl IntoView {
         let preset = ClusterShape { is_zone_aware: preset.zones > 1, ..preset };
         view! {
             <button type="button" data-testid=format!("own-preset-{}", preset.ingesters) class:zoned={preset.zones > 1}
-                aria-pressed=move || (running.get() == Some(preset)).to_string() on:click=move |_| start(preset)>
+                aria-pressed=move || (running.get() == Some(preset)).to_string() on:click=move |_| start(preset.preset())>
                 {preset.short_label()}
             </button>
         }
@@ -94,13 +95,17 @@ fn NumberField(
 }
 
 /// Opens the cluster in place of the current scenario, and closes the panel.
-fn start_cluster(panel: SettingsPanelContext, shape: ClusterShape) -> Result<(), String> {
+fn start_cluster(
+    panel: SettingsPanelContext,
+    scenario: Result<Scenario, ScenarioError>,
+) -> Result<(), String> {
     let session = panel.session;
     let Some(opened) = session.with(|state| state.simulator.current().scenario()) else { return Ok(()) };
     let edited = panel.draft.get_untracked().apply_cluster_wide(&opened);
-    let scenario = edited.and_then(|edited| shape.scenario_after(&opened, &edited));
+    let scenario = edited.and_then(|edited| keep_settings(scenario?, &opened, &edited));
     let scenario = scenario.map_err(|error| error.to_string())?;
     let label = cluster_label(&scenario);
+    let shape = ClusterShape::of(&scenario);
     session.error_message.set(None);
     if session.open_and_play(scenario) {
         CarriedCluster { shape, origin: Origin::Simulate }.store();

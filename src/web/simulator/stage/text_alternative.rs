@@ -67,7 +67,7 @@ pub(crate) fn HoverDescription(kind: PaneKind) -> impl IntoView {
     });
     // The cluster diagram needs no hint, because it has a caption.
     let hint = (kind == PaneKind::Beliefs)
-        .then_some("In each cell, the ring’s word comes first, then memberlist’s if the member isn’t alive.");
+        .then_some("A strong colour is a wrong belief. Point at a cell to read it.");
     view! {
         <p class="readout lab-readout">
             {move || match text.get() {

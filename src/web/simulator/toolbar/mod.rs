@@ -21,13 +21,14 @@ use super::settings::SettingsPanel;
 use super::settings::own_cluster::ClusterForm;
 use super::shortcuts::UiAction;
 use super::widgets::panel::Panel;
-use crate::simulator::setup::own_cluster::cluster_label;
+use crate::simulator::setup::own_cluster::ClusterShape;
 
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let settings = expect_context::<SettingsPanelContext>();
-    let cluster = Memo::new(move |_| settings.running.get().map(|scenario| cluster_label(&scenario)));
+    let cluster =
+        Memo::new(move |_| settings.running.get().map(|scenario| ClusterShape::of(&scenario).button_label()));
     let can_undo = Memo::new(move |_| {
         session.edit_count.track();
         session.with(|state| state.simulator.can_undo()) == Some(true)

@@ -77,6 +77,11 @@ impl ValueFormatter<f64> for TickAxis {
 
 type PaintResult = Result<(), DrawingAreaErrorKind<<CanvasBackend as DrawingBackend>::ErrorType>>;
 
+/// Red means failure, so the line of failures is left out while there are none.
+fn is_drawn(line: &ChartLine, (_, value): &(f64, f64)) -> bool {
+    line.trace.role != Role::Bad || *value > 0.0
+}
+
 impl ChartPainter {
     pub(super) fn new(colours: &[String]) -> Self {
         let parse = |text: &String| Rgb::parse(text).unwrap_or(Rgb([128; 3]));
@@ -126,7 +131,7 @@ impl ChartPainter {
     fn draw_chart(&self, root: &CanvasArea, frame: &ChartFrame, width: f64, is_export: bool) -> PaintResult {
         let ChartFrame { chart, cursor, fault_times, .. } = frame;
         let colour = |role| self.colour(role);
-        root.fill(&colour(Role::Surface))?;
+        root.fill(&colour(Role::Ground))?;
         let text_style = |role: Role| (FONT_FAMILY, self.px(FONT_SIZE)).into_font().color(&colour(role));
         let (end_secs, max_value) = (chart.window.to.nanos() as f64 / 1e9, chart.axis_max());
         let time_axis =
@@ -149,16 +154,22 @@ impl ChartPainter {
             .draw()?;
         let outline = chart.disagreement_outline();
         if outline.len() > 2 {
-            plot.draw_series([Polygon::new(outline, colour(Role::Bad).mix(0.35))])?;
+            plot.draw_series([Polygon::new(outline, colour(Role::Warn).mix(0.25))])?;
         }
         // Drawn in reverse, so that the first line is on top.
         for line in chart.lines.iter().rev() {
             let style = colour(line.trace.role).stroke_width(self.stroke_px(1.5));
-            let points = line.points.iter().copied();
-            if line.is_other {
-                plot.draw_series(DashedLineSeries::new(points, self.px(6.0), self.px(4.0), style))?;
-            } else {
-                plot.draw_series(LineSeries::new(points, style))?;
+            for part in line
+                .points
+                .chunk_by(|a, b| is_drawn(line, a) || is_drawn(line, b))
+                .filter(|part| part.len() > 1)
+            {
+                let points = part.iter().copied();
+                if line.is_other {
+                    plot.draw_series(DashedLineSeries::new(points, self.px(6.0), self.px(4.0), style))?;
+                } else {
+                    plot.draw_series(LineSeries::new(points, style))?;
+                }
             }
         }
         for (index, line) in chart.lines.iter().enumerate().rev() {
@@ -207,11 +218,11 @@ impl ChartPainter {
         let Some(mut next_x) = line.points.last().map(|point| to_pixels(*point).0 - offset) else {
             return positions;
         };
-        for point in line.points.iter().rev() {
+        for point in line.points.iter().rev().filter(|point| is_drawn(line, point)) {
             let position = to_pixels(*point);
             if position.0 <= next_x {
                 positions.push(position);
-                next_x -= spacing;
+                next_x = position.0 - spacing;
             }
         }
         positions
@@ -252,9 +263,9 @@ impl ChartPainter {
         }
     }
 
-    /// Marks a fault with a red triangle on the time axis and a faint vertical line above it.
+    /// Marks a fault with a triangle on the time axis and a faint vertical line above it.
     fn draw_fault(&self, root: &CanvasArea, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
-        let colour = self.colour(Role::Bad);
+        let colour = self.colour(Role::InkSoft);
         let line_style =
             ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
         root.draw(&PathElement::new([(x, y), top], line_style))?;

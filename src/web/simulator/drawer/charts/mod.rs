@@ -61,7 +61,7 @@ pub(crate) fn Charts() -> impl IntoView {
             </div>
             <div class="row lab-charts-foot">
                 <p class="note">
-                    "One sample every " {sample_interval} " of virtual time. Click or drag in a chart to go there; \
+                    "A triangle marks a fault. One sample every " {sample_interval} " of virtual time. Click or drag in a chart to go there; \
                                                    ← and → move by one sample."
                 </p>
                 <button type="button" data-testid="charts-csv" on:click=move |_| export_series("csv")>"Save CSV"</button>
@@ -243,7 +243,7 @@ fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Opti
     };
     let current = state.simulator.current();
     ChartReadout {
-        caption: format!("at {}", at.format_stopwatch(3)),
+        caption: format!("at {}", at.format_stopwatch(0)),
         values: [
             format_values(&current.record().series),
             state

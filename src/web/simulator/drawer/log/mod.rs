@@ -160,9 +160,9 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
                 </div>
                 <Show when=move || matching_count.get() == 0>
                     <p class="note">{move || if extent.with(|extent| extent.total_count) == 0 {
-                        "No log lines yet."
+                        "No log lines yet. A killed pod logs nothing; the others do once they miss it."
                     } else {
-                        "No line matches these filters."
+                        "No line matches these filters so far. Most lines follow a fault, so try Kill."
                     }}</p>
                 </Show>
                 <LogLineDetails selected_line node_names />
