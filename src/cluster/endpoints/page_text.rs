@@ -23,9 +23,11 @@ pub(crate) fn parse_table<'t>(text: &'t str, first_header: &str) -> Option<(Vec<
     let headers: Vec<_> = headers.split('\t').map(str::trim).collect();
     let mut rows = Vec::new();
     while let Some((row, after)) = rest.split_once('\n').or((!rest.is_empty()).then_some((rest, "")))
-        && row.contains('\t')
+        && (row.contains('\t') || row.trim().is_empty())
     {
-        rows.push(headers.iter().copied().zip(row.split('\t').map(str::trim)).collect());
+        if row.contains('\t') {
+            rows.push(headers.iter().copied().zip(row.split('\t').map(str::trim)).collect());
+        }
         rest = after;
     }
     Some((rows, rest))

@@ -1,6 +1,8 @@
 //! What a diagnosis needs to know about how its inputs were read, and which of them weren't.
 
-use super::ClusterInputs;
+use std::io::Read;
+
+use super::{ClusterInputs, DetectedInput, UnusableInput};
 use crate::base::text::format_short_list;
 use crate::cluster::access::discovery::LiveAccess;
 use crate::cluster::platform::neutralize_commands;
@@ -12,6 +14,20 @@ impl ClusterInputs<'_> {
     pub fn set_live_access(&mut self, access: &LiveAccess) {
         self.census.live = Some(access.clone().into());
     }
+}
+
+/// Like `ClusterInputs::add_input`, for a file in a folder, which may be about something else.
+pub fn add_found_file(
+    inputs: &mut ClusterInputs<'static>,
+    name: &str,
+    content: impl Read,
+) -> Result<DetectedInput, UnusableInput> {
+    inputs.add_files(name, content, true)
+}
+
+/// Whether an input that may matter couldn't be read. Logs count once they are decoded.
+pub fn has_unread_input(inputs: &ClusterInputs<'_>) -> bool {
+    !inputs.unread.is_empty()
 }
 
 impl ClusterDiagnosis {
@@ -45,12 +61,18 @@ impl ClusterDiagnosis {
             return;
         }
         let headline = format!("{} couldn’t be read.", neutralize_commands(&format_short_list(names, 3)));
-        let explanation = "A file that is too large, damaged or in a nested archive may show a problem.";
+        let explanation = "A file that is damaged, too large or in an unknown format may show a problem.";
         let step = NextStep {
-            what: "Unpack any archives, and give only the files that matter".to_owned(),
+            what: "Check that file alone to see why, or leave it out if it doesn’t matter".to_owned(),
             command: None,
         };
-        self.add_doubt(Finding::new(FindingKind::Unread, Verdict::CantTell, headline, explanation, step));
+        let finding = Finding::new(FindingKind::Unread, Verdict::CantTell, headline, explanation, step);
+        // A doubt that is already there comes with a better step.
+        if self.verdict == Verdict::CantTell && !self.findings.is_empty() {
+            self.findings.insert(1, finding);
+        } else {
+            self.add_doubt(finding);
+        }
     }
 
     /// Inserts a "can't tell" finding after all that are more urgent.

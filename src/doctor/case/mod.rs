@@ -6,10 +6,11 @@ pub mod cross_check;
 pub(crate) mod diagnosis;
 #[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod followed;
-mod live;
+pub(crate) mod live;
 pub mod report;
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::io::Read;
 
 pub use diagnosis::CheckResult;
@@ -19,6 +20,7 @@ use super::input::file;
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
 use super::input::kind::InputKind;
+use super::input::unsupported::UnsupportedInput;
 use super::logs::{LineVerdicts, LogAnalyzer, LogReport, ObservedLine};
 use super::rings::facts::background::PodCensus;
 use super::rings::facts::gather;
@@ -38,8 +40,10 @@ pub struct ClusterInputs<'a> {
     /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
     census: PodCensus,
-    /// The names of the inputs that may matter, but are too large, damaged or nested too deeply to be read.
-    unread: Vec<String>,
+    /// The names of the inputs that may matter, but couldn't be read.
+    pub(crate) unread: Vec<String>,
+    /// Files in folders and archives that are only tried as logs because they look like nothing else.
+    possibly_unrelated: BTreeSet<String>,
 }
 
 /// What an input was recognised as.
@@ -61,20 +65,46 @@ impl ClusterInputs<'static> {
 
     /// Adds a file of any kind, or all files in an archive. A log is read in chunks.
     pub fn add_input(&mut self, name: &str, content: impl Read) -> Result<DetectedInput, UnusableInput> {
-        let mut skipped_files = Vec::new();
+        self.add_files(name, content, false)
+    }
+
+    /// A file that `is_found` in a folder, and wasn't named by the user, may be about something else.
+    pub(crate) fn add_files(
+        &mut self,
+        name: &str,
+        content: impl Read,
+        is_found: bool,
+    ) -> Result<DetectedInput, UnusableInput> {
+        let (mut skipped_files, mut kinds) = (Vec::new(), Vec::new());
         for file in file::open(name, content).inspect_err(|_| self.unread.push(name.to_owned()))? {
-            let (inner_name, is_packed, is_archive) = (file.name.clone(), file.is_packed, file.is_archive());
-            let result = self.add_file(file);
-            if result.as_ref().is_err_and(|error| is_archive || error.is_too_large()) {
-                self.unread.push(inner_name.clone());
+            let (name, is_packed) = (file.name.clone(), file.is_packed);
+            let may_be_unrelated =
+                (is_found || is_packed) && !file.is_archive() && !file::is_named_like_log(&name);
+            if may_be_unrelated {
+                self.possibly_unrelated.insert(name.clone());
             }
-            match (is_packed, result) {
-                (false, result) => return result.map(DetectedInput::One),
-                (true, Ok(_)) => {}
-                (true, Err(_)) => skipped_files.push(inner_name),
+            let result = self.add_file(file);
+            match &result {
+                // Loki would refuse it too.
+                Err(UnusableInput::Config(error))
+                    if let Some(report) = config::syntax_error_report(&name, error) =>
+                {
+                    self.add_config(name, report);
+                    kinds.extend((!is_packed).then_some(Ok(InputKind::Config)));
+                    continue;
+                }
+                Ok(_) | Err(UnusableInput::Foreign(UnsupportedInput::Nothing)) => {}
+                Err(error) if may_be_unrelated && error.is_unrelated() => {}
+                Err(_) => self.unread.push(name.clone()),
+            }
+            match result {
+                _ if !is_packed => kinds.push(result),
+                Ok(_) => {}
+                Err(_) => skipped_files.push(name),
             }
         }
-        Ok(DetectedInput::Archive { passed_over: skipped_files })
+        let kind = kinds.into_iter().reduce(Result::and).transpose()?;
+        Ok(kind.map_or(DetectedInput::Archive { passed_over: skipped_files }, DetectedInput::One))
     }
 
     fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
@@ -125,14 +155,7 @@ impl<'a> ClusterInputs<'a> {
         configs: &'a [NamedConfigReport],
         log_report: Option<&'a LogReport>,
     ) -> Self {
-        Self {
-            witnesses: processes,
-            configs: configs.into(),
-            log_analyzer: None,
-            log_report,
-            census: PodCensus::default(),
-            unread: Vec::new(),
-        }
+        Self { witnesses: processes, configs: configs.into(), log_report, ..Self::default() }
     }
 
     /// Sets the pods of lists whose processes the caller has already parsed.
@@ -207,6 +230,9 @@ impl<'a> ClusterInputs<'a> {
         let (draft, verdicts) = self.log_analyzer.take().unwrap_or_default().finish_draft();
         let known = detect_environment(&self.witnesses, &self.census, None);
         self.census.add_environment(&draft.environment);
+        self.unread.extend(
+            draft.unread_files.iter().filter(|name| !self.possibly_unrelated.contains(*name)).cloned(),
+        );
         (report::link_to_configs(draft.render(&known), &self.configs), verdicts)
     }
 

@@ -44,6 +44,7 @@ pub(super) use source::recognise::has_known_section;
 pub(crate) use source::recognise::is_loki_value;
 pub(crate) use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
+pub(crate) use syntax::json::yaml_to_json;
 pub use value::{ConfigValue, without_password};
 
 pub use super::finding::Severity;

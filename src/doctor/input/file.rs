@@ -32,9 +32,21 @@ pub enum UnusableInput {
 }
 
 impl UnusableInput {
-    pub(crate) const fn is_too_large(&self) -> bool {
-        matches!(self, Self::Page(PageError::TooLarge { .. }) | Self::Config(ConfigError::TooLarge { .. }))
+    /// Whether the file seems to be about something other than Loki, rather than broken.
+    pub(crate) const fn is_unrelated(&self) -> bool {
+        match self {
+            Self::Page(error) => {
+                matches!(error, PageError::OtherJson { .. } | PageError::Html | PageError::Unused(_))
+            }
+            Self::Config(error) => !matches!(error, ConfigError::TooLarge { .. }),
+            Self::Foreign(_) => true,
+            Self::Read(_) | Self::Archive(_) | Self::Recording(_) => false,
+        }
     }
+}
+
+pub(crate) fn is_named_like_log(name: &str) -> bool {
+    name.rsplit('/').next().unwrap_or(name).split(['.', '-', '_']).any(|word| matches!(word, "log" | "logs"))
 }
 
 /// An input file, or a file inside an archive.
@@ -43,29 +55,38 @@ pub struct OpenedFile<'r> {
     /// Whether the file came from an archive, which may also hold unrelated files.
     pub is_packed: bool,
     /// The bytes that have been read so far.
-    buffer: Vec<u8>,
+    pub(crate) buffer: Vec<u8>,
     reader: Box<dyn Read + 'r>,
 }
 
-/// Opens a file. An archive yields the files inside it.
+/// Opens a file. An archive yields the files inside it, and a text with several kinds of input yields each.
 pub fn open<'r>(name: &str, content: impl Read + 'r) -> Result<Vec<OpenedFile<'r>>, UnusableInput> {
     let reader = Box::new(content);
     let mut file = OpenedFile { name: name.to_owned(), is_packed: false, buffer: Vec::new(), reader };
     file.fill_buffer(DETECTION_BYTES)?;
     if !archive::is_archive(&file.buffer) {
-        return Ok(vec![file]);
+        return Ok(file.split());
     }
     file.fill_buffer(archive::MAX_ARCHIVE_BYTES + 1)?;
-    let open_inner_file = |ArchivedFile { name: open_inner_file, bytes }| OpenedFile {
-        name: format!("{name}/{open_inner_file}"),
-        is_packed: true,
-        buffer: bytes,
-        reader: Box::new(empty()),
+    let open_inner = |inner: ArchivedFile| {
+        OpenedFile::from_bytes(format!("{name}/{}", inner.name), true, inner.bytes).split()
     };
-    Ok(archive::unpack(&file.buffer)?.into_iter().map(open_inner_file).collect())
+    Ok(archive::unpack(&file.buffer)?.into_iter().flat_map(open_inner).collect())
 }
 
 impl OpenedFile<'_> {
+    fn from_bytes(name: String, is_packed: bool, buffer: Vec<u8>) -> Self {
+        Self { name, is_packed, buffer, reader: Box::new(empty()) }
+    }
+
+    fn split(self) -> Vec<Self> {
+        let Some(parts) = super::sections::split(&self.buffer) else { return vec![self] };
+        parts
+            .into_iter()
+            .map(|part| Self::from_bytes(self.name.clone(), self.is_packed, part.into()))
+            .collect()
+    }
+
     /// Reads until the buffer holds `length` bytes or the file ends.
     fn fill_buffer(&mut self, length: usize) -> io::Result<()> {
         let missing_bytes = length.saturating_sub(self.buffer.len()) as u64;

@@ -163,7 +163,7 @@ fn is_non_log_json(sample: &str) -> bool {
         && !has_log_line_key()
 }
 
-fn is_endpoint_response(sample: &str) -> bool {
+pub(super) fn is_endpoint_response(sample: &str) -> bool {
     // The shell command may precede the first `==> name <==` header.
     is_single_response(sample)
         || sample.contains("==> ") && response::split_responses(sample).any(is_single_response)
@@ -182,7 +182,8 @@ fn is_single_response(sample: &str) -> bool {
     const TABLE_HEADERS: [&str; 3] = ["Instance ID\t", "Partition ID\t", "Name\tAddress\tState"];
     let is_table_header = |line: &str| {
         TABLE_HEADERS.iter().any(|header| line.starts_with(header))
-            || line.starts_with("Instance ID ") && line.contains("Last Heartbeat")
+            || line.trim_start_matches(['|', ' ']).starts_with("Instance ID")
+                && sample.contains("Last Heartbeat")
     };
     if sample.lines().take(MAX_SNIFF_LINES).any(is_table_header) {
         return true;
@@ -209,17 +210,20 @@ fn is_single_response(sample: &str) -> bool {
     }
 }
 
-/// Whether the text contains a log line. Bug reports often include a config as well, but then the log takes
-/// precedence, because it is more informative.
 fn has_log_line(sample: &str) -> bool {
-    sample.lines().take(MAX_SNIFF_LINES).any(|line| {
-        let has_any = |fields: &[&str]| fields.iter().any(|field| line.contains(field));
-        has_any(&["level=", "\"level\":"]) && has_any(&["msg=", "caller=", "ts=", "\"msg\":", "\"caller\":"])
-    })
+    sample.lines().take(MAX_SNIFF_LINES).any(is_log_line)
+}
+
+/// A comment in a configuration may quote a log line, and isn't one.
+pub(super) fn is_log_line(line: &str) -> bool {
+    let has_any = |fields: &[&str]| fields.iter().any(|field| line.contains(field));
+    let level = line.find("level=").or_else(|| line.find("\"level\":"));
+    level.is_some_and(|offset| !line[..offset].contains('#'))
+        && has_any(&["msg=", "caller=", "ts=", "\"msg\":", "\"caller\":"])
 }
 
 /// Whether one of the first lines starts a section that only a config or the chart's values have.
-fn has_config_section(sample: &str) -> bool {
+pub(super) fn has_config_section(sample: &str) -> bool {
     sample.lines().take(MAX_SNIFF_LINES).filter_map(|line| line.split_once(':')).any(|(key, rest)| {
         CONFIG_SECTIONS.contains(&key) && (rest.trim().is_empty() || rest.trim_start().starts_with('#'))
     })

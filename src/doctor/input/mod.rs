@@ -3,4 +3,5 @@
 pub mod archive;
 pub mod file;
 pub mod kind;
+pub(crate) mod sections;
 pub mod unsupported;

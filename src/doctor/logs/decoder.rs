@@ -80,6 +80,9 @@ impl<'o> LogAnalyzer<'o> {
         if let Some(stream) = self.stream.take() {
             let (lines, bytes) = stream.finish(&self.analysis.catalogue.matcher, &mut self.analysis);
             self.analysis.end_file();
+            if !std::mem::take(&mut self.analysis.is_file_understood) && lines > 0 {
+                self.analysis.unread_files.extend(self.analysis.totals.files.last().cloned());
+            }
             self.analysis.totals.lines += lines;
             self.analysis.totals.bytes += bytes;
         }

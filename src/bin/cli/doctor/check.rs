@@ -7,7 +7,7 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
-use ringside::doctor::config;
+use ringside::internal::add_found_file;
 
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
@@ -144,7 +144,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     }
     for (name, text) in &snapshot.files {
         if let Err(error) = inputs.cluster_inputs.add_input(name, text.as_bytes()) {
-            inputs.add_unusable(name.clone(), error);
+            inputs.unusable_inputs.push(InputError::unusable(name, error));
         }
     }
     for path in files.iter().map(Path::new) {
@@ -176,30 +176,18 @@ impl CheckInputs {
     /// if it is unusable. Unusable files from a folder are only skipped.
     fn add_file(&mut self, path: &Path, is_explicit: bool) -> Result<(), InputError> {
         let name = input::display_name(path);
-        match self.cluster_inputs.add_input(&name, input::open(path)?) {
+        let add = if is_explicit { ClusterInputs::add_input } else { add_found_file };
+        match add(&mut self.cluster_inputs, &name, input::open(path)?) {
             Ok(DetectedInput::One(_)) => {}
             Ok(DetectedInput::Archive { passed_over: skipped_files }) => {
                 self.skipped_files.extend(skipped_files)
             }
             Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
             Err(error) if is_explicit || matches!(error, UnusableInput::Archive(_)) => {
-                self.add_unusable(name, error)
+                self.unusable_inputs.push(InputError::unusable(name, error))
             }
             Err(_) => self.skipped_files.push(name),
         }
         Ok(())
-    }
-
-    /// Records an unusable input. A configuration with a syntax error becomes a finding instead, because Loki
-    /// would also reject it.
-    fn add_unusable(&mut self, name: String, error: UnusableInput) {
-        let syntax_report = match &error {
-            UnusableInput::Config(error) => config::syntax_error_report(&name, error),
-            _ => None,
-        };
-        match syntax_report {
-            Some(report) => self.cluster_inputs.add_config(name, report),
-            None => self.unusable_inputs.push(InputError::unusable(name, error)),
-        }
     }
 }

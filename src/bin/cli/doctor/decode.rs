@@ -18,9 +18,11 @@ use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
 use ringside::doctor::logs::{Incident, LineVerdicts, LogReport, ObservedLine, Omissions, RelatedLines};
+use ringside::internal::has_unread_input;
 use serde::Serialize;
 
 use super::blocks::{add_advice, add_row, add_scenario, add_title, row_prefix, verdict_style};
+use super::report::{format_diagnosis, to_outcome};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::{self, BufferedStdout};
@@ -111,15 +113,26 @@ impl DecodeCommand {
                 }
             }
         }
-        if !has_log && reports.is_empty() && !unusable_inputs.is_empty() {
+        let has_pages = !inputs.witnesses.is_empty();
+        if !has_log && !has_pages && reports.is_empty() && !unusable_inputs.is_empty() {
             return Err(unusable_inputs.swap_remove(0));
         }
         unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
+        // What the processes answer decides whether the logs' problems are over, so there is one verdict on all.
+        if has_pages {
+            let (result, report) = inputs.diagnose_in_full(input::system_now());
+            let mut document = format_diagnosis(&result.situation);
+            let incidents = report.log.iter().flat_map(|log| &log.incidents);
+            incidents
+                .filter(|incident| !incident.routine)
+                .for_each(|incident| add_incident(&mut document, incident));
+            return Ok((document, to_outcome(&result.situation)));
+        }
         if !has_log && !reports.is_empty() {
             return Ok((join_reports(reports), outcome));
         }
         let (log_report, verdicts) = inputs.decode();
-        if log_report.verdict == Urgency::Act {
+        if log_report.verdict == Urgency::Act || has_unread_input(&inputs) {
             outcome = CommandOutcome::Unhealthy;
         }
         let text = match spool.take() {
@@ -134,8 +147,8 @@ impl DecodeCommand {
     }
 }
 
-/// Adds a file to the inputs. If the file is a configuration or an endpoint response instead, and
-/// `allow_other_kinds` is set, returns the report that `ringside config` or `ringside check` would print.
+/// Adds a file to the inputs. If the file is a configuration instead, and
+/// `allow_other_kinds` is set, returns the report that `ringside config` would print.
 fn add_file(
     inputs: &mut ClusterInputs<'static>,
     mut file: OpenedFile<'_>,
@@ -154,9 +167,10 @@ fn add_file(
             let text = file.read_text().map_err(read_error)?;
             match other {
                 InputKind::Page if allow_other_kinds => {
-                    // It may show the platform. If it can't be used, its own report says why.
-                    let _ = inputs.add_page(&path, &text);
-                    return super::report::report_for_page(&path, &text).map(Some);
+                    return inputs
+                        .add_page(&path, &text)
+                        .map(|()| None)
+                        .map_err(|error| InputError::unusable(&path, error));
                 }
                 InputKind::Config if allow_other_kinds => {
                     // It may hold the cause of what the logs show.

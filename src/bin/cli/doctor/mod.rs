@@ -5,7 +5,6 @@ pub(crate) mod check;
 pub(crate) mod config;
 pub(crate) mod decode;
 mod live;
-mod metrics;
 pub(crate) mod owner;
 mod report;
 pub(crate) mod ring;

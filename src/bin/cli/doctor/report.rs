@@ -3,7 +3,7 @@
 use ringside::base::document::Document;
 use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
-use ringside::cluster::pasted::{self, ProcessPages};
+
 use ringside::doctor::case::report::{InputsReport, NamedConfigReport};
 use ringside::doctor::case::{CheckResult, ClusterInputs};
 use ringside::doctor::config;
@@ -11,7 +11,7 @@ use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, verdict_style};
-use super::metrics;
+
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::remote::Snapshot;
@@ -189,11 +189,6 @@ fn add_other_findings(
 
 /// Diagnoses a saved endpoint response. Other commands call this when the user passes them one by mistake.
 pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(Document, CommandOutcome), InputError> {
-    if let Ok(ProcessPages { ring: None, memberlist: None, metrics: Some(metrics), .. }) = pasted::parse(page)
-        && let Some(report) = metrics::report_for_metrics(&metrics)
-    {
-        return Ok(report);
-    }
     let mut inputs = ClusterInputs::default();
     inputs.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
     let CheckResult { situation: diagnosis, .. } = inputs.diagnose(input::system_now());

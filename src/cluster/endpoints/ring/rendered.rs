@@ -50,25 +50,33 @@ pub(super) fn to_json(page: &str) -> Option<Result<String, PageError>> {
     Some(Ok(json!({ "now": now.to_rfc3339(), "shards": Value::from_iter(shards) }).to_string()))
 }
 
-/// Rewrites a table whose tabs became spaces on the way through a terminal or a chat. `None` if the text has
+/// Rewrites a table that lost its tabs on the way through a terminal, a chat or Markdown. `None` if the text has
 /// no such table. Empty cells are lost, so the cells are recognised by their form.
 fn restore_tabs(text: &str) -> Option<String> {
     const HEADER: &str =
         "Instance ID\tAvailability Zone\tState\tAddress\tRegistered At\tRead-Only\tLast Heartbeat\tTokens";
 
-    let lines: Vec<_> = text.lines().collect();
-    let header_index = lines.iter().position(|line| line.starts_with("Instance ID "))?;
-    let rows: Vec<_> = lines[header_index + 1..].iter().map_while(|line| restore_row(line)).collect();
-    let (before, after) =
-        (lines[..header_index].join("\n"), lines[header_index + 1 + rows.len()..].join("\n"));
-    (!rows.is_empty()).then(|| format!("{before}\n{HEADER}\n{}\n\n{after}", rows.join("\n")))
+    let (before, table) = text.split_once("Instance ID").filter(|(_, table)| !table.starts_with('\t'))?;
+    let (table, tokens) = table.split_at(table.find("Instance: ").unwrap_or(table.len()));
+    let table = table.replace('|', " ");
+    let rows: Vec<_> = match table.split_once("\nActions") {
+        // Each cell has a line of its own, and a row ends with its button.
+        Some((_, cells)) => cells.split("Forget").filter_map(restore_row).collect(),
+        None => table.lines().filter_map(restore_row).collect(),
+    };
+    // A row that isn't understood may be the one that matters.
+    let is_whole =
+        !rows.is_empty() && rows.len() == table.split_whitespace().filter(|word| is_state(word)).count();
+    is_whole.then(|| format!("{before}\n{HEADER}\n{}\n\n{tokens}", rows.join("\n")))
+}
+
+fn is_state(word: &str) -> bool {
+    ["ACTIVE", "JOINING", "LEAVING", "PENDING", "UNHEALTHY", "Unhealthy"].contains(&word)
 }
 
 fn restore_row(line: &str) -> Option<String> {
-    const STATES: [&str; 5] = ["ACTIVE", "JOINING", "LEAVING", "PENDING", "UNHEALTHY"];
-
     let words: Vec<_> = line.split_whitespace().collect();
-    let state_index = words.iter().position(|word| STATES.contains(&&*word.to_ascii_uppercase()))?;
+    let state_index = words.iter().position(|word| is_state(word))?;
     let ([id, zone @ ..], [state, address, rest @ ..]) = words.split_at(state_index) else { return None };
     let registered = rest.first().filter(|word| WallTime::parse_rfc3339(word).is_ok()).unwrap_or(&"");
     // The time since an instance became read-only has the same form, and comes first.

@@ -20,7 +20,7 @@ pub enum ConfigError {
     #[error("there is no text: paste Loki’s configuration, the output of /config, or the chart’s values")]
     Empty,
     /// The input is larger than `MAX_BYTES`.
-    #[error("this is {} KiB; a configuration may be at most {} KiB", .bytes >> 10, MAX_BYTES >> 10)]
+    #[error("this is more than {} MiB, the limit for a configuration", MAX_BYTES >> 20)]
     TooLarge { bytes: usize },
     #[error("this is an HTML page: paste the text that `curl -s http://LOKI:3100/config` prints")]
     Html,

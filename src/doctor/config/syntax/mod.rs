@@ -3,6 +3,7 @@
 pub(super) mod encoded;
 pub(super) mod error;
 pub(super) mod indent;
+pub(super) mod json;
 pub(super) mod paste;
 mod template_mask;
 pub(super) mod yaml;

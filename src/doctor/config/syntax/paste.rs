@@ -17,14 +17,16 @@ pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
     let is_quoted =
         text.lines().any(|line| line.starts_with(QUOTE_MARKERS)) && text.lines().all(is_quote_or_prose);
     let has_markup = text.contains(['‘', '“', '”', '\u{a0}'])
-        || text.lines().any(|line| is_omission_marker(line) || parse_bold_line(line).is_some());
+        || text
+            .lines()
+            .any(|line| is_omission_marker(line) || is_prompt(line) || parse_bold_line(line).is_some());
     if !is_quoted && !has_markup {
         return Cow::Borrowed(text);
     }
     let mut clean = String::with_capacity(text.len());
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
-        if is_omission_marker(content) {
+        if is_omission_marker(content) || is_prompt(content) {
             clean.extend(content.bytes().map(|_| ' '));
             clean.push_str(&line[content.len()..]);
             continue;
@@ -50,6 +52,17 @@ pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
         }
     }
     Cow::Owned(clean)
+}
+
+/// Whether a line begins with a shell's prompt. A command that opens a heredoc is left to `candidate_blocks`.
+fn is_prompt(line: &str) -> bool {
+    let Some((before, command)) = line.split_once(['$', '#', '%', '❯', '➜']) else {
+        return line.starts_with("PS ");
+    };
+    let is_host = before.contains('@') && !before.contains(": ") && !before.starts_with([' ', '-']);
+    (is_host || before.is_empty() && !line.starts_with('#'))
+        && (command.is_empty() || command.starts_with(' '))
+        && !command.contains("<<")
 }
 
 /// Splits a Markdown bold line (`**key: value**`) into its indentation and its content.
@@ -133,6 +146,13 @@ pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
                 blocks.push((*start..offset, *lines_before));
                 open_block = None;
             }
+            // `kubectl describe` underlines the name of a ConfigMap's next file.
+            Some((_, start, lines_before)) if trimmed == "----" => {
+                let end = text[..offset].trim_end().rfind('\n').unwrap_or(0).max(*start);
+                blocks.push((*start..end, *lines_before));
+                open_block = block_terminators(trimmed)
+                    .map(|terminators| (terminators, offset + line.len(), index + 1));
+            }
             Some(_) => {}
             None => {
                 open_block = block_terminators(trimmed)
@@ -160,6 +180,9 @@ fn block_terminators(line: &str) -> Option<Vec<&str>> {
     }
     if line.starts_with("~~~") {
         return Some(vec!["~~~"]);
+    }
+    if line == "----" {
+        return Some(vec!["BinaryData", "Events:", "Events:  <none>"]);
     }
     // A heredoc, such as `values = [<<-EOT` or `cat <<'EOF' > config.yaml`.
     let (_, rest) = line.split_once("<<")?;

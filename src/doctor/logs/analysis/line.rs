@@ -68,6 +68,7 @@ impl LogAnalysis<'_> {
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
         let entry = classified.matches.first().map(|entry_match| entry_match.entry);
+        self.is_file_understood |= entry.is_some() || fields.is_log_line();
         if entry.is_some() {
             let version = record_identity(source_process, run, mark, fields);
             self.record_version(version);

@@ -143,6 +143,10 @@ pub(super) struct LogAnalysis<'o> {
     fragment_search_count: u32,
     /// Whether any line had fields. If none had, nothing is known about warnings and errors.
     pub(super) has_log_lines: bool,
+    /// Whether any line of the current file had a time, a level or a known message.
+    pub(super) is_file_understood: bool,
+    /// The files of which no line had.
+    pub(super) unread_files: Vec<String>,
     /// Process indexes by name, for the current file.
     process_by_name: BTreeMap<String, u32>,
     /// The process that wrote the previous line, and therefore probably the next one.
@@ -183,6 +187,8 @@ impl<'o> LogAnalysis<'o> {
             first_line: String::new(),
             fragment_search_count: 0,
             has_log_lines: false,
+            is_file_understood: false,
+            unread_files: Vec::new(),
             process_by_name: BTreeMap::new(),
             last_process: None,
             pending_line: None,
@@ -322,6 +328,13 @@ impl<'o> LogAnalysis<'o> {
         let pending_bytes = pending.pieces.iter().map(String::len).sum::<usize>();
         let has_room =
             pending.pieces.len() < MAX_WRAPPED_PIECES && pending_bytes + text.len() < MAX_JOINED_BYTES;
+        // containerd cuts a long line into parts, and marks all but the last with P.
+        if has_room
+            && let [line] = &mut pending.pieces[..]
+            && envelope::append_part(line, text)
+        {
+            return true;
+        }
         if !has_room || text.trim().is_empty() || envelope::is_line_start(text) {
             return false;
         }
@@ -363,6 +376,7 @@ impl<'o> LogAnalysis<'o> {
         let unwrapped = self.strip_wrappers(text);
         let mut fields = unwrapped.body.fields();
         self.has_log_lines |= fields.is_log_line();
+        self.is_file_understood |= fields.is_log_line();
         fields.fragment_of = self.find_fragment(&fields, line_number);
         if fields.fragment_of.is_some() {
             self.record_line(&unwrapped, &fields, line_number);
@@ -398,6 +412,7 @@ impl<'o> LogAnalysis<'o> {
 
     pub(super) fn record_time(&mut self, time: Option<LogTime>) {
         if time.is_some() {
+            self.is_file_understood = true;
             self.totals.first = earliest(self.totals.first, time);
             self.totals.last = self.totals.last.max(time);
             let file = self.file_index as usize;
@@ -486,7 +501,12 @@ impl LogAnalysis<'_> {
     /// Finds out from one of the leading lines whether the file is a table. Returns whether the line is its
     /// header.
     fn try_read_table_header(&mut self, text: &str, line_number: u64) -> bool {
-        if line_number == 1 {
+        // A title or Excel's `sep=,` may come before the header.
+        if line_number == 1
+            || self.csv_columns.is_none()
+                && self.last_process.is_none()
+                && CsvColumns::from_header(text).is_some()
+        {
             text.clone_into(&mut self.first_line);
             self.csv_columns = CsvColumns::from_header(text);
             if self.csv_columns.is_some() {
@@ -526,7 +546,8 @@ impl LogAnalysis<'_> {
             }
         };
         let mut fields = unwrapped.body.fields();
-        let is_complete = self.lines_since_wrap.is_none() && !fields.is_incomplete;
+        let is_complete =
+            self.lines_since_wrap.is_none() && !fields.is_incomplete && envelope::partial_tag(text).is_none();
         if is_complete || text.len() >= MAX_JOINED_BYTES {
             fields.fragment_of = self.find_fragment(&fields, line_number);
             self.record_line(&unwrapped, &fields, line_number);

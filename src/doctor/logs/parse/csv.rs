@@ -23,7 +23,7 @@ pub(crate) struct CsvColumns {
     labels: Option<usize>,
 }
 
-const DELIMITERS: [char; 2] = [',', ';'];
+const DELIMITERS: [char; 3] = [',', ';', '\t'];
 
 /// The maximum number of cells that are read from a row.
 const MAX_CELLS: usize = 64;
@@ -108,7 +108,7 @@ fn column_names(header: &str, delimiter: char) -> Vec<Cow<'_, str>> {
 /// Finds the first of `wanted`, also after a prefix: `@message`, `resource.labels.pod_name`.
 fn find_column(names: &[Cow<'_, str>], wanted: &[&str]) -> Option<usize> {
     let is_named = |name: &str, wanted: &str| {
-        let last_part = name.rsplit(['.', '@']).next().unwrap_or_default();
+        let last_part = name.trim_end_matches(".name").rsplit(['.', '@']).next().unwrap_or_default();
         name.eq_ignore_ascii_case(wanted) || last_part.eq_ignore_ascii_case(wanted)
     };
     wanted.iter().find_map(|wanted| names.iter().position(|name| is_named(name.trim(), wanted)))

@@ -155,6 +155,21 @@ fn unwrap_json(
     line.ok_or(object)
 }
 
+/// The offset of the P with which containerd marks a line that the next one continues.
+pub(crate) fn partial_tag(line: &str) -> Option<usize> {
+    let (time, rest) = line.split_once(' ')?;
+    (rest.starts_with("stderr P ") || rest.starts_with("stdout P ")).then_some(time.len() + " stderr ".len())
+}
+
+/// Appends `next` if `line` is partial. Returns whether it did.
+pub(crate) fn append_part(line: &mut String, next: &str) -> bool {
+    let Some(offset) = partial_tag(line) else { return false };
+    let [_, _, tag @ ("P" | "F"), part] = next.splitn(4, ' ').collect::<Vec<_>>()[..] else { return false };
+    line.replace_range(offset..=offset, tag);
+    line.push_str(part);
+    true
+}
+
 /// Whether `text` looks like the start of a log line, not like the rest of a wrapped one.
 pub(crate) fn is_line_start(text: &str) -> bool {
     let text = strip_ansi(text);
@@ -332,7 +347,7 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
         // Four or more words are prose, not a prefix.
         _ => None,
     };
-    let valid_name = pod.filter(|word| {
+    let valid_name = pod.map(bare_pod_name).filter(|word| {
         word.len() <= 253 && word.chars().all(|c| c.is_ascii_alphanumeric() || "-_./".contains(c))
     });
     if let Some(name) = valid_name {
@@ -349,6 +364,18 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
             _ => {}
         }
     }
+}
+
+/// The name in `logs/loki-0.log:12` (grep), `[loki-0]` (kubetail), `logs/loki-0[loki]` (kail) or
+/// `loki.1.x8f2@node1` (Swarm).
+fn bare_pod_name(word: &str) -> &str {
+    if word.ends_with(']') && !word.starts_with('[') && !word.contains('/') {
+        // That is syslog's `program[pid]`.
+        return word;
+    }
+    let name = word.trim_start_matches('[').split(['[', ']', '@']).next().unwrap_or(word);
+    let name = name.split_once(".log:").map_or(name.trim_end_matches(".log"), |(file, _)| file);
+    name.rsplit('/').next().unwrap_or(name)
 }
 
 /// Whether a word in a prefix can't be a pod name: `stdout` or `stderr`, part of a syslog date, or

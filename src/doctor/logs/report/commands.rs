@@ -19,6 +19,7 @@ pub(crate) struct DraftReport {
     pub(crate) report: LogReport,
     /// What the logs show about the platform.
     pub(crate) environment: Environment,
+    pub(crate) unread_files: Vec<String>,
 }
 
 impl DraftReport {

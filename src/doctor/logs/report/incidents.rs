@@ -145,7 +145,10 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
         ..LogReport::default()
     };
     headline::write_headline(&mut report, &short_title, analysis.has_log_lines);
-    LogSummary { report: commands::DraftReport { report, environment }, verdicts }
+    LogSummary {
+        report: commands::DraftReport { report, environment, unread_files: analysis.unread_files },
+        verdicts,
+    }
 }
 
 /// Combines groups with the same pod, catalogue entry and verdict into drafts. Also returns the index of each

@@ -23,14 +23,17 @@ pub(crate) fn diagnose_without_rings(
         let lost = unresponsive().filter(|_| is_quorum_lost).unwrap_or_default();
         Some(Problem::MemberlistOnly { process, memberlist, lost, replication_factor })
     };
-    let counts = processes.iter().find_map(|process| check_ingester_counts(process, assumptions));
+    let counts = || processes.iter().filter_map(|process| count_ingesters(process, assumptions));
     let failed_requests = || {
         unresponsive()
             .map(Problem::Unresponsive)
             .or_else(|| matching(has_no_memberlist).map(Problem::NoMemberlist))
             .or_else(|| matching(ProcessEvidence::lacks_ring_endpoint).map(Problem::NoRingEndpoint))
+            .or_else(|| counts().next().map(Problem::MetricsOnly))
     };
-    counts
+    counts()
+        .find(|counts| counts.do_pushes_fail || counts.do_queries_fail)
+        .map(Problem::TooFewInMetrics)
         .or_else(members)
         .map(Finding::from)
         .or_else(|| pods::check_not_running(processes).map(Finding::from))
@@ -38,11 +41,11 @@ pub(crate) fn diagnose_without_rings(
         .or_else(|| pods::check_all_running(processes).map(Finding::from))
 }
 
-/// Reports the ingester counts in a process's metrics if they prove that requests fail.
-fn check_ingester_counts<'a>(
+/// The ingesters that a process's metrics count.
+fn count_ingesters<'a>(
     process: &'a ProcessEvidence,
     assumptions: &RingAssumptions,
-) -> Option<Problem<'a>> {
+) -> Option<IngesterCounts<'a>> {
     let metrics = process.pages()?.metrics.as_ref()?;
     let count_in_states = |states: &[&str]| -> usize {
         let matching = metrics.ring_members.iter().filter(|((ring, state), _)| {
@@ -63,7 +66,7 @@ fn check_ingester_counts<'a>(
     let do_pushes_fail = active < push_quorum(replication_factor);
     let counts =
         IngesterCounts { process, active, total, replication_factor, do_pushes_fail, do_queries_fail };
-    (total > 0 && (do_pushes_fail || do_queries_fail)).then_some(Problem::TooFewInMetrics(counts))
+    (total > 0).then_some(counts)
 }
 
 fn has_no_memberlist(process: &ProcessEvidence) -> bool {

@@ -17,6 +17,7 @@ pub(crate) enum RinglessProblem<'a> {
     },
     /// The counts in a process's metrics prove that pushes or queries fail.
     TooFewInMetrics(IngesterCounts<'a>),
+    MetricsOnly(IngesterCounts<'a>),
     /// They respond, but have no `/ring`.
     NoRingEndpoint(Vec<&'a ProcessEvidence>),
     NoMemberlist(Vec<&'a ProcessEvidence>),
@@ -45,6 +46,7 @@ impl RinglessProblem<'_> {
                 (FindingKind::MemberlistOnly, if lost.is_empty() { CantTell } else { Act })
             }
             Self::TooFewInMetrics(_) => (FindingKind::TooFewInMetrics, Act),
+            Self::MetricsOnly(_) => (FindingKind::Unverified, CantTell),
             Self::NoRingEndpoint(_) => (FindingKind::NoRingEndpoint, CantTell),
             Self::NoMemberlist(_) => (FindingKind::NoMemberlist, CantTell),
         }

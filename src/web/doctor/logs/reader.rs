@@ -5,8 +5,9 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
 use crate::doctor::input::archive;
-use crate::doctor::input::archive::ArchivedFile;
+use crate::doctor::input::file::{self, OpenedFile};
 use crate::doctor::input::kind::DETECTION_BYTES;
+use crate::doctor::input::sections;
 use crate::doctor::logs::LogAnalyzer;
 use crate::doctor::logs::report::commands::DraftReport;
 
@@ -90,20 +91,20 @@ pub(crate) async fn read_text(blob: &Blob, max_bytes: usize) -> Option<String> {
     Some(String::from_utf8_lossy(&archive::decode_text(&bytes, max_bytes + 1)).into_owned())
 }
 
-/// The files in an archive with their names, or the file itself if it isn't an archive.
+/// The files in an archive, or the kinds of input in a text, each with its name.
 pub(crate) async fn unpack_archive(name: String, blob: Blob) -> Result<Vec<(String, Blob)>, String> {
-    let prefix = read_range(&blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await;
-    if !prefix.is_some_and(|prefix| archive::is_archive(&prefix)) {
+    let prefix = read_range(&blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await.unwrap_or_default();
+    if !archive::is_archive(&prefix) && sections::split(&prefix).is_none() {
         return Ok(vec![(name, blob)]);
     }
-    // Read one byte beyond the limit, so that `unpack` can detect an oversized archive.
-    let archive_bytes =
-        read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0)).await;
-    let files =
-        archive::unpack(&archive_bytes.unwrap_or_default()).map_err(|error| format!("{name}: {error}."))?;
-    let to_named_blob = |ArchivedFile { name: inner_name, bytes }: ArchivedFile| {
-        let parts = js_sys::Array::of1(&Uint8Array::from(&*bytes));
-        Some((format!("{name}/{inner_name}"), Blob::new_with_u8_array_sequence(&parts).ok()?))
+    // Read one byte beyond the limit, so that an oversized archive is detected.
+    let bytes = read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0))
+        .await
+        .unwrap_or_default();
+    let files = file::open(&name, &*bytes).map_err(|error| format!("{name}: {error}."))?;
+    let to_named_blob = |file: OpenedFile<'_>| {
+        let parts = js_sys::Array::of1(&Uint8Array::from(&*file.buffer));
+        Some((file.name, Blob::new_with_u8_array_sequence(&parts).ok()?))
     };
     Ok(files.into_iter().filter_map(to_named_blob).collect())
 }

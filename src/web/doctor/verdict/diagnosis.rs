@@ -12,6 +12,8 @@ use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::SourceKind;
 use crate::doctor::case::{ClusterInputs, followed};
 use crate::doctor::finding::FindingKind;
+use crate::doctor::input::file::is_named_like_log;
+use crate::doctor::input::kind::InputKind;
 use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ClusterDiagnosis, NextStep, ProcessEvidence, RingAssumptions, Verdict};
@@ -19,7 +21,7 @@ use crate::doctor::{config, rings};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::DisplayedState;
 use crate::web::browser;
-use crate::web::doctor::session::{ClusterSession, split_followed};
+use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, split_followed};
 
 /// The cluster's diagnosis, with the additional results that the My cluster page shows.
 #[derive(Debug, Clone, PartialEq)]
@@ -80,10 +82,11 @@ impl ClusterSession {
         self.add_followed_evidence(&mut evidence, &mut census);
         self.raw_log_report
             .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
-        let inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
+        let mut inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
         if inputs.is_empty() {
             return None;
         }
+        inputs.unread = self.unread_files();
         let assumptions = self.with_user_settings(inputs.assumptions());
         let settings_note =
             if inputs.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
@@ -102,6 +105,22 @@ impl ClusterSession {
             process_states,
             has_wrong_clock,
         })
+    }
+
+    fn unread_files(self) -> Vec<String> {
+        let logs = self
+            .raw_log_report
+            .with(|draft| draft.as_ref().map(|draft| draft.unread_files.clone()))
+            .unwrap_or_default();
+        let is_unread = |file: &&InputFile| {
+            // Only a file from an archive has a path, and such a file may be about something else.
+            let may_matter =
+                !file.name.contains('/') || file.kind != InputKind::Log || is_named_like_log(&file.name);
+            may_matter
+                && file.blob.size() > 0.0
+                && (matches!(file.content, FileContent::Unreadable(_)) || logs.contains(&file.name))
+        };
+        self.files.with(|files| files.iter().filter(is_unread).map(|file| file.name.clone()).collect())
     }
 
     /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their

@@ -10,7 +10,9 @@ use crate::cluster::command::Action;
 use crate::cluster::endpoints::memberlist::MemberlistPage;
 use crate::doctor::finding::Headline;
 use crate::doctor::rings::problem::without_rings::{IngesterCounts, RinglessProblem};
-use crate::doctor::rings::wording::{fetch_ring_command, format_names, not_responding_text};
+use crate::doctor::rings::wording::{
+    fetch_all_rings_step, fetch_ring_command, format_names, not_responding_text,
+};
 use crate::doctor::rings::{Finding, NextStep, ProcessEvidence};
 use crate::dskit::ring::{push_quorum, query_quorum};
 use crate::loki::service::describe_failures;
@@ -24,6 +26,12 @@ impl From<RinglessProblem<'_>> for Finding {
                 memberlist_only(class, process, memberlist, &lost, replication_factor)
             }
             RinglessProblem::TooFewInMetrics(counts) => too_few_in_metrics(class, &counts),
+            RinglessProblem::MetricsOnly(IngesterCounts { process, active, total, .. }) => finding(
+                class,
+                format!("{} counts {active} of {total} ingesters as ACTIVE.", process.name),
+                "Metrics only count. The rings show which ingesters are missing, and whether they respond.",
+                fetch_all_rings_step(),
+            ),
             RinglessProblem::NoRingEndpoint(processes) => no_ring_endpoint(class, &processes),
             RinglessProblem::NoMemberlist(processes) => no_memberlist(class, &processes),
         }

@@ -1,0 +1,96 @@
+//! Takes rings, pod lists and configurations out of the text around them: a ticket with code fences, a quoted
+//! mail, or a log that was pasted with them. Each parser then gets only its own kind.
+
+use super::archive;
+use super::kind::{DETECTION_BYTES, has_config_section, is_log_line};
+use crate::cluster::pod_list;
+use crate::doctor::config;
+use crate::doctor::logs::catalogue::Catalogue;
+
+/// A text with more sections is a log with stack traces, and not something that a person put together.
+const MAX_SECTIONS: usize = 200;
+const PAGE_MARKERS: [&str; 4] = ["\"shards\"", "\"SortedMembers\"", "Instance ID", "Error from server ("];
+
+#[derive(Clone, Copy, PartialEq)]
+enum LineKind {
+    Fence,
+    Log,
+    Quoted,
+    Plain,
+}
+
+impl LineKind {
+    fn of(line: &str) -> Self {
+        if ["```", "~~~"].iter().any(|fence| line.trim_start_matches([' ', '>']).starts_with(fence)) {
+            Self::Fence
+        // An indented line may be a value, such as a container's last words in a pod's description.
+        } else if is_log_line(line) && !line.starts_with("  ") {
+            Self::Log
+        } else if line.starts_with('>') {
+            Self::Quoted
+        } else {
+            Self::Plain
+        }
+    }
+}
+
+/// The parts of a whole file, each of one kind. `None` if the file can be read as it is. Configurations and logs
+/// keep their line numbers.
+pub(crate) fn split(bytes: &[u8]) -> Option<Vec<String>> {
+    let text = archive::decode_text(bytes, DETECTION_BYTES);
+    let text = str::from_utf8(&text).ok().filter(|text| text.len().max(bytes.len()) < DETECTION_BYTES)?;
+    let lines: Vec<_> = text.split_inclusive('\n').map(|line| (LineKind::of(line), line)).collect();
+    let sections = lines.chunk_by(|a, b| a.0 == b.0);
+    if sections.clone().count() > MAX_SECTIONS {
+        return None;
+    }
+    let (mut configs, mut pages, mut rest) = (Vec::new(), Vec::new(), String::new());
+    let mut line_count = 0;
+    for section in sections {
+        let content = if section[0].0 == LineKind::Log { String::new() } else { unindent(section) };
+        let blank_lines = "\n".repeat(section.len());
+        if let Some(page) = as_page(&content) {
+            pages.push(page);
+            rest += &blank_lines;
+        } else if section.len() < lines.len()
+            && has_config_section(&content)
+            && config::examine(&content).is_ok()
+        {
+            configs.push("\n".repeat(line_count) + &content);
+            rest += &blank_lines;
+        } else {
+            rest.extend(section.iter().map(|(_, line)| *line));
+        }
+        line_count += section.len();
+    }
+    if pages == [text] || pages.is_empty() && configs.is_empty() {
+        return None;
+    }
+    let has_log = rest.lines().any(is_log_line)
+        || Catalogue::embedded().matcher.find_from(rest.as_bytes(), 0).is_some();
+    // A configuration's parser skips prose by itself, and so can write a diff for the user's own text.
+    if !has_log && pages.is_empty() {
+        return None;
+    }
+    // A broken configuration is left over, and must not vanish with the prose.
+    let rest = (has_log || has_config_section(&rest)).then_some(rest);
+    Some(pages.into_iter().chain(configs).chain(rest).collect())
+}
+
+/// Removes the indent and the quote marks that all lines share.
+fn unindent(lines: &[(LineKind, &str)]) -> String {
+    let indents =
+        lines.iter().filter_map(|(_, line)| line.find(|c: char| c != '>' && !c.is_ascii_whitespace()));
+    let indent = indents.min().unwrap_or(0);
+    lines.iter().map(|(_, line)| line.get(indent..).filter(|rest| !rest.is_empty()).unwrap_or("\n")).collect()
+}
+
+fn as_page(text: &str) -> Option<String> {
+    if text.lines().any(|line| line.trim() == "kind: Pod") && text.contains(" phase: ") {
+        return config::yaml_to_json(text);
+    }
+    let has_marker = PAGE_MARKERS.iter().any(|marker| text.contains(marker));
+    (has_marker && super::kind::is_endpoint_response(text.trim_start())
+        || pod_list::looks_like_pod_list(text))
+    .then(|| text.to_owned())
+}
