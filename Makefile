@@ -147,6 +147,12 @@ OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --ne
 test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against a real Kubernetes API server; needs Linux
 	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
 
+# These tests mostly wait for timeouts, so they all run at once.
+test-loki: toolchain ## Holds `check` to real Loki processes: LOKI=PATH names your binary of Loki 3.7; needs Linux
+	@test -x '$(LOKI)' || { echo 'This needs a binary of Loki: make test-loki LOKI=PATH' >&2; exit 1; }
+	@scripts/install.sh system ip iproute2 iproute2mac
+	LOKI='$(LOKI)' cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=8 $(ARGS)
+
 # Lints
 
 lint: toolchain ## Formatting, Clippy for this machine and for the browser, and the links in the API documentation
@@ -158,7 +164,7 @@ fmt: toolchain
 # --all-targets leaves out the targets that don't run by default, so the second call names them.
 clippy: toolchain
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
-	cargo clippy --locked --features bench --test e2e --test cluster --bench arrival --bench cluster --bench frames --bench simulator -- --deny warnings
+	cargo clippy --locked --features bench --test e2e --test cluster --test loki --bench arrival --bench cluster --bench frames --bench simulator -- --deny warnings
 
 # With the profile of the page, to reuse its compiled macros.
 clippy-web: toolchain

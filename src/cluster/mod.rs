@@ -15,6 +15,7 @@ pub mod poller;
 pub mod recording;
 pub mod ring_kind;
 pub mod settings;
+pub(crate) mod traffic;
 pub(crate) mod version;
 pub mod watch;
 

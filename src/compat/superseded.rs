@@ -7,7 +7,7 @@ use crate::doctor::case::diagnosis::check_all;
 use crate::doctor::case::report::{InputsReport, link_to_configs};
 use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::logs::LogReport;
-use crate::doctor::rings::facts::background::{Background, KafkaUse, PodCensus};
+use crate::doctor::rings::facts::background::{Background, PodCensus};
 use crate::doctor::rings::{ClusterDiagnosis, DiagnosisBuilder, ProcessEvidence, RingAssumptions, Verdict};
 use crate::dskit::ring::{DisplayedState, Ring};
 use crate::loki::trace::trace_stream;
@@ -74,7 +74,7 @@ pub fn diagnose_all(
     let config_findings =
         configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
     let config_findings = config_findings.filter(|(finding, _)| finding.verdict == Verdict::Act);
-    let background = Background { kafka: KafkaUse::from_configs(configs), ..Background::default() };
+    let background = Background::new(PodCensus::default(), configs);
     DiagnosisBuilder::new(processes, assumptions, log_report, background)
         .conclude(configs.len(), config_findings)
 }

@@ -201,7 +201,7 @@ fn an_archive_is_read_like_a_folder() {
     let text = stdout_text(&run_check(&[folder.0.join("ticket.tar").to_str().unwrap()]));
     assert!(text.contains("1 log and the ring page of loki-1"), "{text}");
     let text = stdout_text(&run_cli(&["decode", folder.0.join("ticket.tar").to_str().unwrap()]));
-    assert!(text.contains("1 line: 1 recognised") && text.contains("CHECK"), "{text}");
+    assert!(text.starts_with("CHECK") && text.contains("1 log and the ring page of loki-1"), "{text}");
 }
 
 #[test]

@@ -13,6 +13,8 @@ mod credentials;
 mod helm;
 #[cfg(unix)]
 mod install;
+mod outages;
+mod pasted;
 mod plan;
 mod plan_values;
 mod reference;
@@ -601,7 +603,7 @@ fn decode_exits_1_only_if_the_log_needs_action() {
         run_cli(&["decode", "--markdown", &log_path("03_first_pod_alone_dead_join/log-loki-1.run1.txt.gz")]);
     assert_eq!(act_output.status.code(), Some(1));
     assert!(String::from_utf8(act_output.stdout).unwrap().starts_with("## Act now: loki-1 "));
-    assert_eq!(run_cli_with_input(&["decode"], "nothing known\n").status.code(), Some(0));
+    assert_eq!(run_cli_with_input(&["decode"], "level=info msg=\"nothing known\"\n").status.code(), Some(0));
     assert!(expect_one_line_error(&run_cli(&["decode", "/no/such/log"])).contains("/no/such/log: "));
 }
 

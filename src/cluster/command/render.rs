@@ -92,7 +92,9 @@ impl Renderer<'_> {
                     format!("echo \"==> $pod <==\"; {fetch}; echo")
                 }))
             }
-            Action::AllClusterLabels => Some(self.setting_of_all_pods("cluster_label:")),
+            Action::AllClusterLabels => {
+                Some(self.setting_of_all_pods("cluster_label:|^ +- .*(:7946|memberlist|gossip)"))
+            }
             Action::AllZones => Some(self.setting_of_all_pods("^ +availability_zone:")),
 
             Action::Interfaces => self.in_pod_network("ip addr"),

@@ -131,6 +131,13 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     Some(pods.map(|pod| to_listed_pod(pod, &killed)).chain(missing).collect())
 }
 
+/// The name and the replicas of each StatefulSet that is listed with the pods.
+pub(crate) fn stateful_sets(text: &str) -> Vec<(String, u32)> {
+    let list = looks_like_pod_json(text).then(|| serde_json::from_str::<KubeObject>(text).ok()).flatten();
+    let sets = list.into_iter().flat_map(|list| list.items).filter(|object| object.kind == "StatefulSet");
+    sets.map(|set| (set.metadata.name, set.spec.replicas)).collect()
+}
+
 /// The pods that the StatefulSets among `others` lack. Without this, their entries in the ring would look like
 /// those of pods that were scaled away.
 fn missing_pods(pods: &[KubePod], others: &[KubePod]) -> Vec<ListedPod> {

@@ -55,7 +55,11 @@ fn responsible_finding<'c>(
         return findings.find(|(_, finding)| finding.severity == Severity::Act);
     }
     // A finding that is only informational by itself can still explain an incident.
-    findings.find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
+    // But `dns+` only repeats a lookup, which doesn't help a name that keeps failing.
+    let may_be_wrong_name = CauseKind::of(incident) == Some(CauseKind::JoinAddress);
+    findings
+        .filter(|(_, finding)| !may_be_wrong_name || finding.rule != "JOIN-PLAIN")
+        .find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
 }
 
 fn explain_by_config_finding(
@@ -64,7 +68,12 @@ fn explain_by_config_finding(
 ) -> Option<ConfigExplanation> {
     let (name, finding) = responsible_finding(incident, configs)?;
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
-    let check = format!("Open {name}{location}.");
+    // That is the answer of a pod's `/config`, which nobody can edit.
+    let check = if name.ends_with("/config") {
+        "Open Loki’s configuration, or your Helm values.".to_owned()
+    } else {
+        format!("Open {name}{location}.")
+    };
     Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 

@@ -9,7 +9,7 @@ use crate::doctor::config;
 use crate::doctor::config::NamedConfigReport;
 use crate::doctor::finding::{Certainty, FindingKind, Verdict};
 use crate::doctor::logs::{LogReport, strip_random_suffix};
-use crate::doctor::rings::facts::background::{Background, KafkaUse, PodCensus};
+use crate::doctor::rings::facts::background::{Background, PodCensus};
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
 use crate::doctor::rings::{ClusterDiagnosis, DiagnosisBuilder, Finding, ProcessEvidence, RingAssumptions};
 
@@ -33,7 +33,9 @@ pub(crate) fn check_all(
     now: WallTime,
 ) -> CheckResult {
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
-    let background = Background { census, kafka: KafkaUse::from_configs(&config_reports) };
+    // Its configurations are those that the processes run, so the rings cannot contradict them.
+    let is_live = census.is_snapshot() || census.traffic.is_some();
+    let background = Background::new(census, &config_reports);
     let ring_diagnosis = DiagnosisBuilder::new(processes, assumptions, log, background);
     let (is_all_clear, mut log_facts, comparable_configs) = (
         ring_diagnosis.is_all_clear(),
@@ -89,7 +91,7 @@ pub(crate) fn check_all(
     // A smaller ring belongs to a process that is starting or cut off, which the diagnosis reports.
     let max_size = rings.iter().map(|(_, page)| page.desc.ingesters.len()).max();
     for (pages, ring_page) in
-        rings.into_iter().filter(|(_, page)| Some(page.desc.ingesters.len()) == max_size)
+        rings.into_iter().filter(|(_, page)| !is_live && Some(page.desc.ingesters.len()) == max_size)
     {
         let observation = RingObservation {
             page: ring_page,

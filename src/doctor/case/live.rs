@@ -33,10 +33,13 @@ pub fn has_unread_input(inputs: &ClusterInputs<'_>) -> bool {
 impl ClusterDiagnosis {
     /// The most urgent verdict on what the rings show, as opposed to logs, configurations and pod lists.
     pub fn ring_verdict(&self) -> Option<Verdict> {
-        use FindingKind::{Config, Log, PodsDown, PodsRunning, Rule, Unread};
+        use FindingKind::{Config, Log, MissingComponent, PodsDown, PodsRunning, Rule, Stalled, Unread};
 
         let is_about_rings = |finding: &&Finding| {
-            !matches!(finding.kind(), Config | Log | PodsDown | PodsRunning | Rule(_) | Unread)
+            !matches!(
+                finding.kind(),
+                Config | Log | MissingComponent | Stalled | PodsDown | PodsRunning | Rule(_) | Unread
+            )
         };
         self.findings.iter().filter(is_about_rings).map(|finding| finding.verdict).min()
     }

@@ -98,6 +98,13 @@ finding_kinds! {
     NoRingEndpoint = "no-ring-page",
     PodsDown = "not-running",
     PodsRunning = "listed",
+/// A list shows pods as down that have responded.
+PodsContradict = "pods-contradict",
+/// No pod runs a component that requests pass through.
+MissingComponent = "missing-component",
+/// Requests arrive, and none succeeds.
+Stalled = "stalled",
+JustStarted = "just-started",
     /// The most urgent incident in the logs.
     Log = "log",
     /// A mistake in one config.
@@ -107,6 +114,19 @@ finding_kinds! {
 impl FindingKind {
     pub(crate) const fn is_about_auxiliary_ring(self) -> bool {
         matches!(self, Self::AuxiliaryRing(_) | Self::UnknownRing)
+    }
+
+    pub(crate) const fn is_usual_at_start(self) -> bool {
+        matches!(
+            self,
+            Self::Requests
+                | Self::Split
+                | Self::NoneReady
+                | Self::Transient
+                | Self::Stalled
+                | Self::Log
+                | Self::AuxiliaryRing(_)
+        )
     }
 
     /// Whether a state that normally ends by itself has lasted too long.

@@ -58,7 +58,8 @@ const MAX_SNIFF_BYTES: usize = 64 << 10;
 const MAX_SNIFF_LINES: usize = 400;
 
 /// JSON keys that only appear in endpoint responses, or in Ringside's captures of them.
-const RESPONSE_JSON_KEYS: [&str; 6] = [
+const RESPONSE_JSON_KEYS: [&str; 7] = [
+    "\"ringside_traffic_seconds\"",
     "\"shards\"",
     "\"SortedMembers\"",
     "\"ringside_capture\"",

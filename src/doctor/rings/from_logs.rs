@@ -4,7 +4,7 @@
 use super::facts::instances::InstanceEvidence;
 use super::facts::names::PodNames;
 use super::facts::overview::ClusterEvidence;
-use super::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
+use super::facts::recent_logs::{MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, unix_secs};
 use super::facts::view::is_same_host;
 use super::wording::fetch_all_rings_step;
 use super::{Finding, FindingKind, IncidentSection, NextStep, Verdict};
@@ -31,12 +31,47 @@ pub(super) fn shows_successful_start(report: &LogReport) -> bool {
     has_event(LogEventKind::Up) && !has_event(LogEventKind::Crashed)
 }
 
-/// Adds a finding for the log, unless the findings from the rings already cover it.
-pub(super) fn add_log_finding(
+/// Adds a finding for what the logs show about now, and one line for what is over.
+pub(super) fn add_log_findings(
     report: &LogReport,
     evidence: &ClusterEvidence<'_>,
     findings: &mut Vec<Finding>,
 ) {
+    let (past, current): (Vec<_>, Vec<_>) = report
+        .incidents
+        .iter()
+        .cloned()
+        .partition(|incident| !incident.routine && is_over(incident, evidence, findings));
+    if past.is_empty() {
+        return add_current(report, evidence, findings);
+    }
+    add_current(&report.with_incidents(current), evidence, findings);
+    // During an outage, the past only distracts.
+    if findings.iter().any(|finding| finding.verdict == Verdict::Act) {
+        return;
+    }
+    // A log takes a pod that has gone quiet for a killed one.
+    let is_refuted = |incident: &Incident| {
+        CauseKind::of(incident) == Some(CauseKind::Lost)
+            && incident.consequence.is_empty()
+            && evidence.background.census.is_snapshot()
+    };
+    if let Some(mut incident) = past.into_iter().find(|it| it.verdict().needs_attention() && !is_refuted(it))
+    {
+        // Requests that failed long after it belong to another outage.
+        let end = incident.last.map(|last| last.plus_secs(MAX_LOG_AGE_SECS));
+        if report.failing.iter().any(|failure| failure.last > end) {
+            incident.consequence.clear();
+        }
+        let LogHeadline { summary, brief, quote, .. } =
+            LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
+        let headline = Headline { short_summary: brief, quote, ..summary.into() };
+        findings.push(Finding::new(FindingKind::Log, Verdict::Healthy, headline, "", NextStep::default()));
+    }
+}
+
+/// Adds a finding for the most urgent incident, unless the findings from the rings already cover it.
+fn add_current(report: &LogReport, evidence: &ClusterEvidence<'_>, findings: &mut Vec<Finding>) {
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
     if report.has_no_problem() && !evidence.processes.is_empty() {
         return;
@@ -45,6 +80,9 @@ pub(super) fn add_log_finding(
     let top_incident = report.incidents.first();
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
+    }
+    if let Some(problem) = top_incident.and_then(|incident| evidence.check_scaled_away(incident)) {
+        return findings.push(problem.into());
     }
     let incident_needing_rings =
         top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
@@ -55,36 +93,27 @@ pub(super) fn add_log_finding(
     if incident_needing_rings.is_some() && !evidence.views.is_empty() && has_urgent_finding {
         return;
     }
-    // Failed connections are over once the affected ingesters have shown a sign of life.
-    let is_reachable = |peer: &PeerCount| {
-        find_instance(evidence, peer).is_some_and(|instance| !instance.may_be_unreachable())
-    };
-    let have_peers_recovered = top_incident.is_some_and(|incident| {
-        is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_reachable)
-    });
-    let past_verdict = verdict_if_past(top_incident, verdict, have_peers_recovered, evidence, findings);
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
-    let verdict = match past_verdict {
-        Some(past_verdict) => past_verdict,
-        None if is_deferrable => verdict.at_most(deferred_verdict),
-        None => verdict,
+    let verdict = if is_deferrable {
+        verdict.at_most(deferred_verdict)
+    } else if is_ring_whole(evidence, findings)
+        && top_incident.and_then(CauseKind::of) == Some(CauseKind::JoinAddress)
+    {
+        // The others have found this pod, but its next start will go wrong again.
+        verdict.at_most(Verdict::CantTell)
+    } else {
+        verdict
     };
-    let (explanation, warning, mut included_sections) = match (past_verdict, incident_awaiting_rings) {
-        (Some(Verdict::Healthy), _) if have_peers_recovered => {
-            ("That’s over: these ingesters are back.", None, Vec::new())
-        }
-        (Some(Verdict::Healthy), _) => ("That’s over: all ingesters are in one ring now.", None, Vec::new()),
-        (_, Some(incident)) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
-        (_, None) => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report)),
+    let (explanation, warning, mut included_sections) = match incident_awaiting_rings {
+        Some(incident) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
+        None => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report)),
     };
-    let tense = if past_verdict.is_some() { Tense::Past } else { Tense::Present };
-    let headline = log_headline(report, evidence, verdict, tense);
+    let headline = log_headline(report, evidence, verdict);
     let next_step = match incident_awaiting_rings {
         _ if evidence.processes.is_empty() && is_one_uneventful_log(report) => readiness_step(),
         Some(_) => fetch_all_rings_step(),
-        // A problem that is over needs no next step.
-        None if past_verdict.is_some() => NextStep::default(),
+
         None => NextStep {
             what: top_incident.map(|top_incident| top_incident.check.clone()).unwrap_or_default(),
             command: None,
@@ -98,7 +127,7 @@ pub(super) fn add_log_finding(
         avoid: warning.into_iter().cloned().collect(),
         repeats: included_sections,
         since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
-        fix: if past_verdict == Some(Verdict::Healthy) { String::new() } else { report.fix().to_owned() },
+        fix: report.fix().to_owned(),
         scenario: top_incident.and_then(|top_incident| top_incident.scenario.clone()),
         ..Finding::new(FindingKind::Log, verdict, headline, explanation, next_step)
     });
@@ -127,51 +156,59 @@ fn is_settled_by_own_ring(incident: &Incident) -> bool {
     incident.waits_for_rings && incident.asks_rings && incident.pods.len() <= 1
 }
 
-/// Returns the verdict that replaces `verdict` if the endpoint responses show that the log's most urgent
-/// incident is over.
-fn verdict_if_past(
-    top_incident: Option<&Incident>,
-    verdict: Verdict,
-    have_peers_recovered: bool,
-    evidence: &ClusterEvidence<'_>,
-    findings: &[Finding],
-) -> Option<Verdict> {
-    let is_healthy = findings
-        .iter()
-        .any(|finding| finding.kind() == FindingKind::Requests && finding.verdict == Verdict::Healthy);
-    let last_logged_at = top_incident.and_then(|top_incident| top_incident.last).map(unix_secs);
-    let is_outdated = evidence
-        .log_failures
-        .newest_response_at
-        .zip(last_logged_at)
-        .is_some_and(|(response_time, logged_at)| response_time - logged_at > MAX_LOG_AGE_SECS);
-    // Problems with joining are over once all ingesters are in one ring. So are problems that only last until
-    // the ingesters have joined.
-    let is_about_joining = top_incident
-        .is_some_and(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings)
-        || has_role(top_incident, EntryRole::UntilJoined);
-    let is_resolved = is_healthy
-        && (is_about_joining || have_peers_recovered)
-        && matches!(verdict, Verdict::CantTell | Verdict::Wait);
-    // The finding about requests says whether failures that stopped a short while ago are over.
-    let has_stopped = evidence.log_failures.earlier.is_some()
-        && !evidence.views.is_empty()
-        && !findings.iter().any(|finding| finding.verdict.is_more_urgent_than(Verdict::CantTell))
-        && matches!(top_incident.and_then(CauseKind::of), Some(CauseKind::Lost | CauseKind::TooFew));
-    match (is_resolved, is_outdated || has_stopped) {
-        _ if evidence.log_failures.do_requests_fail() => None,
-        (true, _) => Some(Verdict::Healthy),
-        (false, true) => Some(Verdict::Harmless),
-        (false, false) => None,
-    }
+/// Whether all ingesters respond and are in one ring, and no requests fail.
+fn is_ring_whole(evidence: &ClusterEvidence<'_>, findings: &[Finding]) -> bool {
+    let is_whole = |finding: &Finding| {
+        let has_recovered = evidence.log_failures.earlier.is_some()
+            && !finding.verdict.is_more_urgent_than(Verdict::Wait)
+            && finding.about.is_empty();
+        finding.kind() == FindingKind::Requests && (finding.verdict == Verdict::Healthy || has_recovered)
+    };
+    findings.iter().any(is_whole)
 }
 
-fn log_headline(
-    report: &LogReport,
-    evidence: &ClusterEvidence<'_>,
-    verdict: Verdict,
-    tense: Tense,
-) -> Headline {
+/// Whether the present state of the cluster shows that an incident is over.
+fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Finding]) -> bool {
+    let (failures, census) = (&evidence.log_failures, &evidence.background.census);
+    let now = if census.is_snapshot() { failures.now } else { failures.newest_response_at };
+    let age_secs = now.zip(incident.last).map_or(0, |(now, last)| now - unix_secs(last));
+    if failures.do_requests_fail() {
+        // An old line may hold the cause of failures that nothing else explains.
+        let is_explained = evidence.instances.iter().any(InstanceEvidence::is_down)
+            || !failures.unjoined_pods.is_empty()
+            || findings.iter().any(|finding| finding.kind() == FindingKind::MissingComponent);
+        return is_explained && age_secs > MAX_LOG_AGE_SECS;
+    }
+    let is_back = |peer: &PeerCount| {
+        find_instance(evidence, peer).is_some_and(|instance| !instance.may_be_unreachable())
+    };
+    let is_settled_by_rings = incident.asks_rings
+        || incident.waits_for_rings
+        || has_role(Some(incident), EntryRole::UntilJoined)
+        || is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_back);
+    let are_all_ready =
+        census.is_snapshot() && census.listed().all(|pod| pod.is_down.is_none() && !pod.is_unready);
+    let is_whole = is_ring_whole(evidence, findings);
+    age_secs > MAX_LOG_AGE_SECS
+        || match CauseKind::of(incident) {
+            Some(CauseKind::Lost | CauseKind::TooFew)
+                if are_all_ready || is_whole && failures.earlier.is_some() =>
+            {
+                true
+            }
+            Some(CauseKind::JoinAddress) => false,
+            // A live check has the logs up to now, so what still went wrong would be in them.
+            None if are_all_ready
+                && age_secs > MAX_REQUEST_FAILURE_AGE_SECS
+                && (is_settled_by_rings || is_request_failure(incident)) =>
+            {
+                true
+            }
+            _ => is_whole && is_settled_by_rings && incident.verdict() != Verdict::Act,
+        }
+}
+
+fn log_headline(report: &LogReport, evidence: &ClusterEvidence<'_>, verdict: Verdict) -> Headline {
     // Logs refer to instances by address, and rings by name.
     let peers = report
         .incidents
@@ -180,7 +217,7 @@ fn log_headline(
         .flat_map(|top_incident| &top_incident.peers)
         .map(|peer| peer.name.as_str());
     let address_note = PodNames::new(evidence).explain_addresses(peers);
-    let LogHeadline { summary, note, brief, quote } = LogHeadline::of(report, tense);
+    let LogHeadline { summary, note, brief, quote } = LogHeadline::of(report, Tense::Present);
     // The Harmless verdict already says that no problem persists.
     let is_reassurance = verdict == Verdict::Harmless && report.has_no_problem();
     let headline = if is_reassurance && !note.is_empty() {

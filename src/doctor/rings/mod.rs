@@ -15,6 +15,7 @@
 pub mod facts;
 mod from_logs;
 mod heartbeats;
+mod installation;
 mod membership;
 mod other_rings;
 mod pods;
@@ -155,6 +156,7 @@ impl<'w> DiagnosisBuilder<'w> {
         let evidence = ClusterEvidence::new(processes, assumptions, log_report).with_background(background);
         let mut findings = ring_findings(&evidence);
         findings.extend(pods::check_unreported(&evidence, &findings).map(Finding::from));
+        findings.extend(evidence.check_installation().map(Finding::from));
         Self { evidence, log_report, findings }
     }
 
@@ -173,7 +175,11 @@ impl<'w> DiagnosisBuilder<'w> {
     ) -> ClusterDiagnosis {
         let Self { evidence, log_report, mut findings } = self;
         if let Some(log_report) = log_report {
-            from_logs::add_log_finding(log_report, &evidence, &mut findings);
+            from_logs::add_log_findings(log_report, &evidence, &mut findings);
+        }
+        if let Some(problem) = evidence.check_just_started() {
+            findings.retain(|finding| !finding.kind().is_usual_at_start());
+            findings.push(problem.into());
         }
         // A guess that Loki doesn't start with a config weighs little against a Loki that responds or has started.
         let is_running = evidence.processes.iter().any(|process| process.pages().is_some())
@@ -199,14 +205,25 @@ impl<'w> DiagnosisBuilder<'w> {
         // A cause that makes running ingesters look dead, or leaves them alone in their rings, ranks above what
         // the rings show. While requests fail, findings about a single auxiliary ring rank last.
         let does_log_explain_rings = log_report.is_some_and(from_logs::makes_ingesters_look_dead)
-            || !evidence.unjoined_pods().is_empty();
-        let is_cause = |finding: &Finding| finding.kind() == FindingKind::Log && does_log_explain_rings;
+            || !evidence.unjoined_pods().is_empty()
+            || !evidence.log_failures.unjoined_pods.is_empty()
+                && !evidence.instances.iter().any(|instance| instance.is_down());
+        let is_cause = |finding: &Finding| {
+            finding.kind() == FindingKind::Log && does_log_explain_rings && finding.verdict.needs_attention()
+        };
         let is_secondary = |finding: &Finding| {
             evidence.log_failures.do_requests_fail() && finding.kind().is_about_auxiliary_ring()
         };
         findings.sort_by_key(|finding| (!is_cause(finding), is_secondary(finding)));
         // At equal urgency, what is sure comes before what is guessed.
         findings.append(&mut guesses);
+        // What was observed beats what a log or a configuration suggests.
+        if evidence.background.census.request_counts().iter().all(|counts| counts.works()) {
+            let inferred = findings
+                .iter_mut()
+                .filter(|finding| matches!(finding.kind(), FindingKind::Log | FindingKind::Config));
+            inferred.for_each(|finding| finding.verdict = finding.verdict.at_most(Verdict::CantTell));
+        }
         findings.sort_by_key(|finding| finding.verdict);
         // Drop the rings' "healthy" finding if other evidence shows an outage.
         let is_outage = findings.first().is_some_and(|worst| worst.verdict == Verdict::Act);
@@ -216,7 +233,14 @@ impl<'w> DiagnosisBuilder<'w> {
             });
         }
         let environment = detect_environment(evidence.processes, &evidence.background.census, log_report);
-        let sources_text = describe_sources(&evidence, &environment, log_report, config_count);
+        let mut sources_text = describe_sources(&evidence, &environment, log_report, config_count);
+        match &evidence.background.census.traffic {
+            Some(traffic) => sources_text = format!("{}. {sources_text}", traffic.describe()),
+            None if evidence.background.census.is_snapshot() => {
+                sources_text += " No request counters were read."
+            }
+            None => {}
+        }
         let findings: Vec<_> = findings
             .into_iter()
             .map(|finding| {

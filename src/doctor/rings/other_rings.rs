@@ -21,7 +21,12 @@ pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
         let Ok(pages) = &process.answer else { continue };
         // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
         let skew_secs = evidence.skew_secs(process);
-        let rings = pages.others.iter().filter_map(|other_ring| {
+        let is_used = |ring: &&OtherRing| {
+            ring.kind != Some(RingKind::IndexGateway)
+                || !evidence.background.is_gateway_ring_unused
+                || evidence.views.is_empty()
+        };
+        let rings = pages.others.iter().filter(is_used).filter_map(|other_ring| {
             let now = other_ring.page.now.or(pages.at)?.unix_secs() - skew_secs;
             let now = WallTime::from_unix_secs(now);
             let view = AuxiliaryRingView::new(process, other_ring, now, evidence);

@@ -161,6 +161,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         return Err(unusable.swap_remove(0));
     }
     let has_only_configs = cluster_inputs.has_only_configs();
+    let has_processes = !cluster_inputs.witnesses.is_empty();
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
     if let Some(obstacle) = &snapshot.obstacle {
         result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
@@ -168,7 +169,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     if let Some(verdict) = result.situation.ring_verdict().filter(|_| snapshot.is_from_kubernetes) {
         snapshot.mark_ring(verdict);
     }
-    Ok(Diagnosed { result, report, has_only_configs, skipped_files, unusable, snapshot })
+    Ok(Diagnosed { result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot })
 }
 
 impl CheckInputs {

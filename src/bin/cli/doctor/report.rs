@@ -22,6 +22,7 @@ pub(crate) struct Diagnosed {
     pub(crate) result: CheckResult,
     pub(crate) report: InputsReport,
     pub(crate) has_only_configs: bool,
+    pub(crate) has_processes: bool,
     /// Files in folders and archives that are not endpoint responses, logs or configurations.
     pub(crate) skipped_files: Vec<String>,
     pub(crate) unusable: Vec<InputError>,
@@ -86,7 +87,8 @@ impl Diagnosed {
     }
 
     fn to_document(&self) -> Document {
-        let Self { result, report, has_only_configs, skipped_files, unusable, snapshot } = self;
+        let Self { result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot } =
+            self;
         let mut document = Document::default();
         if snapshot.is_from_kubernetes {
             document.append(format_check_list(&snapshot.checks));
@@ -94,7 +96,10 @@ impl Diagnosed {
         }
         document.append(format_diagnosis(&result.situation));
         add_contradictions(&mut document, result);
-        add_other_findings(&mut document, report, *has_only_configs, !snapshot.is_from_kubernetes);
+        // With the state of processes at hand, the diagnosis has chosen what matters now.
+        if !has_processes {
+            add_other_findings(&mut document, report, *has_only_configs);
+        }
         if !snapshot.is_from_kubernetes {
             add_failed_checks(&mut document, &snapshot.checks);
         }
@@ -152,14 +157,8 @@ fn contradiction_json(
     json!({ "rule": rule, "severity": severity.name(), "what": summary, "why": reason, "do_first": advice })
 }
 
-/// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out. `has_files` says that
-/// the user has files to give to these commands.
-fn add_other_findings(
-    document: &mut Document,
-    report: &InputsReport,
-    has_only_configs: bool,
-    has_files: bool,
-) {
+/// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out.
+fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_configs: bool) {
     for NamedConfigReport { name, examined } in &report.configs {
         let (problems, notes) = examined
             .findings
@@ -172,7 +171,7 @@ fn add_other_findings(
             let line = finding.line.map_or_else(String::new, |line| format!(":{line}"));
             add_config_finding(document, &format!("{name}{line} "), finding);
         }
-        if has_files && !notes.is_empty() {
+        if !notes.is_empty() {
             document.paragraph(format!("{name}: {} good to know, shown by `ringside config`.", notes.len()));
         }
     }
@@ -181,8 +180,7 @@ fn add_other_findings(
     let titles: Vec<_> = incidents.map(|incident| &incident.title).collect();
     if !titles.is_empty() {
         document.blank_line();
-        let hint = if has_files { "" } else { " of the archive from --save" };
-        document.heading(format!("Also in the log, explained by `ringside decode`{hint}:"));
+        document.heading("Also in the log, explained by `ringside decode`:");
         titles.into_iter().for_each(|title| document.item("  ", title));
     }
 }
@@ -258,7 +256,9 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
     for (index, finding) in diagnosis.findings.iter().enumerate() {
         document.blank_line();
         document.heading(if index == 0 { "Why" } else { &finding.what });
-        document.item("  ", diagnosis.explanation_for(finding));
+        if !finding.why.is_empty() {
+            document.item("  ", diagnosis.explanation_for(finding));
+        }
         for (label, text) in finding.steps().filter(|_| index > 0) {
             add_advice(&mut document, &format!("  {label}: "), text);
         }

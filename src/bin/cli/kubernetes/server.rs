@@ -198,6 +198,10 @@ impl LokiPod {
         self.runs_any(&["ingester", "write", "scalable-single-binary"])
     }
 
+    pub(super) fn serves_clients(&self) -> bool {
+        self.product == Product::Loki && self.runs_any(&["distributor", "write", "query-frontend", "read"])
+    }
+
     /// Whether the pod's components have this endpoint.
     pub(crate) fn serves(&self, endpoint: Endpoint) -> bool {
         let is_loki = self.product == Product::Loki;

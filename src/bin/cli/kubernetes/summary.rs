@@ -111,6 +111,7 @@ impl Survey {
         for process in self.processes.drain(..).filter(is_evidence) {
             files.push((format!("endpoints/{}.http", process.name), secrets.mask(&process.transcript())));
         }
+        files.extend(self.traffic_file.take());
         for Config { source, text } in self.configs.drain(..) {
             let name = match source {
                 ConfigSource::Pod(pod) => format!("{pod}/config"),

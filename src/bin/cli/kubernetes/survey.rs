@@ -13,7 +13,7 @@ use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
 use crate::input;
-use crate::remote::{Budget, Endpoint, Failure, ProcessResponses, Response, Secrets};
+use crate::remote::{Budget, Endpoint, Failure, ProcessResponses, Response, Secrets, watch_traffic};
 
 /// The most pods whose logs are read. Pods with the same trouble write the same lines.
 const MAX_LOGS: usize = 24;
@@ -32,6 +32,7 @@ pub(super) struct Survey {
     /// That of an ingester, and that of a pod outside its memberlist, if there is one.
     pub(super) configs: Vec<Config>,
     pub(super) logs: Vec<Log>,
+    pub(super) traffic_file: Option<(String, String)>,
 }
 
 pub(crate) struct LocatedPods {
@@ -88,16 +89,22 @@ impl Survey {
                 let result = budget.run(client.get(Request::Log { pod: &pod, range })).await;
                 Log { pod: pod.name, range, result }
             }));
+            let serving =
+                located.pods.iter().filter(|pod| pod.serves_clients() && responding.contains(&*pod.name));
+            let serving: Vec<_> = serving.cloned().collect();
+            let traffic = watch_traffic(serving.iter().map(|pod| (&*pod.name, pod)), async |pod| {
+                budget.run(client.proxy(pod, Endpoint::METRICS, "")).await
+            });
             let configs = read_configs(client, budget, &mut located, &processes);
-            let (logs, configs) = tokio::join!(logs, configs);
-            (located, processes, logs, configs)
+            let results = tokio::join!(logs, configs, traffic);
+            (located, processes, results)
         };
-        let (stateful_sets, events, (located, processes, logs, configs)) = tokio::join!(
+        let (stateful_sets, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
             installation.stateful_sets(client, budget),
             client.list(budget, Listing::Events, namespace, is_recent),
             read_pods,
         );
-        Self { now, installation, located, stateful_sets, events, processes, configs, logs }
+        Self { now, installation, located, stateful_sets, events, processes, configs, logs, traffic_file }
     }
 }
 

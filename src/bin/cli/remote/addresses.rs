@@ -3,10 +3,11 @@
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
+use ringside::doctor::config::{find_scalar, mask_config};
 
 use super::{
     Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, RING_LABEL,
-    Response, Snapshot, check_endpoint, check_readiness,
+    Response, Snapshot, check_endpoint, check_readiness, watch_traffic,
 };
 use crate::input::{self, InputError};
 
@@ -42,7 +43,26 @@ impl Addresses {
                 || process.seems_down()
                 || has_response && process.failure() == Some(&Failure::UnknownHost)
         };
-        let secrets = self.client.secrets();
+        let mut secrets = self.client.secrets();
+        let get = async |address, endpoint| {
+            budget.run(self.client.get(address, endpoint, "", HeaderMap::new())).await
+        };
+        let responding =
+            processes.iter().zip(&self.addresses).filter(|(process, _)| process.has_usable_response());
+        let responding = responding.map(|(process, address)| (&*process.name, address));
+        let config = async {
+            let (name, address) = responding.clone().next()?;
+            let response = get(address, Endpoint::CONFIG).await.ok().filter(|it| it.status.is_success())?;
+            let text = response.text();
+            // This also keeps out a login page, or the configuration of another product.
+            find_scalar(&text, "ingester.lifecycler.ring.replication_factor")?;
+            let own_ip = find_scalar(&text, "ingester.lifecycler.address").unwrap_or_default();
+            let text = mask_config(&text, &own_ip, &mut |key, value| secrets.add(key, value))?;
+            Some((format!("{name}/config"), secrets.mask(&text)))
+        };
+        let traffic =
+            watch_traffic(responding.clone(), async |address| get(address, Endpoint::METRICS).await);
+        let (config, traffic) = tokio::join!(config, traffic);
         let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
             // The doctor takes the name from the folder; the number keeps apart processes with the same name.
             (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
@@ -54,7 +74,7 @@ impl Addresses {
             check_endpoint("Metrics", Endpoint::METRICS, &processes),
         ];
         Snapshot {
-            files: files.collect(),
+            files: files.chain(config).chain(traffic).collect(),
             // Without any response, the other lines would only repeat the first.
             checks: checks.into_iter().flatten().take(if has_response { usize::MAX } else { 1 }).collect(),
             obstacle: find_obstacle(&processes),
@@ -69,6 +89,9 @@ impl Addresses {
             Endpoint::MEMBERLIST,
             Endpoint::METRICS,
             Endpoint::PARTITION_RING,
+            Endpoint::COMPACTOR_RING,
+            Endpoint::SCHEDULER_RING,
+            Endpoint::INDEX_GATEWAY_RING,
         ];
         if !endpoints.contains(&address.ring()) {
             endpoints.push(address.ring());

@@ -9,6 +9,7 @@ mod process;
 mod secrets;
 mod snapshot;
 mod tls;
+mod traffic;
 
 use std::error::Error;
 use std::fmt;
@@ -30,6 +31,7 @@ pub(crate) use snapshot::{Obstacle, RING_LABEL, Snapshot};
 use tokio::runtime::Runtime;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
+pub(crate) use traffic::watch_traffic;
 
 /// The most requests that run at once.
 const MAX_CONCURRENT: usize = 64;

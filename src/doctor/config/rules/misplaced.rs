@@ -1,6 +1,7 @@
 //! Finds ring settings in the wrong section, which make Loki reject the whole configuration.
 
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, yaml_scalar};
+use crate::base::text::format_list;
 use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::edit::diff::Fix;
 use crate::doctor::config::syntax::yaml::{MapEntry, Node};
@@ -86,9 +87,21 @@ pub(super) fn check_entry(
             ("KEY-MISPLACED/nowhere", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
         }
     };
-    let fix = edits.and_then(|edits| Fix::with_allowed_key(context.file.text, edits, key));
     let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &suggestion)];
-    Some(build_finding(rule, Some(entry.line), args).with_fix(fix))
+    let mut finding = build_finding(rule, Some(entry.line), args);
+    // Loki would still refuse a block whose own keys don't belong in its new place.
+    let children = context.file.tree.node(entry.value.node).entries().iter().take(MAX_KEYS_PER_SECTION);
+    let is_stray = |child: &&MapEntry| {
+        suggestion.ends_with(".lifecycler.ring")
+            && child.key != "heartbeat_timeout"
+            && LIFECYCLER.iter().any(|setting| setting.name == child.key)
+    };
+    let strays: Vec<_> = children.filter(is_stray).map(|child| &child.key).collect();
+    if !strays.is_empty() {
+        finding.advice += &format!(" Put {} directly into {path}.lifecycler.", format_list(&strays));
+        return Some(finding);
+    }
+    Some(finding.with_fix(edits.and_then(|edits| Fix::with_allowed_key(context.file.text, edits, key))))
 }
 
 /// The full path that was meant by a ring setting that doesn't exist in the section at `path`.

@@ -17,7 +17,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     if findings.len() == count_before {
         findings.extend(check_memberlist_unused(context));
         findings.extend(check_mixed_stores(context));
-        findings.extend(check_no_store(context));
+        findings.extend(check_forgotten_consul_host(context).or_else(|| check_no_store(context)));
     }
 }
 
@@ -115,6 +115,20 @@ fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         &[("store", &store), ("others", &names)],
     );
     Some(finding.with_fix(context.build_fix(edits)))
+}
+
+/// Reports that another ring names a Consul, while that of the ingesters is left at localhost.
+fn check_forgotten_consul_host(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let host_key = |ring: &RingSection| ring.key_path("kvstore.consul.host");
+    let store = context.values.get(RINGS[0].key_path("kvstore.store").as_str())?;
+    let is_default =
+        store.origin == ValueOrigin::Default && context.file.entry_at(&host_key(&RINGS[0])).is_none();
+    let (key, entry) = RINGS[1..]
+        .iter()
+        .map(host_key)
+        .find_map(|key| context.file.entry_at(&key).map(|entry| (key, entry)))?;
+    (is_default && !context.is_helm())
+        .then(|| build_finding("STORE-NONE/host", Some(entry.line), &[("other", &key)]))
 }
 
 /// Reports a complete configuration that sets no store, so that the store defaults to Consul.

@@ -104,7 +104,10 @@ fn every_rule_name_in_the_code_is_in_rules_json() {
     let paths = directory_listings.into_iter().flatten().map(|file| file.unwrap().path());
     let is_rule_name = |text: &&str| {
         let (id, _) = text.split_once('/').unwrap_or((text, ""));
-        id.len() > 3 && id.contains('-') && id.bytes().all(|b| b.is_ascii_uppercase() || b == b'-')
+        id.len() > 3
+            && !id.starts_with('-')
+            && id.contains('-')
+            && id.bytes().all(|b| b.is_ascii_uppercase() || b == b'-')
     };
     let paths = paths.chain([format!("{folder}/../case/cross_check.rs").into()]);
     for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "rs")) {

@@ -3,7 +3,7 @@
 use super::ranking::find_reason;
 use super::wording::{EARLIER_PREFIX, format_repeat_count, list_names};
 use crate::base::text::{join_sentences, plural_without_separators};
-use crate::doctor::finding::Verdict;
+use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
 use crate::doctor::logs::cause::{CauseKind, FailurePeriod, describe_periods};
@@ -39,10 +39,30 @@ impl LogHeadline {
         match top {
             _ if tense == Tense::Present => present,
             // The log itself shows that this cause is over, so it's in the past tense already.
-            Some(top) if top.told && top.verdict() == Verdict::CantTell => present,
+            Some(top) if top.told && top.verdict() == Verdict::CantTell => {
+                Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() }
+            }
             Some(top) => in_past_tense(report, top, present),
             None => Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() },
         }
+    }
+}
+
+impl LogReport {
+    /// The report as it would be with only these of its incidents, and without unknown lines.
+    pub(crate) fn with_incidents(&self, incidents: Vec<Incident>) -> Self {
+        let top = incidents.first();
+        let title = top.map(|top| top.title.clone()).unwrap_or_default();
+        let mut report = Self {
+            verdict: Urgency::of_log(top.map(Incident::verdict)),
+            avoid: top.and_then(|top| top.avoid.clone()),
+            failing: self.failing.clone(),
+            totals: self.totals.clone(),
+            incidents,
+            ..Self::default()
+        };
+        write_headline(&mut report, &title, true);
+        report
     }
 }
 

@@ -8,6 +8,7 @@ use crate::cluster::command::Environment;
 use crate::cluster::endpoints::response::{self, SavedResponse};
 use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
+use crate::cluster::traffic::{RequestCounts, Traffic};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 
 /// The command that printed a paste is looked for in this many lines at its top.
@@ -18,6 +19,25 @@ pub(crate) struct Background {
     pub(crate) census: PodCensus,
     /// `None` unless a config says how Kafka is used.
     pub(crate) kafka: Option<KafkaUse>,
+    /// Whether the configurations find index gateways through DNS. A backend joins their ring all the same.
+    pub(crate) is_gateway_ring_unused: bool,
+    pub(crate) needs_scheduler: bool,
+}
+
+impl Background {
+    pub(crate) fn new(census: PodCensus, configs: &[&ConfigReport]) -> Self {
+        let values = |key| configs.iter().filter_map(move |config| Some(&config.get(key)?.value));
+        Self {
+            census,
+            kafka: KafkaUse::from_configs(configs),
+            is_gateway_ring_unused: !configs.is_empty()
+                && values("index_gateway.mode").all(|mode| *mode == ConfigValue::Text("simple".into())),
+            needs_scheduler: values("query_scheduler.use_scheduler_ring")
+                .any(|value| *value == ConfigValue::Bool(true))
+                || values("frontend.scheduler_address")
+                    .any(|value| matches!(value, ConfigValue::Text(address) if !address.is_empty())),
+        }
+    }
 }
 
 /// The pods that the user listed or queried. A process's response replaces its pod's status in
@@ -32,11 +52,15 @@ pub(crate) struct PodCensus {
     queried: BTreeSet<String>,
     /// Where the pods run, according to pasted commands and to logs.
     environment: Environment,
+    /// The replicas of the StatefulSets that were listed with the pods.
+    pub(crate) replicas: BTreeMap<String, u32>,
+    pub(crate) traffic: Option<Traffic>,
 }
 
 impl PodCensus {
     /// Adds the pods in a paste of responses and pod lists.
     pub(crate) fn add(&mut self, text: &str) {
+        self.traffic = Traffic::parse(text).or(self.traffic.take());
         let text = redact(text);
         let first_lines = text.trim_start().lines().take(MAX_PROMPT_LINES);
         let mut prompts = first_lines.take_while(|line| !line.starts_with('{'));
@@ -47,9 +71,10 @@ impl PodCensus {
             // `kubectl get pods -o name` puts this prefix before each name.
             let queried = SavedResponse::parse(response).name.and_then(|name| name.strip_prefix("pod/"));
             self.queried.extend(queried.map(str::to_owned));
+            self.replicas.extend(pod_list::stateful_sets(response));
             let pods = pod_list::parse(response).unwrap_or_default();
             // A description, or a list of one, is about a pod that the user picked.
-            if pods.len() > 1 || self.live.is_some() {
+            if pods.len() > 1 || self.is_snapshot() {
                 let pods = pods.into_iter().filter(|pod| !pod.is_described);
                 self.listed.extend(pods.map(|pod| (pod.name.clone(), pod)));
             }
@@ -77,6 +102,20 @@ impl PodCensus {
     /// Whether a list shows this pod as running.
     pub(crate) fn is_running(&self, name: &str) -> bool {
         self.listed.get(name).is_some_and(|pod| pod.is_down.is_none())
+    }
+
+    /// Whether the inputs are those of a whole installation at one moment, as a live check reads and saves them.
+    pub(crate) fn is_snapshot(&self) -> bool {
+        self.live.is_some() || !self.replicas.is_empty()
+    }
+
+    pub(crate) fn is_down(&self, name: &str) -> bool {
+        self.listed.get(name).is_some_and(|pod| pod.is_down.is_some())
+    }
+
+    /// The pushes and the queries that a live check saw.
+    pub(crate) fn request_counts(&self) -> [RequestCounts; 2] {
+        self.traffic.as_ref().map(Traffic::totals).unwrap_or_default()
     }
 
     pub(crate) fn has_list(&self) -> bool {

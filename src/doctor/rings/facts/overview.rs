@@ -63,6 +63,7 @@ impl<'w> ClusterEvidence<'w> {
     }
 
     pub(crate) fn with_background(mut self, background: Background) -> Self {
+        self.log_failures.correct(&background.census);
         let sizes = background.census.statefulset_sizes();
         for instance in &mut self.instances {
             let is_beyond_last_pod = role::split_ordinal(&instance.id)

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use super::background::PodCensus;
 use super::view::is_same_host;
 use crate::doctor::logs::{CauseKind, Incident, LogReport, LogTime, LoggedFailure, RecentFailure};
 
@@ -13,7 +14,9 @@ pub(crate) const MAX_LOG_AGE_SECS: i64 = 120;
 const RECOVERY_SECS: i64 = 60;
 
 /// Clients retry within seconds, so failed requests that are older than this are in the past.
-const MAX_REQUEST_FAILURE_AGE_SECS: i64 = 30;
+pub(crate) const MAX_REQUEST_FAILURE_AGE_SECS: i64 = 30;
+/// The same, for logs that were read together with the rings.
+const MAX_LIVE_FAILURE_AGE_SECS: i64 = 15;
 
 /// A log that continues for this long without a failed request shows that they stopped.
 const MIN_QUIET_SECS: i64 = 20;
@@ -61,6 +64,8 @@ pub(crate) struct EarlierFailure {
 pub(crate) struct RecentLogFailures<'l> {
     pub(crate) requests: FailingRequests,
     pub(crate) earlier: Option<EarlierFailure>,
+    /// The seconds since the newest of the failures in `requests`.
+    age_secs: Option<i64>,
     /// Addresses that refuse connections.
     pub(crate) refused: Vec<AddressSighting<'l>>,
     /// Addresses to which connections time out.
@@ -119,6 +124,7 @@ impl<'l> RecentLogFailures<'l> {
         let secs_until = |time: Option<i64>| time.zip(last).map_or(0, |(time, last)| time - last);
         let age_secs = secs_until(self.now);
         if age_secs <= MAX_REQUEST_FAILURE_AGE_SECS {
+            self.age_secs.get_or_insert(age_secs);
             return &mut self.requests;
         }
         // The report lists the newest failure first.
@@ -128,6 +134,24 @@ impl<'l> RecentLogFailures<'l> {
             has_log_continued: secs_until(log_end) >= MIN_QUIET_SECS,
         });
         &mut earlier.requests
+    }
+
+    /// Weighs the logs against what a live check knows: that they reach up to now, and what it saw itself.
+    pub(crate) fn correct(&mut self, census: &PodCensus) {
+        let [pushes, queries] = census.request_counts();
+        let logged = self.requests;
+        let age_secs = self.age_secs.unwrap_or(0);
+        let has_stopped = census.is_snapshot() && age_secs > MAX_LIVE_FAILURE_AGE_SECS;
+        self.requests = FailingRequests {
+            pushes: pushes.fails() || logged.pushes && !has_stopped && !pushes.works(),
+            queries: queries.fails() || logged.queries && !has_stopped && !queries.works(),
+        };
+        if (logged.pushes || logged.queries) && !self.do_requests_fail() {
+            let age = Duration::from_secs(age_secs.unsigned_abs());
+            self.earlier = Some(EarlierFailure { requests: logged, age, has_log_continued: true });
+        } else if let Some(earlier) = &mut self.earlier {
+            earlier.has_log_continued |= census.is_snapshot();
+        }
     }
 
     /// Removes all addresses, and keeps only whether pushes and queries fail.

@@ -20,6 +20,13 @@ pub(crate) fn may_be_ingester(name: &str) -> bool {
     !has_segment(name, &NON_INGESTER_TARGETS)
 }
 
+/// Whether the pod may run one of these targets. One that is named after no target may run all.
+pub(crate) fn may_run(name: &str, targets: &[&str]) -> bool {
+    let is_specialised =
+        !may_be_ingester(name) || has_segment(name, &["write", "ingester", "bloom", "exporter", "operator"]);
+    runs_loki(name) && (has_segment(name, targets) || !is_specialised)
+}
+
 /// Whether the pod runs Loki, rather than a supporting service from the chart.
 pub(crate) fn runs_loki(name: &str) -> bool {
     !has_segment(name, &["cache", "canary", "gateway", "memcached", "minio", "promtail", "sidecar"])

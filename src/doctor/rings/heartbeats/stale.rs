@@ -8,6 +8,7 @@ use crate::cluster::access::request_error::RequestError;
 use crate::doctor::rings::Readiness;
 use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::problem::{HeartbeatFault, Problem};
 use crate::loki::service::Availability;
@@ -113,6 +114,13 @@ impl ClusterEvidence<'_> {
         is_late && own_views.any(|view| view.process.readiness == Some(Readiness::NotYet))
     }
 
+    /// Whether clients may still be sent to it: the chart's Services include pods that aren't ready.
+    pub(crate) fn is_hung_entry_point(&self, instance: &InstanceEvidence) -> bool {
+        instance.connection_failure() == Some(RequestError::TimedOut)
+            && self.background.census.is_running(&instance.id)
+            && role::takes_pushes(&instance.id)
+    }
+
     pub(crate) fn check_hung_processes(&self) -> Option<Problem<'_>> {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         let still_gets_requests = |instance: &InstanceEvidence| {
@@ -122,7 +130,8 @@ impl ClusterEvidence<'_> {
             })
         };
         let is_hung = |instance: &InstanceEvidence| {
-            instance.connection_failure() == Some(RequestError::TimedOut) && still_gets_requests(instance)
+            instance.connection_failure() == Some(RequestError::TimedOut)
+                && (still_gets_requests(instance) || self.is_hung_entry_point(instance))
         };
         let hung = Some(self.instances_where(is_hung)).filter(|hung| !hung.is_empty())?;
         let worst = self.worst_if_down(InstanceEvidence::may_be_down)?;

@@ -5,7 +5,9 @@ use crate::doctor::rings::Verdict;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests};
+use crate::doctor::rings::facts::recent_logs::{
+    EarlierFailure, FailingRequests, MAX_REQUEST_FAILURE_AGE_SECS,
+};
 use crate::doctor::rings::heartbeats::clock::Isolation;
 use crate::doctor::rings::problem::Problem;
 use crate::dskit::ring::push_quorum;
@@ -212,6 +214,18 @@ impl ClusterEvidence<'_> {
             && assessment.maybe_down.iter().any(|instance| instance.connection_failure().is_none());
         match reason {
             Reason::FailedEarlier(failure) if !failure.has_log_continued => Verdict::CantTell,
+            // It was only just repaired.
+            Reason::FailedEarlier(failure)
+                if failure.age.as_secs() as i64 <= MAX_REQUEST_FAILURE_AGE_SECS =>
+            {
+                Verdict::Wait
+            }
+            // A single process has no spare by design.
+            Reason::LowFactor
+                if self.instances.len() == 1 && !self.processes.iter().any(|it| it.is_unresponsive()) =>
+            {
+                Verdict::Healthy
+            }
             _ if are_all_starting && (assessment.is_uncertain || do_requests_fail && is_any_arriving()) => {
                 Verdict::Wait
             }

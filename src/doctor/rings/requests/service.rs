@@ -11,6 +11,7 @@ use crate::doctor::finding::Headline;
 use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
+use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::heartbeats::clock::Isolation;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
 use crate::doctor::rings::pods::reasons::down_reason;
@@ -19,7 +20,7 @@ use crate::doctor::rings::wording::{
     describe_states_with_clause, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
 };
 use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
-use crate::dskit::ring::InstanceState;
+use crate::dskit::ring::{InstanceState, push_quorum};
 use crate::loki::service::{Availability, describe_failures};
 
 /// The warning for every entry whose process may be down.
@@ -163,7 +164,13 @@ impl ClusterEvidence<'_> {
                 return self.uncertain_headline(down, maybe_down, &assessment.clause(), is_harmful);
             }
             Reason::Losses { lasting, obstacles } => {
-                let effect = describe_effect_of_losses(assessment, lasting.as_ref());
+                let effect = if !assessment.do_requests_fail()
+                    && assessment.down.iter().any(|it| self.is_hung_entry_point(it))
+                {
+                    format!("Through other pods, {}.", assessment.clause())
+                } else {
+                    describe_effect_of_losses(assessment, lasting.as_ref())
+                };
                 let suspects = assessment.describe_maybe_down(&[]);
                 let consequence = join_sentences([&*self.describe_obstacles(obstacles), &suspects, &effect]);
                 (self.describe_lost(&assessment.down), consequence)
@@ -219,7 +226,14 @@ impl ClusterEvidence<'_> {
         let do_requests_fail = assessment.do_requests_fail();
         // Each ring answers queries, but only with the logs that were pushed to it.
         let misses_logs = cause.kind() == FindingKind::Split && !do_requests_fail;
+        let fails_alone = |view: &&ProcessView<'_>| {
+            view.takes_pushes
+                && view.page.desc.ingesters.len() < push_quorum(self.assumptions.ring.replication_factor)
+        };
+        let alone = format_names(self.views.iter().filter(fails_alone).map(|view| &view.name));
         let effect = match cause.verdict {
+            // Nothing that is read here says whether a process that isn't ready gets requests.
+            _ if misses_logs && !alone.is_empty() => return format!("Requests that reach {alone} fail."),
             Verdict::Wait if misses_logs => {
                 return "Pushes work, but until the rings merge, each query misses the logs of the other rings.".to_owned();
             }
@@ -288,8 +302,14 @@ impl ClusterEvidence<'_> {
                 " The process that logged them sees {unhealthy_names} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
             )
         };
+        let source =
+            if self.log_failures.last_failure_at.is_none() && self.background.census.traffic.is_some() {
+                "Loki’s counters show"
+            } else {
+                "The log shows"
+            };
         format!(
-            "The log shows failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
+            "{source} failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
              whose port 9095 is closed shows as ACTIVE all the time.{unhealthy_note}",
             DurationStyle::Exact.format(self.assumptions.ring.heartbeat_timeout)
         )

@@ -28,12 +28,12 @@ fn config_is_only_reported_if_it_needs_action() {
 }
 
 #[test]
-fn uninformative_log_adds_no_finding_to_pages() {
+fn an_unreadable_log_is_only_named_beside_pages() {
     let finding_keys_for = |processes: &[ProcessEvidence]| {
         let diagnosis = diagnose_with_log(processes, "log", "hello\n");
         diagnosis.findings.iter().map(|finding| finding.key).collect::<Vec<_>>()
     };
-    assert_eq!(finding_keys_for(&[]), ["log"]);
+    assert_eq!(finding_keys_for(&[]), ["log", "unread"]);
     assert!(!finding_keys_for(&[process_with_ring("loki-1", &HEALTHY_RING)]).contains(&"log"));
 }
 

@@ -253,8 +253,13 @@ impl ClusterEvidence<'_> {
             agree(count, ", or it can’t be reached from here", ", or they can’t be reached from here")
         };
         let headline = format!("{ids} {}: either {reasons}{doubt}.", not_responding_text(count));
+        let is_entry_point = hung.iter().any(|instance| self.is_hung_entry_point(instance));
+        let effect =
+            is_entry_point.then(|| format!("Requests that reach {} hang.", agree(count, "it", "them")));
+        let headline = Headline::new(headline, &effect.unwrap_or_default());
         let sentences = [
-            (!do_pushes_fail).then(|| format!("Pushes don’t wait for {}.", agree(count, "it", "them"))),
+            (!do_pushes_fail && !is_entry_point)
+                .then(|| format!("Pushes don’t wait for {}.", agree(count, "it", "them"))),
             Some(format!(
                 "If {ids} also {} queries, those wait until they time out.",
                 agree(count, "runs", "run")

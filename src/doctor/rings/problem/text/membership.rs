@@ -70,7 +70,7 @@ impl ClusterEvidence<'_> {
                     "They started a moment ago and may find each other within a minute. {reason} {consequence}"
                 ),
                 label_step(
-                    "If it lasts longer than a minute, see whether all pods have the same cluster_label",
+                    "If it lasts longer than a minute, see whether all pods have the same cluster_label and join_members",
                 ),
             ),
             _ => (
@@ -78,7 +78,7 @@ impl ClusterEvidence<'_> {
                     "The rings can’t reach each other. {reason} {consequence} The rings don’t merge again by themselves \
                      unless memberlist.rejoin_interval is set. Fix the cause, then {restart_advice}."
                 ),
-                label_step("See whether all pods have the same cluster_label"),
+                label_step("See whether all pods have the same cluster_label and join_members"),
             ),
         };
         let names = sides.iter().flatten().map(|view| &view.name);

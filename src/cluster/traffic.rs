@@ -1,0 +1,161 @@
+//! The pushes and queries that processes finished between two readings of their `/metrics`.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::base::text::format_count;
+
+/// What a live check saw. It has no labels of the metrics, and so no names of tenants.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Traffic {
+    /// The key also identifies the file in an archive.
+    #[serde(rename = "ringside_traffic_seconds")]
+    pub seconds: u64,
+    /// Pushes and queries, by process.
+    pub processes: BTreeMap<String, [RequestCounts; 2]>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RequestCounts {
+    pub(crate) succeeded: u64,
+    pub(crate) failed: u64,
+    /// Answered with 4xx, as for a limit or a bad query.
+    pub(crate) rejected: u64,
+    /// Given up by their client.
+    pub(crate) cancelled: u64,
+    pub(crate) in_flight: u64,
+}
+
+impl RequestCounts {
+    /// The pushes and the queries since the process started. `None` if the metrics count no requests.
+    pub fn parse(metrics: &str) -> Option<[Self; 2]> {
+        let mut counts = None;
+        for line in metrics.lines() {
+            let Some((name @ ("loki_request_duration_seconds_count" | "loki_inflight_requests"), rest)) =
+                line.split_once('{')
+            else {
+                continue;
+            };
+            let [pushes, queries] = counts.get_or_insert([Self::default(); 2]);
+            let label = |start: &str| rest.split_once(start).and_then(|(_, value)| value.split('"').next());
+            // A path prefix becomes part of the route.
+            let route = label("route=\"").unwrap_or_default();
+            let counts =
+                if ["api_v1_push", "api_prom_push", "otlp_v1_logs"].iter().any(|end| route.ends_with(end)) {
+                    pushes
+                } else if route.contains("api_v1_query") {
+                    queries
+                } else {
+                    continue;
+                };
+            let count = match label("status_code=\"").and_then(|code| code.parse().ok()) {
+                _ if name == "loki_inflight_requests" => &mut counts.in_flight,
+                Some(200..300) => &mut counts.succeeded,
+                Some(499) => &mut counts.cancelled,
+                Some(300..500) => &mut counts.rejected,
+                _ => &mut counts.failed,
+            };
+            *count = count.saturating_add(rest.rsplit(' ').next()?.parse::<f64>().ok()? as u64);
+        }
+        counts
+    }
+
+    /// What happened after `before`. Only requests that may have been in flight all that time count as such.
+    pub fn since(self, before: Self) -> Self {
+        Self { in_flight: self.in_flight.min(before.in_flight), ..self.combine(before, u64::saturating_sub) }
+    }
+
+    fn combine(self, other: Self, operation: fn(u64, u64) -> u64) -> Self {
+        Self {
+            succeeded: operation(self.succeeded, other.succeeded),
+            failed: operation(self.failed, other.failed),
+            rejected: operation(self.rejected, other.rejected),
+            cancelled: operation(self.cancelled, other.cancelled),
+            in_flight: operation(self.in_flight, other.in_flight),
+        }
+    }
+
+    pub(crate) const fn works(self) -> bool {
+        self.succeeded > 0 && self.failed == 0
+    }
+
+    /// A busy cluster always has a few failures, which clients retry.
+    pub(crate) const fn fails(self) -> bool {
+        self.failed > self.succeeded / 100
+    }
+
+    /// Whether there were requests, and none is known to have succeeded or failed.
+    pub(crate) fn is_stalled(self) -> bool {
+        self.succeeded == 0 && self.failed == 0 && self != Self::default()
+    }
+}
+
+impl Traffic {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        text.get(..64)?.contains("\"ringside_traffic_seconds\"").then(|| serde_json::from_str(text).ok())?
+    }
+
+    pub(crate) fn totals(&self) -> [RequestCounts; 2] {
+        [0, 1].map(|kind| {
+            self.processes
+                .values()
+                .fold(RequestCounts::default(), |sum, counts| sum.combine(counts[kind], u64::saturating_add))
+        })
+    }
+
+    /// For example, `In 3 s: 42 pushes, none failed; no queries`.
+    pub(crate) fn describe(&self) -> String {
+        let describe = |counts: RequestCounts, one: &str, many: &str| {
+            let others = [
+                (counts.failed, "failed"),
+                (counts.rejected, "rejected"),
+                (counts.cancelled, "cancelled"),
+                (counts.in_flight, "unanswered"),
+            ];
+            let total = others.iter().fold(counts.succeeded, |sum, (count, _)| sum.saturating_add(*count));
+            let others = others.iter().filter(|(count, _)| *count > 0);
+            let others: Vec<_> =
+                others.map(|(count, word)| format!("{} {word}", format_count(*count))).collect();
+            let outcome = if others.is_empty() { "none failed".to_owned() } else { others.join(", ") };
+            match total {
+                0 => format!("no {many}"),
+                1 => format!("1 {one}, {outcome}"),
+                _ => format!("{} {many}, {outcome}", format_count(total)),
+            }
+        };
+        let [pushes, queries] = self.totals();
+        format!(
+            "In {} s: {}; {}",
+            self.seconds,
+            describe(pushes, "push", "pushes"),
+            describe(queries, "query", "queries")
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_clients_sent_between_the_two_readings_counts() {
+        let read = |pushed: &str, hanging: u32| {
+            let count = "loki_request_duration_seconds_count";
+            RequestCounts::parse(&format!(
+                "{count}{{route=\"logs_loki_api_v1_push\",status_code=\"204\"}} {pushed}\n\
+                 {count}{{route=\"logs_loki_api_v1_push\",status_code=\"500\"}} 7\n\
+                 {count}{{route=\"/logproto.Pusher/Push\",status_code=\"error\"}} {pushed}\n\
+                 loki_inflight_requests{{route=\"loki_api_v1_query_range\"}} {hanging}\n"
+            ))
+            .unwrap()
+        };
+        let (before, after) = (read("5e+09", 2), read("5.000000042e+09", 3));
+        let counts = [0, 1].map(|kind| after[kind].since(before[kind]));
+        let traffic = Traffic { seconds: 3, processes: [("loki-0".into(), counts)].into() };
+        assert_eq!(traffic.describe(), "In 3 s: 42 pushes, none failed; 2 queries, 2 unanswered");
+        assert!(counts[0].works() && counts[1].is_stalled());
+        assert_eq!(Traffic::parse(&serde_json::to_string(&traffic).unwrap()), Some(traffic));
+        assert_eq!(RequestCounts::parse("loki_ring_members{} 3"), None);
+    }
+}

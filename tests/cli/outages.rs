@@ -1,0 +1,63 @@
+//! Holds `check` to recordings of a real Loki, for which a client measured what worked.
+
+use std::path::Path;
+
+use crate::command::run;
+
+fn output(arguments: &[&str], input: &str) -> String {
+    String::from_utf8(run(Path::new("tests/fixtures/chart-outages"), arguments, input).stdout).unwrap()
+}
+
+/// `expected` must be in the part that is read first.
+fn assert_verdicts(cases: &[(&str, &str, &str)]) {
+    for (name, verdict, expected) in cases {
+        let text = output(&["check", name], "");
+        let top = text.split("\nWhy\n").next().unwrap();
+        assert!(top.starts_with(verdict) && top.contains(expected), "{name}: {text}");
+        assert!(!top.contains("dns+") && !top.contains("/config at line"), "{name}: {text}");
+    }
+}
+
+#[test]
+fn while_requests_fail_the_headline_has_the_present_cause() {
+    assert_verdicts(&[
+        ("no-backend.tar.gz", "ACT NOW", "loki-backend has 0 replicas"),
+        ("no-read-pods.tar.gz", "CHECK", "None of the listed pods is a querier"),
+        ("wrong-join-20s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
+        ("wrong-join-125s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
+        ("two-killed.tar.gz", "ACT NOW", "2 of 3 ingesters are down"),
+        ("hung-write-pod.tar.gz", "ACT NOW", "Requests that reach it hang"),
+        ("scaled-away-without-rings.tar.gz", "ACT NOW", "Forget the entries"),
+        ("alone", "WAIT", "Requests that reach loki-3 fail"),
+    ]);
+}
+
+#[test]
+fn what_is_over_or_ends_by_itself_is_not_urgent() {
+    assert_verdicts(&[
+        ("one-backend.tar.gz", "HEALTHY", "All 3 ingesters"),
+        ("two-replaced.tar.gz", "HEALTHY", "All 3 ingesters"),
+        ("two-replaced-without-rings.tar.gz", "CHECK", "All pods are running"),
+        ("wrong-join-180s.tar.gz", "CHECK", "Correct memberlist.join_members"),
+        ("fresh-install.tar.gz", "WAIT", "still joining"),
+        ("forgotten.tar.gz", "WAIT", "failed until 19s ago"),
+    ]);
+}
+
+#[test]
+fn counters_outweigh_a_healthy_ring() {
+    for (succeeded, failed, in_flight, verdict) in
+        [(9, 0, 1, "HEALTHY"), (0, 0, 0, "HEALTHY"), (3, 6, 0, "ACT NOW"), (0, 0, 2, "CHECK")]
+    {
+        let counts = serde_json::json!({ "succeeded": succeeded, "failed": failed, "in_flight": in_flight, "rejected": 0, "cancelled": 0 });
+        let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{counts},{counts}]}}}}"#);
+        let text = output(&["check", "one-backend.tar.gz", "-"], &traffic);
+        assert!(text.starts_with(verdict) && text.contains("In 3 s: "), "{text}");
+    }
+}
+
+#[test]
+fn decode_gives_one_verdict_on_an_archive() {
+    let text = output(&["decode", "second-just-killed.tar.gz"], "");
+    assert!(text.starts_with("ACT NOW") && text.matches("Based on").count() == 1, "{text}");
+}
