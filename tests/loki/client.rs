@@ -6,7 +6,12 @@ use serde_json::json;
 use ureq::Agent;
 
 pub(crate) fn agent() -> Agent {
-    Agent::config_builder().timeout_global(Some(Duration::from_secs(8))).proxy(None).build().into()
+    Agent::config_builder()
+        .timeout_global(Some(Duration::from_secs(8)))
+        .proxy(None)
+        .max_redirects(0)
+        .build()
+        .into()
 }
 
 /// Pushes so many streams that every ingester gets some.

@@ -11,6 +11,7 @@ use crate::doctor::finding::Headline;
 use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
+use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::heartbeats::clock::Isolation;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
@@ -165,8 +166,9 @@ impl ClusterEvidence<'_> {
             }
             Reason::Losses { lasting, obstacles } => {
                 let effect = if !assessment.do_requests_fail()
-                    && assessment.down.iter().any(|it| self.is_hung_entry_point(it))
-                {
+                    && assessment.down.iter().any(|it| {
+                        it.connection_failure() == Some(RequestError::TimedOut) && role::takes_pushes(&it.id)
+                    }) {
                     format!("Through other pods, {}.", assessment.clause())
                 } else {
                     describe_effect_of_losses(assessment, lasting.as_ref())
