@@ -132,19 +132,13 @@ fn split_cells(row: &str, delimiter: char) -> Vec<Cow<'_, str>> {
             let end = if is_closed { end } else { quoted.len() };
             cells.push(quoted[..end].replace("\"\"", "\"").into());
             rest = quoted.get(end + 1..).unwrap_or_default();
-            match rest.find(delimiter) {
-                Some(offset) => rest = &rest[offset + 1..],
-                None => break,
-            }
         } else {
-            let (cell, after) =
-                rest.split_once(delimiter).map_or((rest, None), |(cell, after)| (cell, Some(after)));
+            let (cell, after) = rest.split_at(rest.find(delimiter).unwrap_or(rest.len()));
             cells.push(cell.into());
-            match after {
-                Some(after) => rest = after,
-                None => break,
-            }
+            rest = after;
         }
+        let Some((_, after)) = rest.split_once(delimiter) else { break };
+        rest = after;
     }
     cells
 }

@@ -115,13 +115,11 @@ pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
             0 => unstructured_prefix_len(&text, unwrapped.time.is_some()),
             length => length,
         };
-        match length {
-            0 => break,
-            length => {
-                read_prefix(&text[..length], &mut unwrapped);
-                text = text[length..].trim_start().to_owned();
-            }
+        if length == 0 {
+            break;
         }
+        read_prefix(&text[..length], &mut unwrapped);
+        text = text[length..].trim_start().to_owned();
     }
     unwrapped.body = LineBody::Text(text);
     unwrapped
@@ -299,8 +297,7 @@ fn straighten_quotes(text: &str) -> Cow<'_, str> {
             let field = after.strip_prefix(' ').map(|next| next.split([' ', '=']).next().unwrap_or_default());
             after.trim().is_empty() || field.is_some_and(|field| after[1 + field.len()..].starts_with('='))
         };
-        let closing_quote =
-            value.match_indices(CURLY_QUOTES).find(is_closing).map_or((value.len(), ""), |end| end);
+        let closing_quote = value.match_indices(CURLY_QUOTES).find(is_closing).unwrap_or((value.len(), ""));
         let inside = value[..closing_quote.0].replace("\\“", "“").replace("\\”", "”");
         out.push_str(&inside.replace(CURLY_QUOTES, "\\\""));
         out.push('"');

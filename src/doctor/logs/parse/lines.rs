@@ -23,8 +23,6 @@ pub(crate) enum ParseReason {
 pub(crate) struct LineSplitter {
     /// The start of an incomplete line.
     pending: Vec<u8>,
-    /// The full length of the incomplete line so far, which may exceed that of `pending`.
-    pending_length: usize,
     /// Number of lines, including an incomplete one at the end of a file.
     pub(crate) line_count: u64,
     /// Whether the sink asked for the next line.
@@ -43,12 +41,11 @@ pub(crate) trait LineSink {
 impl LineSplitter {
     /// Reads the next bytes of the file.
     pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl LineSink) {
-        if self.pending_length > 0 {
+        if !self.pending.is_empty() {
             let end = memchr(b'\n', bytes);
             let piece = &bytes[..end.unwrap_or(bytes.len())];
             let remaining_capacity = MAX_LINE_BYTES.saturating_sub(self.pending.len());
             self.pending.extend_from_slice(&piece[..piece.len().min(remaining_capacity)]);
-            self.pending_length = self.pending_length.saturating_add(piece.len());
             let Some(end) = end else { return };
             bytes = &bytes[end + 1..];
             self.flush(matcher, sink);
@@ -56,17 +53,15 @@ impl LineSplitter {
         let complete_len = memrchr(b'\n', bytes).map_or(0, |end| end + 1);
         self.emit_complete_lines(matcher, &bytes[..complete_len], sink);
         let rest = &bytes[complete_len..];
-        self.pending_length = rest.len();
         self.pending.extend_from_slice(&rest[..rest.len().min(MAX_LINE_BYTES)]);
     }
 
     /// Emits the incomplete line, which may be the last one of the file.
     pub(crate) fn flush(&mut self, matcher: &Matcher, sink: &mut impl LineSink) {
-        if self.pending_length == 0 {
+        if self.pending.is_empty() {
             return;
         }
         let line = std::mem::take(&mut self.pending);
-        self.pending_length = 0;
         let is_match = matcher.find_from(&line, 0).is_some();
         self.emit(&line, is_match, sink);
         self.pending = line;

@@ -13,18 +13,10 @@ const SNIFF_BYTES: usize = 256;
 /// A file being read.
 #[derive(Default)]
 pub(crate) struct FileStream {
-    compression: Compression,
+    /// The first bytes, which are held back until they show whether the file is compressed.
+    magic: Vec<u8>,
+    gunzip: Option<Box<GzipStreamDecoder>>,
     text_decoder: TextDecoder,
-}
-
-#[derive(Default)]
-enum Compression {
-    #[default]
-    Undetected,
-    /// Only the first byte of gzip's magic number has arrived so far.
-    PartialMagic,
-    Plain,
-    Gzip(Box<GzipStreamDecoder>),
 }
 
 /// Decodes the bytes after decompression.
@@ -46,27 +38,13 @@ enum TextFormat {
 
 impl FileStream {
     pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl LineSink) {
-        if bytes.is_empty() {
-            return;
-        }
-        if matches!(self.compression, Compression::Undetected | Compression::PartialMagic) {
-            let has_first_magic_byte = matches!(self.compression, Compression::PartialMagic);
-            let magic_offset = if has_first_magic_byte { 1 } else { 0 };
-            let matching_len =
-                bytes.iter().zip(&gunzip::MAGIC[magic_offset..]).take_while(|(a, b)| a == b).count();
-            let magic_len = magic_offset + matching_len;
-            if magic_len == 1 && matching_len == bytes.len() {
-                self.compression = Compression::PartialMagic;
-                return;
-            }
-            self.compression =
-                if magic_len == 2 { Compression::Gzip(Box::default()) } else { Compression::Plain };
-            if has_first_magic_byte {
-                self.decompress(matcher, &gunzip::MAGIC[..1], sink);
-            }
-            if magic_len == 2 && !has_first_magic_byte {
-                self.decompress(matcher, &gunzip::MAGIC, sink);
-                bytes = &bytes[2..];
+        while self.magic.len() < gunzip::MAGIC.len() {
+            let Some((byte, rest)) = bytes.split_first() else { return };
+            self.magic.push(*byte);
+            bytes = rest;
+            if let [first, second] = self.magic[..] {
+                self.gunzip = ([first, second] == gunzip::MAGIC).then(Box::default);
+                self.decompress(matcher, &[first, second], sink);
             }
         }
         self.decompress(matcher, bytes, sink);
@@ -74,18 +52,16 @@ impl FileStream {
 
     fn decompress(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
         let text_decoder = &mut self.text_decoder;
-        match &mut self.compression {
-            Compression::Gzip(gunzip) => {
-                gunzip.feed(bytes, &mut |bytes| text_decoder.feed(matcher, bytes, sink))
-            }
-            _ => text_decoder.feed(matcher, bytes, sink),
+        match &mut self.gunzip {
+            Some(gunzip) => gunzip.feed(bytes, &mut |bytes| text_decoder.feed(matcher, bytes, sink)),
+            None => text_decoder.feed(matcher, bytes, sink),
         }
     }
 
     /// Ends the file. Returns its number of lines and bytes.
     pub(crate) fn finish(mut self, matcher: &Matcher, sink: &mut impl LineSink) -> (u64, u64) {
-        if matches!(self.compression, Compression::PartialMagic) {
-            self.text_decoder.feed(matcher, &gunzip::MAGIC[..1], sink);
+        if self.magic.len() < gunzip::MAGIC.len() {
+            self.text_decoder.feed(matcher, &self.magic, sink);
         }
         self.text_decoder.finish(matcher, sink)
     }
