@@ -346,7 +346,7 @@ impl<'o> LogAnalysis<'o> {
     fn flush_pending(&mut self) {
         let Some(pending) = self.pending_line.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
-        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).primary.is_none() {
+        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).is_empty() {
             // The joined line isn't recognised, so try again as if it had been wrapped at word boundaries.
             let word_wrapped = pending.pieces.iter().map(|piece| piece.trim()).collect::<Vec<_>>().join(" ");
             // Joining with spaces could split a URL, so that `redact` would miss its password. Only use this
@@ -366,7 +366,7 @@ impl<'o> LogAnalysis<'o> {
         let is_candidate = line_number <= LEADING_LINES
             && self.fragment_search_count < MAX_FRAGMENT_SEARCHES
             && fragment::may_be_fragment(fields)
-            && recognise(self.catalogue, fields).primary.is_none();
+            && recognise(self.catalogue, fields).is_empty();
         self.fragment_search_count += u32::from(is_candidate);
         is_candidate.then(|| fragment::match_fragment(fields))?
     }

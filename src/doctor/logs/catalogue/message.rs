@@ -74,14 +74,12 @@ impl MessageCache {
 
 impl ClassifiedLine {
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
-        let line_hits = recognise(catalogue, fields);
-        let hits = || line_hits.primary.iter().chain(&line_hits.inner);
+        let hits = recognise(catalogue, fields);
         let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
-        let is_known = hits().next().is_some();
         let mut classified = Self {
             matches: Vec::new(),
-            mark: hits().find_map(|hit| entry_of(hit).mark),
-            may_explain_exit: hits().any(|hit| {
+            mark: hits.iter().find_map(|hit| entry_of(hit).mark),
+            may_explain_exit: hits.iter().any(|hit| {
                 entry_of(hit).mark == Some(LifecycleMark::Crashed)
                     || entry_of(hit).verdict == Rating::Secondary
             }),
@@ -89,27 +87,27 @@ impl ClassifiedLine {
             declared_dead: None,
             alias: None,
         };
-        if !is_known && fields.level < Level::Warn {
+        if hits.is_empty() && fields.level < Level::Warn {
             return classified;
         }
         // The pattern ingester has its own ring, which neither pushes nor queries need.
         let is_pattern_ingester = ["component", "method"]
             .iter()
             .any(|name| fields.get(name).is_some_and(|value| value.to_ascii_lowercase().contains("pattern")));
-        let effect_hit = line_hits.primary.as_ref().filter(|_| !is_pattern_ingester);
+        let effect_hit = hits.first().filter(|_| !is_pattern_ingester);
         classified.facts =
             LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry_index)), fields);
-        let mut peer_failed_hits = hits().filter(|hit| entry_of(hit).mark == Some(LifecycleMark::PeerFailed));
+        let mut peer_failed_hits =
+            hits.iter().filter(|hit| entry_of(hit).mark == Some(LifecycleMark::PeerFailed));
         classified.declared_dead = peer_failed_hits.find_map(CatalogueHit::peer).map(str::to_owned);
         // Only lines about a memberlist push/pull have both the member's name and its address.
-        if let Some(peer) = hits().find_map(CatalogueHit::peer).filter(|peer| !peer.contains(':'))
+        if let Some(peer) = hits.iter().find_map(CatalogueHit::peer).filter(|peer| !peer.contains(':'))
             && let Some((_, address)) = fields.msg.split_once("dial tcp ")
         {
             let address = host_of(address.split(": ").next().unwrap_or_default());
             classified.alias = Some((address.to_owned(), strip_random_suffix(peer).to_owned()));
         }
-        let Some(hit) = &line_hits.primary else { return classified };
-        let inner_hits = &line_hits.inner;
+        let Some((hit, inner_hits)) = hits.split_first() else { return classified };
         classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner_hits, false));
         // If a line reports the consequence of another failure, its nested error is that failure, and counts
         // as a match of its own. Otherwise the nested error only explains the line.

@@ -36,22 +36,15 @@ pub struct Catalogue {
     /// Finds candidate lines and the patterns they may match.
     pub matcher: Matcher,
     index_by_id: BTreeMap<String, usize>,
-    shared_rules: BTreeMap<String, Vec<RatingRule>>,
     /// The failure that an entry reports, by entry index.
     effects: BTreeMap<usize, FailureEffect>,
-    /// The IDs of the entries that have each role.
-    ids_by_role: BTreeMap<EntryRole, Vec<String>>,
-    /// Maps a prefix of config rule IDs to the IDs of the incidents that those rules explain.
-    explained_by_config_rule: BTreeMap<String, Vec<String>>,
     /// For each entry, the index of its canonical entry: its own index, unless it is another wording of a
     /// message.
     canonical_indexes: Vec<usize>,
     /// By entry index.
     texts: Vec<EntryTexts>,
-    first_rules: Vec<ListedRule>,
-    last_rules: Vec<ListedRule>,
-    own_step_ids: Vec<String>,
-    ids_by_page: BTreeMap<String, Vec<String>>,
+    /// The rest of the file. Its `entries` and `past` have moved into the fields above.
+    file: CatalogueFile,
 }
 
 /// The texts of an entry that follow its lines, with their placeholders.
@@ -72,7 +65,7 @@ struct ListedRule {
     rule: RatingRule,
 }
 
-#[derive(Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct CatalogueFile {
     #[serde(rename = "_about")]
@@ -80,6 +73,7 @@ struct CatalogueFile {
     /// Shared lists of rating rules, by name.
     judges: BTreeMap<String, Vec<RatingRule>>,
     effects: BTreeMap<FailureEffect, Vec<String>>,
+    /// The IDs of the entries that have each role.
     #[serde(default)]
     roles: BTreeMap<EntryRole, Vec<String>>,
     /// Maps a prefix of config rule IDs to the IDs of the incidents that those rules explain.
@@ -496,19 +490,8 @@ impl Catalogue {
 
     /// Parses and checks a catalogue.
     pub fn parse(json: &str) -> Result<Self, CatalogueError> {
-        let CatalogueFile {
-            judges: shared_rules,
-            effects: ids_by_effect,
-            roles: ids_by_role,
-            configs: explained_by_config_rule,
-            first_rules,
-            last_rules,
-            pages: ids_by_page,
-            mut past,
-            own_step: own_step_ids,
-            mut entries,
-            ..
-        } = serde_json::from_str(json)?;
+        let mut file: CatalogueFile = serde_json::from_str(json)?;
+        let mut entries = std::mem::take(&mut file.entries);
         let (mut index_by_id, mut patterns) = (BTreeMap::new(), Vec::new());
         for (index, entry) in entries.iter().enumerate() {
             let entry_error = |message: String| CatalogueError::Entry { id: entry.id.clone(), what: message };
@@ -525,48 +508,31 @@ impl Catalogue {
             }
         }
         let matcher = Matcher::new(patterns.iter().map(|(_, pattern)| pattern));
+        let resolve = |id: &String, what: &str| {
+            let error = || CatalogueError::Entry { id: id.clone(), what: what.to_owned() };
+            index_by_id.get(id).copied().ok_or_else(error)
+        };
         let mut effects = BTreeMap::new();
-        for (effect, id) in ids_by_effect.iter().flat_map(|(effect, ids)| ids.iter().map(|id| (*effect, id)))
+        for (effect, ids) in &file.effects {
+            for id in ids {
+                effects.insert(resolve(id, "effects name it")?, *effect);
+            }
+        }
+        for id in file.roles.values().flatten() {
+            resolve(id, "roles name it")?;
+        }
+        let rule_ids = file.first_rules.iter().chain(&file.last_rules).flat_map(|listed| &listed.entries);
+        for id in rule_ids.chain(file.pages.values().flatten()).chain(file.past.keys()).chain(&file.own_step)
         {
-            let entry = index_by_id.get(id).copied();
-            let unknown_id_error =
-                || CatalogueError::Entry { id: id.clone(), what: "effects name it".to_owned() };
-            effects.insert(entry.ok_or_else(unknown_id_error)?, effect);
+            resolve(id, "a list at the top names it")?;
         }
-        if let Some(id) = ids_by_role.values().flatten().find(|id| !index_by_id.contains_key(*id)) {
-            return Err(CatalogueError::Entry { id: id.clone(), what: "roles name it".to_owned() });
-        }
-        let rule_ids = first_rules.iter().chain(&last_rules).flat_map(|listed| &listed.entries);
-        let rule_ids = rule_ids.chain(ids_by_page.values().flatten());
-        if let Some(id) =
-            rule_ids.chain(past.keys()).chain(&own_step_ids).find(|id| !index_by_id.contains_key(*id))
-        {
-            return Err(CatalogueError::Entry {
-                id: id.clone(),
-                what: "a list at the top names it".to_owned(),
-            });
-        }
-        let texts = entries.iter_mut().map(|entry| entry.take_texts(past.remove(&entry.id))).collect();
+        let texts = entries.iter_mut().map(|entry| entry.take_texts(file.past.remove(&entry.id))).collect();
         let canonical_indexes = entries.iter().enumerate().map(|(index, entry)| {
             entry.same_as.as_ref().and_then(|id| index_by_id.get(id)).copied().unwrap_or(index)
         });
         let canonical_indexes = canonical_indexes.collect();
-        let catalogue = Self {
-            entries,
-            patterns,
-            matcher,
-            index_by_id,
-            shared_rules,
-            effects,
-            ids_by_role,
-            explained_by_config_rule,
-            canonical_indexes,
-            texts,
-            first_rules,
-            last_rules,
-            ids_by_page,
-            own_step_ids,
-        };
+        let catalogue =
+            Self { entries, patterns, matcher, index_by_id, effects, canonical_indexes, texts, file };
         catalogue.validate()?;
         Ok(catalogue)
     }
@@ -607,7 +573,7 @@ impl Catalogue {
 
     /// Returns the IDs of the entries with a role.
     pub(super) fn ids_with_role(&self, role: EntryRole) -> impl Iterator<Item = &str> {
-        self.ids_by_role.get(&role).into_iter().flatten().map(String::as_str)
+        self.file.roles.get(&role).into_iter().flatten().map(String::as_str)
     }
 
     pub fn has_role(&self, id: &str, role: EntryRole) -> bool {
@@ -616,16 +582,15 @@ impl Catalogue {
 
     /// Whether a finding of the configuration rule `rule_id` explains the incident `incident_id`.
     pub fn is_explained_by(&self, incident_id: &str, rule_id: &str) -> bool {
-        let mut rules =
-            self.explained_by_config_rule.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
+        let mut rules = self.file.configs.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
         rules.any(|(_, ids)| ids.iter().any(|candidate| candidate == incident_id))
     }
 
     /// Returns an entry's own and shared rules, in the order in which they are tried.
     pub fn rules(&self, entry: usize) -> impl Iterator<Item = &RatingRule> {
         let entry = &self.entries[self.canonical_index(entry)];
-        let shared_list = entry.judge.as_deref().and_then(|name| self.shared_rules.get(name));
-        let [first, last] = [&self.first_rules, &self.last_rules].map(|rules| {
+        let shared_list = entry.judge.as_deref().and_then(|name| self.file.judges.get(name));
+        let [first, last] = [&self.file.first_rules, &self.file.last_rules].map(|rules| {
             rules.iter().filter(move |listed| listed.entries.contains(&entry.id)).map(|listed| &listed.rule)
         });
         first.chain(&entry.rules).chain(shared_list.into_iter().flatten()).chain(last)
@@ -638,7 +603,7 @@ impl Catalogue {
     /// The name of each of the site's error pages, with the IDs of the entries that it explains. The page is
     /// mainly about the first.
     pub fn pages(&self) -> impl Iterator<Item = (&str, &[String])> {
-        self.ids_by_page.iter().map(|(name, ids)| (name.as_str(), ids.as_slice()))
+        self.file.pages.iter().map(|(name, ids)| (name.as_str(), ids.as_slice()))
     }
 
     /// The name of the error page that explains an entry.
@@ -648,7 +613,7 @@ impl Catalogue {
 
     /// Whether the responses of `/ring` can't take the place of the entry's own check.
     pub(crate) fn has_own_step(&self, id: &str) -> bool {
-        self.own_step_ids.iter().any(|listed| listed == id)
+        self.file.own_step.iter().any(|listed| listed == id)
     }
 
     /// Checks that all required texts are present and that all references exist.
@@ -685,7 +650,7 @@ impl Catalogue {
                 return reject(format!("the link {link} is not https"));
             }
             if let Some(rule_list_name) =
-                entry.judge.as_ref().filter(|name| !self.shared_rules.contains_key(*name))
+                entry.judge.as_ref().filter(|name| !self.file.judges.contains_key(*name))
             {
                 return reject(format!("there is no judge {rule_list_name}"));
             }

@@ -10,8 +10,6 @@ pub struct Pattern {
     anchored_end: bool,
     /// The parts between `{}`, in order.
     blocks: Vec<Block>,
-    /// Whether the pattern starts with `{}`, so that its first part need not be at the start of the text.
-    starts_with_gap: bool,
 }
 
 /// A sequence of literals, with a one-word capture between each pair.
@@ -57,10 +55,10 @@ impl Pattern {
     /// Parses the notation that is described in the module's documentation.
     pub fn parse(text: &str) -> Result<Self, PatternError> {
         let body = text.strip_prefix('^').unwrap_or(text);
-        let (anchored_start, anchored_end) = (body.len() < text.len(), body.ends_with('$'));
+        // After a leading `{}`, the first part need not be at the start of the text.
+        let anchored_start = body.len() < text.len() && !body.starts_with("{}");
         let mut rest = body.strip_suffix('$').unwrap_or(body);
         let (mut blocks, mut block, mut max_literal_len) = (Vec::new(), Block::default(), 0);
-        let starts_with_gap = rest.starts_with("{}");
         while !rest.is_empty() {
             let open_brace = rest.find('{').unwrap_or(rest.len());
             let (literal, after) = rest.split_at(open_brace);
@@ -79,10 +77,9 @@ impl Pattern {
                 Some(inside) => {
                     let close_brace = inside.find('}').ok_or_else(|| PatternError::Brace(text.to_owned()))?;
                     match &inside[..close_brace] {
-                        "" if block.literals.is_empty() => {}
-                        "" => blocks.push(std::mem::take(&mut block)),
                         // A capture before the first literal has no defined start, so it is ignored.
                         _ if block.literals.is_empty() => {}
+                        "" => blocks.push(std::mem::take(&mut block)),
                         name => block.capture_names.push(name.to_owned()),
                     }
                     &inside[close_brace + 1..]
@@ -95,7 +92,7 @@ impl Pattern {
         if max_literal_len < 4 {
             return Err(PatternError::NoLiteral(text.to_owned()));
         }
-        Ok(Self { anchored_start, anchored_end, blocks, starts_with_gap })
+        Ok(Self { anchored_start, anchored_end: body.ends_with('$'), blocks })
     }
 
     /// Returns the longest literal, in lower case. The pattern can't match a text that lacks it. Literals are
@@ -110,7 +107,7 @@ impl Pattern {
     pub fn find<'t>(&'t self, text: &'t str, lowercase_text: &str) -> Option<PatternMatch<'t>> {
         let mut found = PatternMatch { start: 0, end: 0, length: 0, captures: Vec::new() };
         for (index, block) in self.blocks.iter().enumerate() {
-            let is_anchored = self.anchored_start && index == 0 && !self.starts_with_gap;
+            let is_anchored = self.anchored_start && index == 0;
             let (start, last_literal_end) =
                 block.find(text, lowercase_text.as_bytes(), is_anchored, &mut found)?;
             if index == 0 {

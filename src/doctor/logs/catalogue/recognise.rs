@@ -3,6 +3,7 @@
 
 use std::cmp::Reverse;
 
+use super::pattern::PatternMatch;
 use super::{Catalogue, LinePart};
 use crate::doctor::logs::parse::fields::LogFields;
 
@@ -25,31 +26,23 @@ impl<'l> CatalogueHit<'l> {
     }
 }
 
-/// The catalogue entries that match a line.
-#[derive(Debug, Default)]
-pub(crate) struct LineHits<'l> {
-    /// The entry that the line is counted under.
-    pub(crate) primary: Option<CatalogueHit<'l>>,
-    /// The other entries that match the line's errors, each once.
-    pub(crate) inner: Vec<CatalogueHit<'l>>,
-}
-
 struct Candidate<'l> {
     /// The index of the field that matched; the message is 0.
     field_index: usize,
-    start: usize,
-    end: usize,
-    /// The length of the match, without a trailing capture. A longer match is more specific.
-    length: usize,
+    entry_index: usize,
+    found: PatternMatch<'l>,
     /// Whether a colon follows the match, in which case the text after it is a nested error.
     precedes_colon: bool,
-    hit: CatalogueHit<'l>,
 }
 
-pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields<'_>) -> LineHits<'l> {
+/// Returns the entry that the line is counted under, and then those that match its errors, each once.
+pub(crate) fn recognise<'l>(
+    catalogue: &'static Catalogue,
+    fields: &'l LogFields<'_>,
+) -> Vec<CatalogueHit<'l>> {
     let (mut candidates, mut pattern_indexes) = (Vec::<Candidate<'l>>::new(), Vec::new());
-    let parts = std::iter::once((true, fields.msg.as_ref())).chain(fields.errors().map(|text| (false, text)));
-    for (field_index, (in_message, text)) in parts.enumerate() {
+    for (field_index, text) in std::iter::once(&*fields.msg).chain(fields.errors()).enumerate() {
+        let in_message = field_index == 0;
         let text = &text[..text.floor_char_boundary(MAX_FIELD_BYTES)];
         catalogue.matcher.find_candidate_patterns(text, &mut pattern_indexes);
         if pattern_indexes.is_empty() {
@@ -73,42 +66,31 @@ pub(crate) fn recognise<'l>(catalogue: &'static Catalogue, fields: &'l LogFields
                     LinePart::Err => !in_message || !fields.is_structured,
                 };
             let Some(found) = pattern.find(text, &lowercase_text).filter(|_| is_allowed) else { continue };
-            candidates.push(Candidate {
-                field_index: if in_message { 0 } else { field_index },
-                start: found.start,
-                end: found.end,
-                length: found.length,
-                precedes_colon: text[found.end..].starts_with(':'),
-                hit: CatalogueHit { entry_index: *entry, captures: found.captures },
-            });
+            let precedes_colon = text[found.end..].starts_with(':');
+            candidates.push(Candidate { field_index, entry_index: *entry, found, precedes_colon });
         }
     }
     // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
     candidates.sort_by_key(|candidate| {
-        (candidate.field_index > 0, Reverse(candidate.length), candidate.hit.entry_index)
+        (candidate.field_index > 0, Reverse(candidate.found.length), candidate.entry_index)
     });
     // If another match ends with a colon before the best match, the best match is only its nested error, so
     // the outer match wins.
     let (best_field, best_start) =
-        candidates.first().map_or((0, 0), |candidate| (candidate.field_index, candidate.start));
+        candidates.first().map_or((0, 0), |candidate| (candidate.field_index, candidate.found.start));
     let outer_matches = candidates.iter().enumerate().filter(|(_, candidate)| {
-        candidate.precedes_colon && candidate.field_index == best_field && candidate.end <= best_start
+        candidate.precedes_colon && candidate.field_index == best_field && candidate.found.end <= best_start
     });
-    if let Some((index, _)) = outer_matches.min_by_key(|(_, candidate)| candidate.start) {
+    if let Some((index, _)) = outer_matches.min_by_key(|(_, candidate)| candidate.found.start) {
         candidates[..=index].rotate_right(1);
     }
-    let mut hits = LineHits::default();
-    for Candidate { hit, .. } in candidates {
-        let is_duplicate =
-            hits.primary.iter().chain(&hits.inner).any(|other| other.entry_index == hit.entry_index);
-        match hits.primary {
-            _ if is_duplicate => {}
-            None => hits.primary = Some(hit),
-            Some(_) => hits.inner.push(hit),
+    let mut hits = Vec::<CatalogueHit<'l>>::new();
+    for Candidate { entry_index, found, .. } in candidates {
+        if hits.iter().all(|hit| hit.entry_index != entry_index) {
+            hits.push(CatalogueHit { entry_index, captures: found.captures });
         }
     }
-    hits.primary = hits
-        .primary
-        .or(fields.fragment_of.map(|entry| CatalogueHit { entry_index: entry, captures: Vec::new() }));
+    let fragment_of = fields.fragment_of.filter(|_| hits.is_empty());
+    hits.extend(fragment_of.map(|entry_index| CatalogueHit { entry_index, captures: Vec::new() }));
     hits
 }
