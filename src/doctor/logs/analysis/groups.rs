@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::MAX_NAME_BYTES;
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
@@ -20,8 +21,6 @@ const MAX_PEERS: usize = 4_096;
 /// The maximum number of evidence lines in all groups together.
 const MAX_EVIDENCE_LINES: usize = 6_000;
 
-const MAX_NAME_BYTES: usize = 120;
-
 /// The peer ID for lines that aren't about a peer, or whose peer was evicted.
 pub(crate) const NO_PEER: u32 = 0;
 
@@ -32,7 +31,7 @@ const fn retention_budget(used: usize, limit: usize) -> usize {
 }
 
 /// What the lines of a group have in common.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct GroupKey {
     pub(crate) process: u32,
     pub(crate) run: u32,
@@ -47,7 +46,7 @@ pub(crate) struct GroupKey {
 }
 
 /// Log lines that are evaluated together and get one verdict.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct LineGroup {
     /// Unique among all groups, including evicted ones.
     pub(crate) id: u32,
@@ -151,15 +150,8 @@ impl LineGroups {
             self.all.push(LineGroup {
                 id: self.next_id,
                 key,
-                count: 0,
-                event_count: 0,
-                last_event_time: None,
-                first_time: time,
-                last_time: time,
                 first_position: position,
-                last_position: position,
-                evidence: Vec::new(),
-                inner_entries: Vec::new(),
+                ..LineGroup::default()
             });
             self.next_id += 1;
             self.all.len() as u32 - 1
@@ -282,17 +274,10 @@ impl LineGroups {
         run: Option<u32>,
         entry: u32,
     ) -> impl Iterator<Item = &LineGroup> {
-        let bound_key = |run, entry, is_lower_bound: bool| GroupKey {
-            process,
-            run,
-            entry,
-            rule_bits: if is_lower_bound { 0 } else { u32::MAX },
-            peer: if is_lower_bound { 0 } else { u32::MAX },
-            is_inner: !is_lower_bound,
-        };
+        let first_key = |process, run, entry| GroupKey { process, run, entry, ..GroupKey::default() };
         let range = match run {
-            Some(run) => bound_key(run, entry, true)..=bound_key(run, entry, false),
-            None => bound_key(0, 0, true)..=bound_key(u32::MAX, u32::MAX, false),
+            Some(run) => first_key(process, run, entry)..first_key(process, run, entry + 1),
+            None => first_key(process, 0, 0)..first_key(process + 1, 0, 0),
         };
         let indexes = self
             .by_key

@@ -1,11 +1,10 @@
 //! Records what a process logs about itself: names, addresses, rings, join list and version.
 
+use super::MAX_NAME_BYTES;
 use super::process::{LogProcess, RunFacts, host_of, strip_random_suffix};
 use crate::doctor::logs::catalogue::LifecycleMark;
 use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::truncate;
-
-const MAX_NAME_BYTES: usize = 120;
 
 /// The maximum number of addresses that are recorded per process.
 const MAX_ADDRESSES: usize = 4;

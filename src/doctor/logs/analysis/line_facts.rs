@@ -109,8 +109,8 @@ pub(crate) struct StoreOutage {
 pub(crate) struct LogObservations {
     /// Keyed by process and effect.
     pub(crate) failure_windows: BTreeMap<(u32, FailureEffect), Vec<FailureWindow>>,
-    /// The number of failures in lines without a timestamp, by effect.
-    pub(crate) untimed_failures: BTreeMap<FailureEffect, u64>,
+    /// The effects of the failures in lines without a timestamp.
+    pub(crate) untimed_failures: BTreeSet<FailureEffect>,
     /// The first and last time of the latest window in which user requests failed, according to lines about
     /// single requests.
     pub(crate) failed_requests: BTreeMap<FailureEffect, (Option<LogTime>, Option<LogTime>)>,
@@ -205,12 +205,8 @@ impl LogObservations {
                 (*first, *last) = ((*first).min(time), (*last).max(time))
             }
         }
-        if let Some((store, error)) = &facts.store_error {
-            self.record_store_error(process, time, store, error, facts.store_refusal);
-        }
-        if !facts.unhealthy_hosts.is_empty() {
-            self.record_unhealthy(process, run, time, facts);
-        }
+        self.record_store_error(process, time, facts);
+        self.record_unhealthy(process, run, time, facts);
         if let Some(quorum) = facts.missed_quorum {
             self.record_missed_quorum(process, quorum, time);
         }
@@ -257,22 +253,16 @@ impl LogObservations {
         self.store_outages.values_mut().for_each(|outage| outage.process = map_process(outage.process));
     }
 
-    fn record_store_error(
-        &mut self,
-        process: u32,
-        time: Option<LogTime>,
-        address: &str,
-        error: &str,
-        refusal: Option<StoreRefusal>,
-    ) {
+    fn record_store_error(&mut self, process: u32, time: Option<LogTime>, facts: &LineFacts) {
+        let Some((address, error)) = &facts.store_error else { return };
         if !self.store_outages.contains_key(address) {
             evict_if_full(&mut self.store_outages, MAX_WINDOWS, |outage| outage.last_time);
         }
         let outage = self.store_outages.entry(address.to_owned()).or_default();
         // A refusal says more than the timeouts that it causes.
-        if outage.count == 0 || outage.refusal.is_none() && refusal.is_some() {
+        if outage.count == 0 || outage.refusal.is_none() && facts.store_refusal.is_some() {
             error.clone_into(&mut outage.error);
-            outage.refusal = refusal;
+            outage.refusal = facts.store_refusal;
         }
         outage.first_time = earliest(outage.first_time, time);
         outage.last_time = outage.last_time.max(time);
@@ -305,7 +295,7 @@ impl LogObservations {
 
     fn record_failure(&mut self, process: u32, time: Option<LogTime>, effect: FailureEffect) {
         let Some(time) = time else {
-            *self.untimed_failures.entry(effect).or_default() += 1;
+            self.untimed_failures.insert(effect);
             return;
         };
         let windows = self.failure_windows.entry((process, effect)).or_default();

@@ -16,8 +16,8 @@ const MAX_TEXT_CHARS: usize = 200;
 
 #[derive(Debug, Default)]
 pub(crate) struct UnknownLineCounter {
-    /// For each kind, keyed by its normalised text: the number of lines, and the first line as an example.
-    by_kind: BTreeMap<String, (u64, UnknownLine)>,
+    /// Keyed by the normalised text.
+    by_kind: BTreeMap<String, UnknownLine>,
     /// The number of all unknown lines, including those whose kind was dropped.
     pub(crate) total_count: u64,
 }
@@ -27,11 +27,11 @@ impl UnknownLineCounter {
         self.total_count += 1;
         let error = fields.errors().next().unwrap_or_default();
         let key = format!("{:?} {} {}", fields.level, normalize(&fields.msg), normalize(error));
-        if let Some((count, _)) = self.by_kind.get_mut(&key) {
-            *count += 1;
+        if let Some(line) = self.by_kind.get_mut(&key) {
+            line.count += 1;
             return;
         }
-        evict_if_full(&mut self.by_kind, MAX_KINDS, |(count, _)| *count);
+        evict_if_full(&mut self.by_kind, MAX_KINDS, |line| line.count);
         let has_distinct_error = !error.is_empty() && error != fields.msg;
         let example = make_evidence();
         let text = match (&*fields.msg, has_distinct_error) {
@@ -41,19 +41,18 @@ impl UnknownLineCounter {
             (message, false) => message.to_owned(),
         };
         let text = shorten(&text, MAX_TEXT_CHARS);
-        let line = UnknownLine { level: fields.level.name().to_owned(), text, count: 0, example };
-        self.by_kind.insert(key, (1, line));
+        let line = UnknownLine { level: fields.level.name().to_owned(), text, count: 1, example };
+        self.by_kind.insert(key, line);
     }
 
     /// Returns all texts that were taken from lines.
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
-        self.by_kind.values_mut().flat_map(|(_, line)| [&mut line.text, &mut line.example.text])
+        self.by_kind.values_mut().flat_map(|line| [&mut line.text, &mut line.example.text])
     }
 
     /// Returns the most frequent kinds, and the number of lines of all other kinds.
     pub(crate) fn finish(self) -> (Vec<UnknownLine>, u64) {
-        let mut lines: Vec<_> =
-            self.by_kind.into_values().map(|(count, line)| UnknownLine { count, ..line }).collect();
+        let mut lines: Vec<_> = self.by_kind.into_values().collect();
         lines.sort_by(|a, b| {
             b.count.cmp(&a.count).then_with(|| a.level.cmp(&b.level)).then_with(|| a.text.cmp(&b.text))
         });

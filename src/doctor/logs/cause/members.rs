@@ -80,8 +80,8 @@ struct PeerReports {
     has_untimed_death: bool,
     /// The times of the first and last line of each series of failed connections to the member.
     failed_connections: Vec<(LogTime, LogTime)>,
-    /// When the ingesters' ring first and last reported the member's heartbeat as stale.
-    stale_period: Option<(Option<LogTime>, Option<LogTime>)>,
+    /// When the ingesters' ring first reported the member's heartbeat as stale, if it did.
+    stale_since: Option<Option<LogTime>>,
 }
 
 impl PeerReports {
@@ -91,7 +91,7 @@ impl PeerReports {
             .iter()
             .filter(|(_, last)| *last >= since)
             .map(|(first, _)| (*first).max(since));
-        let first_stale_at = self.stale_period.and_then(|(first, _)| first);
+        let first_stale_at = self.stale_since.flatten();
         let times = connection_failures.chain(self.declared_dead_at.iter().copied()).chain(first_stale_at);
         times.filter(|time| *time >= since).min()
     }
@@ -301,7 +301,7 @@ fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerRepor
     if reports.has_untimed_death {
         return Some(new_loss(MemberLossKind::DeclaredDead, None));
     }
-    reports.stale_period.map(|(first, _)| new_loss(MemberLossKind::Stale, first))
+    reports.stale_since.map(|first| new_loss(MemberLossKind::Stale, first))
 }
 
 /// Returns when the other members reconnected to a member whose own log is missing. Rings identify members by
@@ -362,9 +362,8 @@ fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerRepo
         analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)
     {
         let name = analysis.pod_of_peer(address);
-        let stale_period = &mut reports_by_member.entry(host_of(&name).to_owned()).or_default().stale_period;
-        let (first, last) = stale_period.unwrap_or((instance.first_time, instance.last_time));
-        *stale_period = Some((earliest(first, instance.first_time), last.max(instance.last_time)));
+        let reports = reports_by_member.entry(host_of(&name).to_owned()).or_default();
+        reports.stale_since = Some(earliest(reports.stale_since.flatten(), instance.first_time));
     }
     reports_by_member
 }

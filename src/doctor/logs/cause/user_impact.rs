@@ -90,7 +90,7 @@ impl UserImpact {
                 failures.push(ObservedFailure { effect: *effect, window: *window, is_ongoing });
             }
         }
-        let untimed_effects = analysis.observations.untimed_failures.keys().copied();
+        let untimed_effects = analysis.observations.untimed_failures.iter().copied();
         Self {
             failures,
             untimed_effects: untimed_effects.filter(|effect| !ends_with_join(analysis, *effect)).collect(),
@@ -100,7 +100,7 @@ impl UserImpact {
     /// Whether failures with this effect were logged, and the logs show that they have ended.
     pub(crate) fn has_ended(&self, analysis: &LogAnalysis<'_>, effect: FailureEffect) -> bool {
         let was_logged = self.failures.iter().any(|failure| failure.effect == effect)
-            || analysis.observations.untimed_failures.contains_key(&effect);
+            || analysis.observations.untimed_failures.contains(&effect);
         was_logged && self.ongoing_since(effect).is_none()
     }
 
