@@ -22,25 +22,14 @@ const MIN_IGNORED_WRITES: u64 = 3;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let processes = || analysis.processes.iter().zip(0_u32..).filter(|(process, _)| !process.mixes_pods);
-    let last_run = |process: &LogProcess| process.runs.len().saturating_sub(1);
-    let fast_clock = processes().find_map(|(process, process_index)| {
-        detect_clock_ahead(analysis, process, process_index, last_run(process))
-    });
-    fast_clock.or_else(|| {
-        processes().find_map(|(process, process_index)| {
-            detect_ignored_writes(analysis, process, process_index, last_run(process))
-        })
-    })
+    let fast_clock = processes().find_map(|(process, index)| detect_clock_ahead(analysis, process, index));
+    fast_clock
+        .or_else(|| processes().find_map(|(process, index)| detect_ignored_writes(analysis, process, index)))
 }
 
 /// Detects a process that sees members as dead although it has just reached them.
-fn detect_clock_ahead(
-    analysis: &LogAnalysis<'_>,
-    process: &LogProcess,
-    process_index: u32,
-    run_index: usize,
-) -> Option<Cause> {
-    let run = process.runs.get(run_index)?;
+fn detect_clock_ahead(analysis: &LogAnalysis<'_>, process: &LogProcess, process_index: u32) -> Option<Cause> {
+    let (run_index, run) = process.runs.iter().enumerate().next_back()?;
     let start = run.started_at?;
     let is_at_startup =
         |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
@@ -94,9 +83,8 @@ fn detect_ignored_writes(
     analysis: &LogAnalysis<'_>,
     process: &LogProcess,
     process_index: u32,
-    run_index: usize,
 ) -> Option<Cause> {
-    let run = process.runs.get(run_index)?;
+    let (run_index, run) = process.runs.iter().enumerate().next_back()?;
     let is_before_shutdown =
         |group: &&LineGroup| run.stopping_at.is_none_or(|stop| group.first_time < Some(stop.plus_secs(-2)));
     let groups: Vec<_> = analysis

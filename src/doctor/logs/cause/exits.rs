@@ -21,10 +21,7 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     let processes = analysis.processes.iter().zip(0_u32..);
     let mut causes = Vec::<Cause>::new();
     for (process, process_index) in processes {
-        let Some((run_index, run)) = process.runs.iter().enumerate().rfind(|(_, run)| run.has_crashed) else {
-            continue;
-        };
-        if let Some(cause) = exit_cause(analysis, process, process_index, run_index, run)
+        if let Some(cause) = exit_cause(analysis, process, process_index)
             // Several processes that exit for the same reason are reported once.
             && !causes.iter().any(|existing| {
                 let (existing, new) = (&existing.incident, &cause.incident);
@@ -37,13 +34,8 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     causes
 }
 
-fn exit_cause(
-    analysis: &LogAnalysis<'_>,
-    process: &LogProcess,
-    process_index: u32,
-    run_index: usize,
-    run: &ProcessRun,
-) -> Option<Cause> {
+fn exit_cause(analysis: &LogAnalysis<'_>, process: &LogProcess, process_index: u32) -> Option<Cause> {
+    let (run_index, run) = process.runs.iter().enumerate().rfind(|(_, run)| run.has_crashed)?;
     let groups_with_role =
         |role: EntryRole| analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
     let first_group_with_role = |role: EntryRole| groups_with_role(role).next();
@@ -51,6 +43,8 @@ fn exit_cause(
         process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
     let crash_count = process.runs.iter().filter(|run| run.has_crashed).count();
     let process_name = subject_name(analysis, process);
+    let ended_at =
+        |case, time| Cause::new(case, &[("name", &process_name), ("at", &time_phrase("at", time))]);
     let cause = if let Some(group) = first_group_with_role(EntryRole::Panic) {
         panic_cause(&process_name, group, run)
     } else if first_group_with_role(EntryRole::ConfigRefused).is_some() {
@@ -72,13 +66,12 @@ fn exit_cause(
             None if first_group_with_role(EntryRole::Sigterm).is_some() => {
                 let last_time =
                     |role: EntryRole| groups_with_role(role).filter_map(|group| group.last_time).max();
-                sigterm_cause(
-                    &process_name,
-                    run,
-                    last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds),
-                )
+                // During a WAL replay, the signal often comes from a liveness probe.
+                let is_replaying = last_time(EntryRole::ReplayStarts) > last_time(EntryRole::ReplayEnds);
+                let case = if is_replaying { CauseCase::StoppedInReplay } else { CauseCase::Stopped };
+                ended_at(case, run.stopping_at)
             }
-            None => unexplained_exit_cause(&process_name, run),
+            None => ended_at(CauseCase::ExitNoReason, run.crashed_at),
         }
     };
     let mut cause = cause.with_pods([process_name]).with_times(run.crashed_at.or(run.last_time), None);
@@ -155,21 +148,6 @@ fn duplicate_bind_cause(process_name: &str, group: &LineGroup) -> Option<Cause> 
         addresses.iter().enumerate().find(|(index, address)| addresses[..*index].contains(address));
     let (_, address) = duplicate.filter(|(_, address)| !address.is_empty())?;
     Some(Cause::new(CauseCase::ExitPortTwice, &[("name", &process_name), ("address", &address)]))
-}
-
-/// Builds the cause for a process that received SIGTERM. During a WAL replay, the signal often comes from a
-/// liveness probe.
-fn sigterm_cause(process_name: &str, run: &ProcessRun, is_replaying: bool) -> Cause {
-    let case = if is_replaying { CauseCase::StoppedInReplay } else { CauseCase::Stopped };
-    Cause::new(case, &[("name", &process_name), ("at", &time_phrase("at", run.stopping_at))])
-}
-
-/// Builds the cause for a process that exited without logging the underlying error.
-fn unexplained_exit_cause(process_name: &str, run: &ProcessRun) -> Cause {
-    Cause::new(
-        CauseCase::ExitNoReason,
-        &[("name", &process_name), ("at", &time_phrase("at", run.crashed_at))],
-    )
 }
 
 fn error_exit_cause(

@@ -111,7 +111,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         let descriptions = matches.iter().map(|(key, _)| key.describe());
         format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_TYPO_KEYS)
     };
-    let list_lines = |line_numbers: &[&str]| match line_numbers {
+    let affected_lines = match &keys.iter().map(|key| key.line).collect::<Vec<_>>()[..] {
         [""] => "it".to_owned(),
         [line] => format!("line {line}"),
         numbers => format!("lines {}", format_short_list(numbers, 12)),
@@ -132,16 +132,13 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
         } else {
             format!(" {}.", capitalize(&replacements.join("; ")))
         };
-        let affected_lines = list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>());
         let previous_version = if loki_version == "3.0" { "2.9" } else { "the version before" };
-        let (delete_step, downgrade_step) = (
-            format!("delete {affected_lines}"),
-            format!("go back to {previous_version} (a tag like `latest` always gets the newest version)"),
-        );
+        let downgrade =
+            format!("back to {previous_version} (a tag like `latest` always gets the newest version)");
         let check = if keys.len() > MAX_TYPO_KEYS {
-            format!("{}, or correct {affected_lines}.", capitalize(&downgrade_step))
+            format!("Go {downgrade}, or correct {affected_lines}.")
         } else {
-            format!("{}, or {downgrade_step}.{replacement_note}", capitalize(&delete_step))
+            format!("Delete {affected_lines}, or go {downgrade}.{replacement_note}")
         };
         return Some(ErrorAdvice {
             explanation: Some(format!(
@@ -162,11 +159,7 @@ fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
             change.release,
             list_keys(&added_keys)
         )),
-        check: format!(
-            "Upgrade to Loki {} or later, or remove {}.",
-            change.release,
-            list_lines(&keys.iter().map(|key| key.line).collect::<Vec<_>>())
-        ),
+        check: format!("Upgrade to Loki {} or later, or remove {affected_lines}.", change.release),
         fix: "Use examples for your own version. Those on the main branch are for the next one.".to_owned(),
     })
 }

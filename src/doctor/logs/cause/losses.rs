@@ -48,6 +48,7 @@ pub(super) fn find_cause(
         (true, _) if is_starting => restarting_cause(&gone, impact),
         (true, _) => still_gone_cause(analysis, &gone, &losses, impact),
         (false, false) => presumed_back_cause(&presumed_back, impact),
+        (false, true) if impact.is_ongoing() => return None,
         (false, true) => recovered_cause(&losses, impact).or_else(|| clean_stop_cause(&losses, impact))?,
     };
     Some(cause.with_evidence(analysis, None))
@@ -74,11 +75,8 @@ fn explains_loss(cause: &Cause, loss: &MemberLoss) -> bool {
 /// requests are failing.
 fn needs_report(gone: &[&MemberLoss], impact: &UserImpact) -> bool {
     let first_lost_at = gone.iter().filter_map(|loss| loss.lost_at).min();
-    if gone.iter().any(|loss| !matches!(loss.kind, MemberLossKind::Stopped | MemberLossKind::Crashed)) {
-        true
-    } else {
-        !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first_lost_at)
-    }
+    gone.iter().any(|loss| !matches!(loss.kind, MemberLossKind::Stopped | MemberLossKind::Crashed))
+        || !gone.is_empty() && impact.is_ongoing() && impact.failed_since(first_lost_at)
 }
 
 /// Builds the cause for members that are still gone.
@@ -172,15 +170,9 @@ fn presumed_back_cause(lost: &[&MemberLoss], impact: &UserImpact) -> Cause {
 /// Builds the cause for lost members that have all come back.
 fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
     let first_lost_at = losses.iter().filter_map(|loss| loss.lost_at).min();
-    let is_recovered = |loss: &&MemberLoss| match loss.kind {
-        MemberLossKind::Stopped => false,
-        _ => loss.back_at.is_some(),
-    };
+    let is_recovered = |loss: &&MemberLoss| loss.kind != MemberLossKind::Stopped && loss.back_at.is_some();
     let recovered: Vec<_> = losses.iter().filter(is_recovered).collect();
     let first_recovered = recovered.first()?;
-    if impact.is_ongoing() {
-        return None;
-    }
     let last_back_at = recovered.iter().filter_map(|loss| loss.back_at).max();
     let consequence = impact.describe_for_cause(first_lost_at);
     let loss_count = recovered.iter().filter(|loss| loss.name == first_recovered.name).count();
@@ -215,9 +207,6 @@ fn recovered_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> 
 fn clean_stop_cause(losses: &[MemberLoss], impact: &UserImpact) -> Option<Cause> {
     let stopped: Vec<_> = losses.iter().filter(|loss| loss.kind == MemberLossKind::Stopped).collect();
     let (first, last) = (*stopped.first()?, *stopped.last()?);
-    if impact.is_ongoing() {
-        return None;
-    }
     let names_where = |predicate: fn(&MemberLoss) -> bool| {
         let matching = stopped.iter().filter(|loss| predicate(loss)).map(|loss| loss.name.as_str());
         matching.into_iter().collect::<BTreeSet<_>>().into_iter().collect::<Vec<_>>()
@@ -286,29 +275,17 @@ fn describe_single_loss(loss: &MemberLoss, all_losses: &[MemberLoss]) -> String 
 
 /// Returns the verb phrase for a sentence about a loss: `stopped without a clean shutdown at 10:16:12`.
 fn loss_phrase(loss: &MemberLoss) -> String {
+    let [at, since, from] = ["at", "since", "from"].map(|word| time_phrase(word, loss.lost_at));
+    let (is_back, to) = (loss.back_at.is_some(), time_phrase("to", loss.back_at));
     match loss.kind {
-        MemberLossKind::Killed => {
-            format!("stopped without a clean shutdown{}", time_phrase("at", loss.lost_at))
-        }
-        MemberLossKind::Stopped => format!("was told to stop{}", time_phrase("at", loss.lost_at)),
-        MemberLossKind::Crashed => format!("crashed{}", time_phrase("at", loss.lost_at)),
-        MemberLossKind::Unreachable => format!("didn’t respond to the others{}", format_period(loss)),
-        MemberLossKind::DeclaredDead if loss.back_at.is_some() => {
-            format!("stopped responding{} and was declared dead", time_phrase("at", loss.lost_at))
-        }
-        MemberLossKind::DeclaredDead => {
-            format!("hasn’t responded{} and was declared dead", time_phrase("since", loss.lost_at))
-        }
-        MemberLossKind::Stale => {
-            format!("had no recent heartbeat in the ring{}", time_phrase("at", loss.lost_at))
-        }
-    }
-}
-
-fn format_period(loss: &MemberLoss) -> String {
-    match loss.back_at {
-        Some(back_at) => format!("{}{}", time_phrase("from", loss.lost_at), time_phrase("to", Some(back_at))),
-        None => time_phrase("since", loss.lost_at),
+        MemberLossKind::Killed => format!("stopped without a clean shutdown{at}"),
+        MemberLossKind::Stopped => format!("was told to stop{at}"),
+        MemberLossKind::Crashed => format!("crashed{at}"),
+        MemberLossKind::Unreachable if is_back => format!("didn’t respond to the others{from}{to}"),
+        MemberLossKind::Unreachable => format!("didn’t respond to the others{since}"),
+        MemberLossKind::DeclaredDead if is_back => format!("stopped responding{at} and was declared dead"),
+        MemberLossKind::DeclaredDead => format!("hasn’t responded{since} and was declared dead"),
+        MemberLossKind::Stale => format!("had no recent heartbeat in the ring{at}"),
     }
 }
 

@@ -110,6 +110,14 @@ impl PeerReports {
         }
     }
 
+    /// Returns when the failed connections began that led to the member being declared dead.
+    fn silent_since(&self, declared_at: LogTime) -> LogTime {
+        let starts = self.failed_connections.iter().map(|(first, _)| *first);
+        starts
+            .filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS)
+            .fold(declared_at, LogTime::min)
+    }
+
     fn last_report_at(&self) -> Option<LogTime> {
         let connection_failures = self.failed_connections.iter().map(|(_, last)| *last);
         connection_failures.chain(self.declared_dead_at.iter().copied()).max()
@@ -119,7 +127,7 @@ impl PeerReports {
 /// Returns all losses of members, in order of time.
 pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
     let reports = collect_peer_reports(analysis);
-    let mut runs_by_name = runs_by_pod(analysis);
+    let runs_by_name = runs_by_pod(analysis);
     let shutdown_at = final_shutdown_at(analysis);
     let mut losses = Vec::new();
     for name in reports.keys().filter(|name| !runs_by_name.contains_key(*name)) {
@@ -129,8 +137,7 @@ pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
                 .map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
         );
     }
-    for (name, runs) in &mut runs_by_name {
-        runs.sort_by_key(|run| run.first_time);
+    for (name, runs) in &runs_by_name {
         let pod_losses = losses_from_own_log(analysis, name, runs, reports.get(name), shutdown_at);
         losses.extend(pod_losses);
     }
@@ -159,6 +166,7 @@ fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a Pr
         let runs = process.runs.iter().filter(|run| run.first_time.is_some());
         by_name.entry(process.display_name().to_owned()).or_default().extend(runs);
     }
+    by_name.values_mut().for_each(|runs| runs.sort_by_key(|run| run.first_time));
     by_name
 }
 
@@ -166,8 +174,7 @@ fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a Pr
 /// time of the run's last line.
 pub(crate) fn unclean_restarts(analysis: &LogAnalysis<'_>) -> Vec<(String, LogTime)> {
     let mut restarts = Vec::new();
-    for (name, mut runs) in runs_by_pod(analysis) {
-        runs.sort_by_key(|run| run.first_time);
+    for (name, runs) in runs_by_pod(analysis) {
         let ends = runs
             .windows(2)
             .filter(|pair| is_unclean_restart(pair[0], pair[1]))
@@ -201,16 +208,14 @@ fn losses_from_own_log(
     let refuting_groups = reports.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
     for (index, run) in runs.iter().enumerate() {
         let next = runs.get(index + 1);
-        let back_at = next.filter(|next| !next.has_crashed).and_then(|next| next.up_at.or(next.joined_at));
+        let replacement = next.filter(|next| !next.has_crashed);
+        let back_at = replacement.and_then(|next| next.up_at.or(next.joined_at));
         // Not every component logs that it is up, so a run that keeps logging also counts as up.
         let stays_up = |next: &&&ProcessRun| {
             next.started_at.is_some_and(|start| next.last_time >= Some(start.plus_secs(STARTUP_SECS)))
         };
-        let back_at = back_at.or_else(|| {
-            next.filter(|next| !next.has_crashed).filter(stays_up).and_then(|next| next.started_at)
-        });
-        let starting_since =
-            next.filter(|next| !next.has_crashed && back_at.is_none()).and_then(|next| next.started_at);
+        let back_at = back_at.or_else(|| replacement.filter(stays_up)?.started_at);
+        let starting_since = replacement.filter(|_| back_at.is_none()).and_then(|next| next.started_at);
         let Some(end) = run.last_time else { continue };
         // Reports that the member later refuted say nothing about when its run ended.
         let refutation_times =
@@ -271,14 +276,8 @@ fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTim
     let end = run.stopping_at.map_or(last, |stop| stop.min(last));
     let declared_at =
         reports.declared_dead_at.iter().find(|time| **time > first && time.plus_secs(SILENCE_SECS) < end)?;
-    let connection_failures =
-        reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
-    let since = connection_failures
-        .filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS)
-        .min()
-        .unwrap_or(*declared_at);
     let until = reports.last_report_at().filter(|until| until.plus_secs(SILENCE_SECS) < end);
-    Some((since, until))
+    Some((reports.silent_since(*declared_at), until))
 }
 
 /// Returns the groups of lines in which a member refutes that it is suspect or dead.
@@ -292,11 +291,7 @@ fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerRepor
     let restart_count = analysis.observations.dead_name_count(name);
     let new_loss = |kind, lost_at| MemberLoss { restart_count, ..MemberLoss::new(name, kind, lost_at) };
     if let Some(declared_at) = reports.declared_dead_at.iter().max() {
-        let connection_failures =
-            reports.failed_connections.iter().map(|(first, _)| *first).filter(|time| time <= declared_at);
-        let first_failure_at =
-            connection_failures.filter(|time| declared_at.seconds_since(*time) < DETECTION_SECS).min();
-        return Some(new_loss(MemberLossKind::DeclaredDead, first_failure_at.or(Some(*declared_at))));
+        return Some(new_loss(MemberLossKind::DeclaredDead, Some(reports.silent_since(*declared_at))));
     }
     if reports.has_untimed_death {
         return Some(new_loss(MemberLossKind::DeclaredDead, None));

@@ -13,7 +13,7 @@ use crate::doctor::finding::{Urgency, Verdict, scenarios};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
-use crate::doctor::logs::model::{EvidenceLine, Incident};
+use crate::doctor::logs::model::Incident;
 use crate::doctor::logs::timestamp::LogTime;
 
 const CAUSES_JSON: &str = include_str!("causes.json");
@@ -165,13 +165,12 @@ impl Cause {
             entry_indexes.contains(&(group.key.entry as usize))
                 && process.is_none_or(|process| group.key.process == process)
         });
-        let mut lines = Vec::<EvidenceLine>::new();
+        let lines = &mut self.incident.evidence;
         for line in groups.flat_map(|group| &group.evidence) {
             if lines.len() < MAX_EVIDENCE_LINES && !lines.contains(line) {
                 lines.push(line.clone());
             }
         }
-        self.incident.evidence.extend(lines);
         self
     }
 }
