@@ -1,39 +1,19 @@
 //! `LogAnalyzer`, the entry point of log analysis: takes the bytes of log files in chunks of any size, and
 //! returns a `LogReport`.
 
-use std::collections::BTreeMap;
-
+use super::analysis::rating::LineVerdicts;
 use super::analysis::{LineObserver, LogAnalysis, ObservedLine};
 use super::catalogue::Catalogue;
 use super::model::LogReport;
 use super::parse::stream::FileStream;
 use super::report::commands::DraftReport;
 use super::report::incidents;
-use super::report::incidents::LogSummary;
 use crate::cluster::command::Environment;
-use crate::doctor::finding::Urgency;
 
 /// Analyzes logs as a stream. Memory use does not grow with the input.
 pub struct LogAnalyzer<'o> {
     analysis: LogAnalysis<'o>,
     stream: Option<FileStream>,
-}
-
-/// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct LineVerdicts {
-    by_group: BTreeMap<u32, Urgency>,
-    /// The verdict on the latest group of each catalogue entry. It is used for duplicate lines, and for lines
-    /// whose group was evicted.
-    by_catalogue_entry: BTreeMap<u32, Urgency>,
-}
-
-impl LineVerdicts {
-    /// Returns the verdict on a line, considering everything before and after it.
-    pub fn for_line(&self, line: ObservedLine) -> Urgency {
-        let group_verdict = line.group.and_then(|group| self.by_group.get(&group));
-        group_verdict.or_else(|| self.by_catalogue_entry.get(&line.entry?)).copied().unwrap_or_default()
-    }
 }
 
 impl Default for LogAnalyzer<'_> {
@@ -102,10 +82,6 @@ impl<'o> LogAnalyzer<'o> {
     /// Like `finish_with_verdicts`, for a caller that may know the platform from other inputs.
     pub(crate) fn finish_draft(mut self) -> (DraftReport, LineVerdicts) {
         self.end_file();
-        let LogSummary { report, verdicts } = incidents::summarize(self.analysis);
-        let by_group = verdicts.iter().map(|(group, _, verdict)| (*group, Urgency::from(*verdict))).collect();
-        let by_catalogue_entry =
-            verdicts.iter().map(|(_, entry, verdict)| (*entry, Urgency::from(*verdict))).collect();
-        (report, LineVerdicts { by_group, by_catalogue_entry })
+        incidents::summarize(self.analysis)
     }
 }

@@ -21,8 +21,9 @@ mod timestamp;
 
 pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
+pub use analysis::rating::LineVerdicts;
 pub(super) use cause::CauseKind;
-pub use decoder::{LineVerdicts, LogAnalyzer};
+pub use decoder::LogAnalyzer;
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,
     Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine,

@@ -255,6 +255,12 @@ pub enum LogEventKind {
     Vanished,
 }
 
+impl LogEventKind {
+    pub(super) const fn is_routine(self) -> bool {
+        matches!(self, Self::Start | Self::Joined | Self::Up | Self::Stopping | Self::Stopped)
+    }
+}
+
 /// A kind of warning or error that isn't in the catalogue. Lines that differ only in numbers and quoted names
 /// are counted together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,14 +1,31 @@
 //! Rates a group of log lines: by the first matching rule of its catalogue entry, or else by the entry's
 //! default verdict.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::LogAnalysis;
 use super::groups::{LineGroup, NO_PEER};
 use super::process::{LogProcess, ProcessRun, strip_random_suffix};
-use crate::doctor::finding::Verdict;
+use super::{LogAnalysis, ObservedLine};
+use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::catalogue::{FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
+
+/// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LineVerdicts {
+    pub(crate) by_group: BTreeMap<u32, Urgency>,
+    /// The verdict on the latest group of each catalogue entry. It is used for duplicate lines, and for lines
+    /// whose group was evicted.
+    pub(crate) by_catalogue_entry: BTreeMap<u32, Urgency>,
+}
+
+impl LineVerdicts {
+    /// Returns the verdict on a line, considering everything before and after it.
+    pub fn for_line(&self, line: ObservedLine) -> Urgency {
+        let group_verdict = line.group.and_then(|group| self.by_group.get(&group));
+        group_verdict.or_else(|| self.by_catalogue_entry.get(&line.entry?)).copied().unwrap_or_default()
+    }
+}
 
 /// A group's rating, and the rule that gave it.
 #[derive(Debug, Clone, Copy)]

@@ -38,12 +38,11 @@ impl LogHeadline {
         let present = Self { summary, note, brief: report.brief.clone(), quote: report.quote.clone() };
         match top {
             _ if tense == Tense::Present => present,
-            // The log itself shows that this cause is over, so it's in the past tense already.
-            Some(top) if top.told && top.verdict() == Verdict::CantTell => {
-                Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() }
+            // If the log itself shows that a cause is over, it's in the past tense already.
+            Some(top) if !top.told || top.verdict() != Verdict::CantTell => {
+                in_past_tense(report, top, present)
             }
-            Some(top) => in_past_tense(report, top, present),
-            None => Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() },
+            _ => Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() },
         }
     }
 }

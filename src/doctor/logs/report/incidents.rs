@@ -4,13 +4,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::ranking::{self, Ranking, RatedIncident};
+use super::ranking::{self, RankedIncident, Ranking};
 use super::{commands, failures, headline, wording};
 use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge_processes;
 use crate::doctor::logs::analysis::process::host_of;
-use crate::doctor::logs::analysis::rating::{GroupRating, rate_group};
+use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
 use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
 use crate::doctor::logs::model::{
@@ -34,12 +34,6 @@ const MAX_CAUSE_CANDIDATES: usize = 64;
 /// The maximum number of steps from a consequence to its root cause.
 const MAX_CAUSE_CHAIN: usize = 16;
 
-/// A report, and the verdict on each group as (group ID, catalogue entry, verdict).
-pub(crate) struct LogSummary {
-    pub(crate) report: commands::DraftReport,
-    pub(crate) verdicts: Vec<(u32, u32, Verdict)>,
-}
-
 /// The process that a line is about.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Peer {
@@ -57,15 +51,16 @@ impl Peer {
 }
 
 /// An incident that is still being assembled.
+#[derive(Default)]
 struct IncidentDraft {
     /// The index of the catalogue entry.
     entry: usize,
-    rating: Rating,
+    is_secondary: bool,
     pods: BTreeSet<String>,
     /// The number of lines, by the peer that they are about.
     peers: BTreeMap<Peer, u64>,
     /// The number of nested errors, by catalogue entry.
-    nested_errors: BTreeMap<u32, u64>,
+    nested_errors: BTreeMap<usize, u64>,
     /// The number of lines that this incident caused, by catalogue entry.
     symptoms: BTreeMap<usize, u64>,
     /// The number of lines that each rule rated, by rule index. `None` stands for the catalogue entry's
@@ -77,7 +72,7 @@ struct IncidentDraft {
 }
 
 /// Turns an analysis into a verdict and incidents with their causes.
-pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
+pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport, LineVerdicts) {
     analysis.mask_secrets();
     merge_processes(&mut analysis);
     analysis.totals.place.port =
@@ -92,7 +87,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
             .filter(|_| group_rating.rating == Rating::Secondary);
         cause_index.map_or(group_rating.verdict(), |cause_index| drafts[cause_index].incident.verdict())
     });
-    let verdicts: Vec<_> = verdicts.into_iter().collect();
+    let verdicts: Vec<Verdict> = verdicts.collect();
     let consequences: Vec<_> = drafts
         .iter()
         .filter_map(|draft| Some((draft.cause_index?, draft.entry, draft.incident.count)))
@@ -105,8 +100,8 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     timeline.sort();
     timeline.dedup();
     let dropped_event_count = trim_timeline(&mut timeline);
-    let rated_incidents = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
-    let Ranking { mut incidents, short_title, symptom_verdicts } = ranking::rank(&analysis, rated_incidents);
+    let recognised = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
+    let Ranking { mut incidents, short_title, symptom_verdicts } = ranking::rank(&analysis, recognised);
     // A routine incident has no check of its own, so the report gets a general one.
     if let Some(incident) = incidents.first_mut().filter(|first| first.routine) {
         incident.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
@@ -114,13 +109,14 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
     }
     incidents.iter_mut().for_each(|incident| commands::name_pod(&analysis, incident));
     let environment = commands::final_environment(&analysis);
-    let verdicts = verdicts.into_iter().zip(&analysis.groups.all).map(|(verdict, group): (Verdict, _)| {
+    let mut line_verdicts = LineVerdicts::default();
+    for (verdict, group) in verdicts.into_iter().zip(&analysis.groups.all) {
         let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
         let verdict =
             symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
-        (group.id, group.key.entry, verdict)
-    });
-    let verdicts = verdicts.collect();
+        line_verdicts.by_group.insert(group.id, verdict.into());
+        line_verdicts.by_catalogue_entry.insert(group.key.entry, verdict.into());
+    }
     let recent_failures = failures::find_recent_failures(&analysis);
     let mut totals = analysis.totals;
     totals.unknown = analysis.unknown_lines.total_count;
@@ -145,10 +141,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> LogSummary {
         ..LogReport::default()
     };
     headline::write_headline(&mut report, &short_title, analysis.has_log_lines);
-    LogSummary {
-        report: commands::DraftReport { report, environment, unread_files: analysis.unread_files },
-        verdicts,
-    }
+    (commands::DraftReport { report, environment, unread_files: analysis.unread_files }, line_verdicts)
 }
 
 /// Combines groups with the same pod, catalogue entry and verdict into drafts. Also returns the index of each
@@ -180,7 +173,7 @@ fn build_drafts(
             *draft.peers.entry(peer).or_default() += group.count;
         }
         for (entry, count) in &group.inner_entries {
-            *draft.nested_errors.entry(*entry).or_default() += count;
+            *draft.nested_errors.entry(*entry as usize).or_default() += count;
         }
         *draft.lines_by_rule.entry(group_rating.rule_index).or_default() += group.count;
         draft.add_lines(group.count, group.first_time, group.last_time, &group.evidence);
@@ -209,17 +202,7 @@ impl IncidentDraft {
             waits_for_rings: has_wait_condition && definition.waits_for_rings,
             ..Incident::default()
         };
-        Self {
-            entry,
-            rating: group_rating.rating,
-            pods: BTreeSet::new(),
-            peers: BTreeMap::new(),
-            nested_errors: BTreeMap::new(),
-            symptoms: BTreeMap::new(),
-            lines_by_rule: BTreeMap::new(),
-            cause_index: None,
-            incident,
-        }
+        Self { entry, is_secondary: group_rating.rating == Rating::Secondary, incident, ..Self::default() }
     }
 
     fn add_lines(
@@ -242,25 +225,15 @@ impl IncidentDraft {
         let Incident { count, first, last, evidence, .. } = other.incident;
         self.add_lines(count, first, last, &evidence);
         self.pods.extend(other.pods);
-        let add_count = |(total, count): (&mut u64, u64)| *total += count;
-        other.peers.into_iter().for_each(|(name, n)| add_count((self.peers.entry(name).or_default(), n)));
-        other
-            .nested_errors
-            .into_iter()
-            .for_each(|(entry, n)| add_count((self.nested_errors.entry(entry).or_default(), n)));
-        other
-            .symptoms
-            .into_iter()
-            .for_each(|(entry, n)| add_count((self.symptoms.entry(entry).or_default(), n)));
-        other
-            .lines_by_rule
-            .into_iter()
-            .for_each(|(rule, n)| add_count((self.lines_by_rule.entry(rule).or_default(), n)));
+        add_counts(&mut self.peers, other.peers);
+        add_counts(&mut self.nested_errors, other.nested_errors);
+        add_counts(&mut self.symptoms, other.symptoms);
+        add_counts(&mut self.lines_by_rule, other.lines_by_rule);
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
-        let urgent_enough = !self.incident.verdict().is_more_urgent_than(cause.incident.verdict())
-            || self.rating == Rating::Secondary;
+        let urgent_enough =
+            !self.incident.verdict().is_more_urgent_than(cause.incident.verdict()) || self.is_secondary;
         let is_near_in_time = match (self.incident.first, cause.incident.first, cause.incident.last) {
             (Some(start), Some(first), Some(last)) => {
                 start >= first.plus_secs(-BEFORE_CAUSE_SECS) && start <= last.plus_secs(AFTER_CAUSE_SECS)
@@ -274,6 +247,12 @@ impl IncidentDraft {
             same_peer
         };
         urgent_enough && is_near_in_time && is_related
+    }
+}
+
+fn add_counts<K: Ord>(totals: &mut BTreeMap<K, u64>, counts: impl IntoIterator<Item = (K, u64)>) {
+    for (key, count) in counts {
+        *totals.entry(key).or_default() += count;
     }
 }
 
@@ -316,7 +295,7 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
 fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraft> {
     let (mut merged, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::<_, usize>::new());
     for draft in drafts {
-        let key = (draft.entry, draft.incident.verdict(), draft.rating == Rating::Secondary);
+        let key = (draft.entry, draft.incident.verdict(), draft.is_secondary);
         match index_by_key.get(&key) {
             Some(index) => IncidentDraft::absorb(&mut merged[*index], draft),
             None => {
@@ -328,7 +307,7 @@ fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraf
     merged
 }
 
-fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncident {
+fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RankedIncident {
     let entries = &analysis.catalogue.entries;
     let definition = &entries[draft.entry];
     let to_related_lines = |(entry, count): (usize, u64)| RelatedLines {
@@ -336,67 +315,44 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RatedIncide
         title: entries[entry].title.clone(),
         count,
     };
-    let sort_by_count = |mut lines: Vec<RelatedLines>| {
-        lines.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.id.cmp(&b.id)));
-        lines
-    };
     let mut incident = draft.incident;
-    let (pods, mut peers) = (
-        draft.pods,
-        draft
-            .peers
-            .into_iter()
-            .map(|(peer, count)| PeerCount::new(&peer.pod, &peer.logged_name, count))
-            .collect::<Vec<_>>(),
-    );
+    let peers = draft.peers.iter().map(|(peer, count)| PeerCount::new(&peer.pod, &peer.logged_name, *count));
+    let mut peers: Vec<_> = peers.collect();
     peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
-    incident.pods = pods.into_iter().collect();
+    incident.pods = draft.pods.into_iter().collect();
     incident.happened = wording::describe_occurrence(&incident, &peers);
     incident.pods.truncate(MAX_PODS);
     peers.truncate(MAX_PEERS);
     incident.peers = peers;
-    incident.reasons = sort_by_count(
-        draft
-            .nested_errors
-            .into_iter()
-            .map(|(entry, count)| to_related_lines((entry as usize, count)))
-            .collect(),
-    );
-    incident.symptoms = sort_by_count(draft.symptoms.into_iter().map(to_related_lines).collect());
+    ranking::merge_related(&mut incident.reasons, draft.nested_errors.into_iter().map(to_related_lines));
+    ranking::merge_related(&mut incident.symptoms, draft.symptoms.into_iter().map(to_related_lines));
     let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
     let rule = main_rule.and_then(|index| analysis.catalogue.rules(draft.entry).nth(index));
     incident.why = rule.map_or_else(|| definition.why.clone(), |rule| rule.why.clone());
     if let Some(rule) = rule {
-        if rule.check.is_some() {
-            incident.asks_rings = rule.asks_rings;
+        if let Some(check) = &rule.check {
+            (incident.check, incident.asks_rings) = (check.clone(), rule.asks_rings);
         }
-        if rule.fix.is_some() {
-            incident.avoid = None;
-        }
-        for (text, replacement) in [(&mut incident.check, &rule.check), (&mut incident.fix, &rule.fix)] {
-            if let Some(replacement) = replacement {
-                text.clone_from(replacement);
-            }
+        if let Some(fix) = &rule.fix {
+            (incident.fix, incident.avoid) = (fix.clone(), None);
         }
     }
     if incident.until.is_none() && incident.verdict() == Verdict::Wait {
         incident.until =
             Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
     }
-    RatedIncident { incident, rule }
+    ranking::word_incident(analysis, incident, draft.entry, rule)
 }
 
 /// Drops the oldest events if there are too many, starting with routine ones in the older half. Returns how
 /// many were dropped.
 fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
-    use LogEventKind::{Joined, Start, Stopped, Stopping, Up};
     let (total, mut position) = (timeline.len(), 0);
     let excess = total.saturating_sub(MAX_TIMELINE_EVENTS);
     let mut remaining_to_drop = excess;
     timeline.retain(|event| {
         position += 1;
-        let is_routine = matches!(event.kind, Start | Joined | Up | Stopping | Stopped);
-        let keep = remaining_to_drop == 0 || position > total / 2 || !is_routine;
+        let keep = remaining_to_drop == 0 || position > total / 2 || !event.kind.is_routine();
         remaining_to_drop -= usize::from(!keep);
         keep
     });
@@ -444,7 +400,7 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<
             );
         }
     }
-    for draft in drafts.iter().filter(|draft| draft.cause_index.is_none() && !draft.incident.routine) {
+    for draft in drafts.iter().filter(|draft| !draft.incident.routine) {
         let pod = draft.pods.first().map_or("", String::as_str);
         add_event(
             draft.incident.first,

@@ -40,14 +40,7 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
                 _ => lane.enter_phase(instant, Phase::Up),
             }
         }
-        let is_fault = !matches!(
-            event.kind,
-            LogEventKind::Start
-                | LogEventKind::Joined
-                | LogEventKind::Up
-                | LogEventKind::Stopping
-                | LogEventKind::Stopped
-        );
+        let is_fault = !event.kind.is_routine();
         let text = event.text.as_str().into();
         history.milestones.push(Milestone { at: instant, node, is_fault, text, ..Milestone::default() });
         history.explored = history.explored.max(instant);

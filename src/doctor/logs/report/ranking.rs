@@ -39,14 +39,8 @@ const MAX_NAMED_MEMBERS: usize = 4;
 /// often than the most frequently reported one.
 const NOISE_RATIO: u64 = 10;
 
-/// An incident, and the rule that rated most of its lines.
-pub(crate) struct RatedIncident {
-    pub(crate) incident: Incident,
-    pub(crate) rule: Option<&'static RatingRule>,
-}
-
 /// An incident with the data that is needed to rank it.
-struct RankedIncident {
+pub(crate) struct RankedIncident {
     incident: Incident,
     /// The index of the catalogue entry; `None` for an inferred cause.
     entry: Option<usize>,
@@ -66,15 +60,14 @@ pub(crate) struct Ranking {
     pub(crate) symptom_verdicts: BTreeMap<usize, Verdict>,
 }
 
-pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedIncident>) -> Ranking {
-    let recognised = rated_incidents.into_iter().filter_map(|rated| word_incident(analysis, rated));
-    let mut recognised: Vec<_> = recognised.into_iter().collect();
+pub(crate) fn rank(analysis: &LogAnalysis<'_>, mut recognised: Vec<RankedIncident>) -> Ranking {
+    let is_symptom =
+        |item: &RankedIncident| item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
     let has_better_message = |cause: &Cause| {
         recognised.iter().any(|item| {
-            let is_symptom = item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
             let same_pod = item.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
             let outweighs = item.incident.verdict() == Verdict::Act && item.weight >= cause.template.weight;
-            outweighs && !is_symptom && (same_pod || item.incident.pods == analysis.totals.files)
+            outweighs && !is_symptom(item) && (same_pod || item.incident.pods == analysis.totals.files)
         })
     };
     let causes = cause::find_causes(analysis)
@@ -90,8 +83,6 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedInciden
             template: Some(template),
         }
     });
-    let is_symptom =
-        |item: &RankedIncident| item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
     let sort_key = |item: &RankedIncident| {
         let incident = &item.incident;
         let urgency =
@@ -141,9 +132,12 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, rated_incidents: Vec<RatedInciden
 }
 
 /// Words the title and the advice of a recognised message by what its lines say.
-fn word_incident(analysis: &LogAnalysis<'_>, rated: RatedIncident) -> Option<RankedIncident> {
-    let RatedIncident { mut incident, rule } = rated;
-    let index = analysis.catalogue.index_of(&incident.id)?;
+pub(super) fn word_incident(
+    analysis: &LogAnalysis<'_>,
+    mut incident: Incident,
+    index: usize,
+    rule: Option<&RatingRule>,
+) -> RankedIncident {
     let (entry, texts) = (&analysis.catalogue.entries[index], analysis.catalogue.texts(index));
     let past = texts.past.as_ref().filter(|_| rule.is_some_and(|rule| rule.tense() == Tense::Past));
     let title = rule.and_then(|rule| rule.title.as_ref()).or(past).unwrap_or(match incident.count {
@@ -162,7 +156,7 @@ fn word_incident(analysis: &LogAnalysis<'_>, rated: RatedIncident) -> Option<Ran
     if !incident.quote.is_empty() {
         incident.title = format!("{short_title}: {}", incident.quote);
     }
-    Some(RankedIncident { incident, entry: Some(index), weight: entry.weight, short_title, template: None })
+    RankedIncident { incident, entry: Some(index), weight: entry.weight, short_title, template: None }
 }
 
 /// Returns the first of the lines that say the most. A tally or a remark may come before what Loki logged.
@@ -444,7 +438,7 @@ fn absorb_symptom(cause: &mut Incident, symptom: Incident) {
 }
 
 /// Merges `new` into `existing`, adding up the counts of each entry.
-fn merge_related(existing: &mut Vec<RelatedLines>, new: impl Iterator<Item = RelatedLines>) {
+pub(super) fn merge_related(existing: &mut Vec<RelatedLines>, new: impl Iterator<Item = RelatedLines>) {
     for related in new {
         match existing.iter_mut().find(|entry| entry.id == related.id) {
             Some(entry) => entry.count += related.count,
