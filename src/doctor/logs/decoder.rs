@@ -2,7 +2,7 @@
 //! returns a `LogReport`.
 
 use super::analysis::rating::LineVerdicts;
-use super::analysis::{LineObserver, LogAnalysis, ObservedLine};
+use super::analysis::{LogAnalysis, ObservedLine};
 use super::catalogue::Catalogue;
 use super::model::LogReport;
 use super::parse::stream::FileStream;
@@ -11,28 +11,24 @@ use super::report::incidents;
 use crate::cluster::command::Environment;
 
 /// Analyzes logs as a stream. Memory use does not grow with the input.
+#[derive(Default)]
 pub struct LogAnalyzer<'o> {
     analysis: LogAnalysis<'o>,
     stream: Option<FileStream>,
 }
 
-impl Default for LogAnalyzer<'_> {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 impl<'o> LogAnalyzer<'o> {
     /// Creates an analyzer with the built-in catalogue.
     pub fn new() -> Self {
-        Self { analysis: LogAnalysis::new(Catalogue::embedded(), None), stream: None }
+        Self::default()
     }
 
     /// Creates an analyzer that reports to `observer` every line that is recognised or is at level warn or
     /// above, in input order.
     pub fn with_observer(observer: impl FnMut(ObservedLine) + 'o) -> Self {
-        let observer: LineObserver<'o> = Box::new(observer);
-        Self { analysis: LogAnalysis::new(Catalogue::embedded(), Some(observer)), stream: None }
+        let mut analyzer = Self::new();
+        analyzer.analysis.observer = Some(Box::new(observer));
+        analyzer
     }
 
     /// Starts another file. Without this call, the file is named `pasted text`.
@@ -48,7 +44,7 @@ impl<'o> LogAnalyzer<'o> {
             self.begin_file("pasted text");
         }
         if let Some(stream) = &mut self.stream {
-            stream.feed(&self.analysis.catalogue.matcher, bytes, &mut self.analysis);
+            stream.feed(&Catalogue::embedded().matcher, bytes, &mut self.analysis);
         }
     }
 
@@ -58,7 +54,7 @@ impl<'o> LogAnalyzer<'o> {
 
     fn end_file(&mut self) {
         if let Some(stream) = self.stream.take() {
-            let (lines, bytes) = stream.finish(&self.analysis.catalogue.matcher, &mut self.analysis);
+            let (lines, bytes) = stream.finish(&Catalogue::embedded().matcher, &mut self.analysis);
             self.analysis.end_file();
             if !std::mem::take(&mut self.analysis.is_file_understood) && lines > 0 {
                 self.analysis.unread_files.extend(self.analysis.totals.files.last().cloned());

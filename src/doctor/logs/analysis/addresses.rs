@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::LogAnalysis;
 use super::groups::NO_PEER;
 use crate::base::text::format_short_list;
+use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::model::Incident;
 
 /// The maximum number of addresses that are listed for one kind of connection failure. The rest appear as a
@@ -29,12 +30,11 @@ pub(crate) fn describe_connection_failures(
 ) -> Option<String> {
     let mut peers_by_failure = BTreeMap::<usize, BTreeSet<String>>::new();
     for group in &analysis.groups.all {
-        let entry_index = analysis.catalogue.canonical_index(group.key.entry as usize);
-        let pod = analysis.processes[group.key.process as usize].display_name();
-        let belongs_to_incident = analysis.catalogue.entries[entry_index].id == incident.id
+        let entry_index = Catalogue::embedded().canonical_index(group.key.entry as usize);
+        let belongs_to_incident = Catalogue::embedded().entries[entry_index].id == incident.id
             && !group.key.is_inner
             && group.key.peer != NO_PEER
-            && incident.pods.iter().any(|incident_pod| incident_pod == pod);
+            && analysis.is_logged_by(group, &incident.pods);
         let Some(line) = group.evidence.last().filter(|_| belongs_to_incident) else { continue };
         let text = line.text.to_ascii_lowercase();
         let failure_index = CONNECTION_FAILURES

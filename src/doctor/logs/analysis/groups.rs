@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::MAX_NAME_BYTES;
+use crate::doctor::logs::catalogue::{Catalogue, CatalogueEntry, EntryRole, FailureEffect};
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
@@ -66,6 +67,20 @@ pub(crate) struct LineGroup {
     pub(crate) evidence: Vec<EvidenceLine>,
     /// The catalogue entries that match the errors nested in these lines, each with its count.
     pub(crate) inner_entries: Vec<(u32, u64)>,
+}
+
+impl LineGroup {
+    pub(crate) fn entry(&self) -> &'static CatalogueEntry {
+        &Catalogue::embedded().entries[self.key.entry as usize]
+    }
+
+    pub(crate) fn effect(&self) -> Option<FailureEffect> {
+        Catalogue::embedded().effect(self.key.entry as usize)
+    }
+
+    pub(crate) fn has_role(&self, role: EntryRole) -> bool {
+        Catalogue::embedded().has_role(&self.entry().id, role)
+    }
 }
 
 #[derive(Debug)]

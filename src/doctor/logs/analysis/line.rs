@@ -12,8 +12,8 @@ use super::root_error::RootError;
 use super::stack_trace::StackTrace;
 use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
 use crate::base::logfmt::Level;
-use crate::doctor::logs::catalogue::LifecycleMark;
 use crate::doctor::logs::catalogue::message::{ClassifiedLine, EntryMatch};
+use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark};
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::parse::envelope;
 use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
@@ -50,9 +50,8 @@ impl LogAnalysis<'_> {
         fields: &LogFields<'_>,
         line_number: u64,
     ) {
-        let catalogue = self.catalogue;
         let time = fields.time.or(unwrapped.time);
-        let (classified, hash, is_new_message) = self.message_cache.classify(catalogue, fields);
+        let (classified, hash, is_new_message) = self.message_cache.classify(fields);
         if matches!(classified.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
             self.flush_routine_lines();
         }
@@ -98,7 +97,7 @@ impl LogAnalysis<'_> {
                 classified.matches.iter().enumerate()
             {
                 if self.groups.is_full() {
-                    self.groups.evict(|entry| catalogue.is_routine(entry as usize));
+                    self.groups.evict(|entry| Catalogue::embedded().is_routine(entry as usize));
                 }
                 let peer = self.groups.intern_peer(peer);
                 let key = GroupKey {

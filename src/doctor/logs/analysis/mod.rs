@@ -115,8 +115,8 @@ impl PendingLine {
 }
 
 /// The state of the analysis of all logs. It is updated line by line.
+#[derive(Default)]
 pub(super) struct LogAnalysis<'o> {
-    pub(super) catalogue: &'static Catalogue,
     /// The processes that wrote the logs.
     pub(super) processes: Vec<LogProcess>,
     /// Process indexes by pod name and by host address. Both maps are filled after all lines are read.
@@ -169,39 +169,6 @@ pub(super) struct LogAnalysis<'o> {
 }
 
 impl<'o> LogAnalysis<'o> {
-    pub(super) fn new(catalogue: &'static Catalogue, observer: Option<LineObserver<'o>>) -> Self {
-        Self {
-            catalogue,
-            processes: Vec::new(),
-            processes_by_pod: BTreeMap::new(),
-            process_by_host: BTreeMap::new(),
-            groups: LineGroups::default(),
-            observations: LogObservations::default(),
-            member_name_by_host: BTreeMap::new(),
-            file_end_times: Vec::new(),
-            stack_trace: None,
-            unknown_lines: UnknownLineCounter::default(),
-            totals: LogTotals::default(),
-            environment: Environment::default(),
-            csv_columns: None,
-            first_line: String::new(),
-            fragment_search_count: 0,
-            has_log_lines: false,
-            is_file_understood: false,
-            unread_files: Vec::new(),
-            process_by_name: BTreeMap::new(),
-            last_process: None,
-            pending_line: None,
-            previous_line: String::new(),
-            routine_lines: RoutineLines::default(),
-            duplicate_detector: DuplicateDetector::default(),
-            message_cache: MessageCache::default(),
-            lines_since_wrap: None,
-            file_index: 0,
-            observer,
-        }
-    }
-
     pub(super) fn begin_file(&mut self, name: &str) {
         self.end_file();
         if self.totals.files.len() < MAX_FILE_NAMES {
@@ -218,6 +185,11 @@ impl<'o> LogAnalysis<'o> {
         self.csv_columns = None;
         self.lines_since_wrap = None;
         self.stack_trace = None;
+    }
+
+    /// Whether one of `pods` logged the group's lines.
+    pub(super) fn is_logged_by(&self, group: &LineGroup, pods: &[String]) -> bool {
+        pods.contains(&self.processes[group.key.process as usize].display_name)
     }
 
     /// Returns the name of the pod with this address or memberlist name. If the pod is unknown, returns
@@ -255,7 +227,8 @@ impl<'o> LogAnalysis<'o> {
 
     /// Returns the groups of all catalogue entries with `role`, in all processes.
     pub(super) fn groups_with_role(&self, role: EntryRole) -> impl Iterator<Item = &LineGroup> {
-        let entry_indexes = self.catalogue.ids_with_role(role).filter_map(|id| self.catalogue.index_of(id));
+        let entry_indexes =
+            Catalogue::embedded().ids_with_role(role).filter_map(|id| Catalogue::embedded().index_of(id));
         entry_indexes
             .flat_map(|entry| self.groups.all.iter().filter(move |group| group.key.entry as usize == entry))
     }
@@ -267,7 +240,7 @@ impl<'o> LogAnalysis<'o> {
         run: Option<u32>,
         role: EntryRole,
     ) -> impl Iterator<Item = &LineGroup> {
-        self.catalogue.ids_with_role(role).flat_map(move |id| self.groups_of_entry(process, run, id))
+        Catalogue::embedded().ids_with_role(role).flat_map(move |id| self.groups_of_entry(process, run, id))
     }
 
     /// Returns the groups of one catalogue entry in one process, or only in one of its runs.
@@ -277,7 +250,7 @@ impl<'o> LogAnalysis<'o> {
         run: Option<u32>,
         entry_id: &str,
     ) -> impl Iterator<Item = &'s LineGroup> + use<'s, 'o> {
-        let entry = self.catalogue.index_of(entry_id);
+        let entry = Catalogue::embedded().index_of(entry_id);
         entry.into_iter().flat_map(move |entry| self.groups.for_entry(process, run, entry as u32))
     }
 
@@ -346,7 +319,7 @@ impl<'o> LogAnalysis<'o> {
     fn flush_pending(&mut self) {
         let Some(pending) = self.pending_line.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
-        if pending.pieces.len() > 1 && recognise(self.catalogue, &unwrapped.body.fields()).is_empty() {
+        if pending.pieces.len() > 1 && recognise(Catalogue::embedded(), &unwrapped.body.fields()).is_empty() {
             // The joined line isn't recognised, so try again as if it had been wrapped at word boundaries.
             let word_wrapped = pending.pieces.iter().map(|piece| piece.trim()).collect::<Vec<_>>().join(" ");
             // Joining with spaces could split a URL, so that `redact` would miss its password. Only use this
@@ -366,7 +339,7 @@ impl<'o> LogAnalysis<'o> {
         let is_candidate = line_number <= LEADING_LINES
             && self.fragment_search_count < MAX_FRAGMENT_SEARCHES
             && fragment::may_be_fragment(fields)
-            && recognise(self.catalogue, fields).is_empty();
+            && recognise(Catalogue::embedded(), fields).is_empty();
         self.fragment_search_count += u32::from(is_candidate);
         is_candidate.then(|| fragment::match_fragment(fields))?
     }

@@ -7,7 +7,7 @@ use super::groups::{LineGroup, NO_PEER};
 use super::process::{LogProcess, ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
 use crate::doctor::finding::{Urgency, Verdict};
-use crate::doctor::logs::catalogue::{FailureEffect, Rating, RatingRule, RuleCondition};
+use crate::doctor::logs::catalogue::{Catalogue, FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
 /// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
@@ -45,11 +45,11 @@ impl GroupRating {
 /// Rates a group by the first rule that holds for it, or else by its catalogue entry's default.
 pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> GroupRating {
     let entry_index = group.key.entry as usize;
-    let mut rules = analysis.catalogue.rules(entry_index).enumerate();
+    let mut rules = Catalogue::embedded().rules(entry_index).enumerate();
     match rules.find(|(rule_index, rule)| rule_holds(analysis, group, *rule_index, rule)) {
         Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule_index: Some(rule_index) },
         None => GroupRating {
-            rating: analysis.catalogue.entries[analysis.catalogue.canonical_index(entry_index)].verdict,
+            rating: Catalogue::embedded().entries[Catalogue::embedded().canonical_index(entry_index)].verdict,
             rule_index: None,
         },
     }

@@ -50,11 +50,7 @@ pub(crate) struct MessageCache(Vec<Option<(u64, Rc<ClassifiedLine>)>>);
 
 impl MessageCache {
     /// Returns a line's classification, its hash, and whether it was missing from the cache.
-    pub(crate) fn classify(
-        &mut self,
-        catalogue: &'static Catalogue,
-        fields: &LogFields<'_>,
-    ) -> (Rc<ClassifiedLine>, u64, bool) {
+    pub(crate) fn classify(&mut self, fields: &LogFields<'_>) -> (Rc<ClassifiedLine>, u64, bool) {
         let seed = xxh64(fields.msg.as_bytes(), fields.level as u64);
         let pairs = fields.pairs.iter().filter(|(name, _)| !LogFields::is_time_key(name));
         let hash =
@@ -66,7 +62,7 @@ impl MessageCache {
         {
             return (Rc::clone(classified), hash, false);
         }
-        let classified = Rc::new(ClassifiedLine::classify(catalogue, fields));
+        let classified = Rc::new(ClassifiedLine::classify(Catalogue::embedded(), fields));
         *slot = Some((hash, Rc::clone(&classified)));
         (classified, hash, true)
     }

@@ -11,7 +11,7 @@ use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun};
 use crate::doctor::logs::analysis::root_error::RootError;
-use crate::doctor::logs::catalogue::{EntryRole, LifecycleMark, Rating};
+use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
 use crate::doctor::logs::report::wording::EARLIER_PREFIX;
 
 /// Catalogue entries with at most this weight are too general to be the reason for an exit.
@@ -94,16 +94,14 @@ fn has_specific_entry(analysis: &LogAnalysis<'_>, process: u32, run: u32) -> boo
     let groups =
         analysis.groups.all.iter().filter(|group| group.key.process == process && group.key.run == run);
     let is_specific = |entry: u32, is_nested_error: bool| {
-        let entry = &analysis.catalogue.entries[entry as usize];
+        let entry = &Catalogue::embedded().entries[entry as usize];
         let is_generic =
             entry.verdict == Rating::Secondary || CauseTemplate::of(CauseCase::Exit).explains(&entry.id);
         !is_generic
             && (entry.mark == Some(LifecycleMark::Crashed)
                 || is_nested_error && entry.weight > MAX_GENERIC_WEIGHT)
     };
-    let is_crash = |group: &LineGroup| {
-        analysis.catalogue.entries[group.key.entry as usize].mark == Some(LifecycleMark::Crashed)
-    };
+    let is_crash = |group: &LineGroup| group.entry().mark == Some(LifecycleMark::Crashed);
     groups.into_iter().any(|group| {
         is_specific(group.key.entry, false)
             || is_crash(group) && group.inner_entries.iter().any(|(entry, _)| is_specific(*entry, true))

@@ -34,9 +34,7 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
 /// Builds the cause for Docker's logs. The hosts of a Docker Swarm also gossip on port 7946.
 fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
     let has_unreachable_hosts =
-        analysis.groups.all.iter().any(|group| {
-            analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
-        });
+        analysis.groups.all.iter().any(|group| group.effect() == Some(FailureEffect::NoAnswer));
     let consequence =
         if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
     let mut cause = Cause::new(CauseCase::Swarm, &[("follows", &consequence)]);
@@ -49,18 +47,14 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
 /// Builds the cause for Alloy's logs. Alloy instances gossip among themselves to share work, with
 /// `--cluster.name` as the cluster label.
 fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let entry_of = |group: &LineGroup| &analysis.catalogue.entries[group.key.entry as usize];
     let groups: Vec<_> = analysis.groups.all.iter().filter(|group| !group.key.is_inner).collect();
-    let has_problem = groups.iter().any(|group| entry_of(group).verdict != Rating::Harmless);
+    let has_problem = groups.iter().any(|group| group.entry().verdict != Rating::Harmless);
     // If Alloy also logs other messages, those are about the logs that it sends, so the usual diagnosis
     // applies.
-    if !has_problem || !groups.iter().all(|group| entry_of(group).id.starts_with(GOSSIP_ID_PREFIXES)) {
+    if !has_problem || !groups.iter().all(|group| group.entry().id.starts_with(GOSSIP_ID_PREFIXES)) {
         return None;
     }
-    let rejections: Vec<_> = groups
-        .iter()
-        .filter(|group| analysis.catalogue.has_role(&entry_of(group).id, EntryRole::OtherLabel))
-        .collect();
+    let rejections: Vec<_> = groups.iter().filter(|group| group.has_role(EntryRole::OtherLabel)).collect();
     let lines = rejections.iter().flat_map(|group| &group.evidence);
     let mut rejected_nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
     rejected_nodes.sort();

@@ -336,11 +336,9 @@ fn reconnected_at(
 fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerReports> {
     let mut reports_by_member = BTreeMap::<String, PeerReports>::new();
     for group in analysis.groups.all.iter().filter(|group| group.key.peer != NO_PEER) {
-        let entry = group.key.entry as usize;
-        let is_declared_dead = analysis.catalogue.entries[entry].mark == Some(LifecycleMark::PeerFailed);
-        let id = analysis.catalogue.entries[entry].id.as_str();
-        let is_connection_failure = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
-            && !analysis.catalogue.has_role(id, EntryRole::NormalEnd);
+        let is_declared_dead = group.entry().mark == Some(LifecycleMark::PeerFailed);
+        let is_connection_failure =
+            group.effect() == Some(FailureEffect::NoAnswer) && !group.has_role(EntryRole::NormalEnd);
         if !is_declared_dead && !is_connection_failure || analysis.is_stopping(group) {
             continue;
         }

@@ -159,10 +159,8 @@ impl Cause {
     /// Adds the lines that show the cause, from one process or from all.
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
-        let entry_indexes: Vec<_> =
-            self.template.lines.iter().filter_map(|id| analysis.catalogue.index_of(id)).collect();
         let groups = analysis.groups.all.iter().filter(|group| {
-            entry_indexes.contains(&(group.key.entry as usize))
+            self.template.lines.contains(&group.entry().id)
                 && process.is_none_or(|process| group.key.process == process)
         });
         let lines = &mut self.incident.evidence;

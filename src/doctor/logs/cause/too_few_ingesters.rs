@@ -110,10 +110,9 @@ fn cause_resolved_by_joins(
 /// Detects a compactor ring that lists an instance that is gone, so that no other instance may compact.
 fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     let since = impact.ongoing_since(FailureEffect::NoCompaction)?;
-    let keys = analysis.groups.all.iter().map(|group| &group.key);
-    let keys =
-        keys.filter(|key| analysis.catalogue.effect(key.entry as usize) == Some(FailureEffect::NoCompaction));
-    let waiting_processes: BTreeSet<_> = keys.map(|key| key.process).collect();
+    let groups =
+        analysis.groups.all.iter().filter(|group| group.effect() == Some(FailureEffect::NoCompaction));
+    let waiting_processes: BTreeSet<_> = groups.map(|group| group.key.process).collect();
     let unhealthy = analysis.observations.unhealthy_instances.iter().filter(|((reporter, _), instance)| {
         !instance.in_ingester_ring && waiting_processes.contains(reporter)
     });

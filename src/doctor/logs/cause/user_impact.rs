@@ -214,18 +214,17 @@ pub(crate) fn describe_periods(pushes: Option<FailurePeriod>, queries: Option<Fa
 /// Whether each process joined other members after its last line with this effect. Without times, the order of
 /// the lines decides.
 fn ends_with_join(analysis: &LogAnalysis<'_>, effect: FailureEffect) -> bool {
-    let groups = || analysis.groups.all.iter().map(|group| (group, group.key.entry as usize));
-    let joins = groups().filter(|(group, entry)| {
+    let groups = || analysis.groups.all.iter();
+    let joins = groups().filter(|group| {
         let run = analysis.processes[group.key.process as usize].runs.get(group.key.run as usize);
-        analysis.catalogue.entries[*entry].mark == Some(LifecycleMark::Joined)
+        group.entry().mark == Some(LifecycleMark::Joined)
             && run.is_some_and(|run| run.facts.reached_seed_count > 1)
     });
     let join_positions: BTreeMap<_, _> =
-        joins.map(|(group, _)| (group.key.process, group.last_position)).collect();
-    let mut failures =
-        groups().filter(|(_, entry)| analysis.catalogue.effect(*entry) == Some(effect)).peekable();
+        joins.map(|group| (group.key.process, group.last_position)).collect();
+    let mut failures = groups().filter(|group| group.effect() == Some(effect)).peekable();
     failures.peek().is_some()
-        && failures.all(|(group, _)| join_positions.get(&group.key.process) > Some(&group.last_position))
+        && failures.all(|group| join_positions.get(&group.key.process) > Some(&group.last_position))
 }
 
 /// Returns how many seconds must pass without a failure before a window of failures counts as over.

@@ -42,8 +42,7 @@ fn advice_texts(incident: &mut Incident) -> impl Iterator<Item = &mut String> {
 
 /// Everything that the logs show about their platform.
 pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
-    let mut entries =
-        analysis.groups.all.iter().map(|group| &analysis.catalogue.entries[group.key.entry as usize]);
+    let mut entries = analysis.groups.all.iter().map(|group| group.entry());
     let mut environment = analysis.environment.clone();
     if entries.any(|entry| KUBERNETES_SOURCES.contains(&entry.from.as_str())) {
         environment = environment.or(&Runtime::Kubernetes.into());

@@ -39,15 +39,13 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
         record(Some(LoggedFailure::Unhealthy(host.clone())), (instance.first_time, instance.last_time));
     }
     for group in &analysis.groups.all {
-        let (entry, time_range) = (group.key.entry as usize, (group.first_time, group.last_time));
-        let id = analysis.catalogue.entries[entry].id.as_str();
-        let has_role = |role| analysis.catalogue.has_role(id, role);
+        let time_range = (group.first_time, group.last_time);
         let is_server_error =
             |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
-        let is_failed_push = has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
+        let is_failed_push = group.has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
         record(is_failed_push.then_some(LoggedFailure::Pushes), time_range);
-        let is_connection_failure = analysis.catalogue.effect(entry) == Some(FailureEffect::NoAnswer)
-            || has_role(EntryRole::RefusedConnection);
+        let is_connection_failure =
+            group.effect() == Some(FailureEffect::NoAnswer) || group.has_role(EntryRole::RefusedConnection);
         if is_connection_failure && !analysis.is_stopping(group) {
             record(connection_failure(analysis, group), time_range);
         }

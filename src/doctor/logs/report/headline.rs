@@ -75,7 +75,7 @@ fn in_past_tense(report: &LogReport, top: &Incident, present: LogHeadline) -> Lo
         None => catalogue.index_of(&top.id).and_then(|entry| catalogue.texts(entry).past.as_deref()),
     };
     let fill = |text: &str| Placeholders { subject, ..Placeholders::default() }.fill(text);
-    let title = match (template, find_reason(catalogue, top)) {
+    let title = match (template, find_reason(top)) {
         (Some(text), Some((_, reason))) => format!("{}, because {}", fill(text), fill(&reason.as_reason)),
         (Some(text), None) => fill(text),
         (None, _) => top.title.clone(),

@@ -11,7 +11,7 @@ use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge_processes;
 use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
-use crate::doctor::logs::catalogue::{LifecycleMark, Rating, program};
+use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
 use crate::doctor::logs::model::{
     EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines,
@@ -79,7 +79,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
         program::shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
     let ratings: Vec<_> = analysis.groups.all.iter().map(|group| rate_group(&analysis, group)).collect();
     let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
-    link_causes(&analysis, &mut drafts);
+    link_causes(&mut drafts);
     let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft_index)| {
         // A consequence is as urgent as its cause.
         let cause_index = draft_index
@@ -111,7 +111,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
     for (verdict, group) in verdicts.into_iter().zip(&analysis.groups.all) {
-        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
+        let entry = Catalogue::embedded().canonical_index(group.key.entry as usize);
         let verdict =
             symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
         line_verdicts.by_group.insert(group.id, verdict.into());
@@ -157,11 +157,11 @@ fn build_drafts(
             draft_by_group.push(None);
             continue;
         }
-        let entry = analysis.catalogue.canonical_index(group.key.entry as usize);
+        let entry = Catalogue::embedded().canonical_index(group.key.entry as usize);
         let pod = analysis.processes[group.key.process as usize].display_name();
         let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
-            drafts.push(IncidentDraft::new(analysis, entry, *group_rating));
+            drafts.push(IncidentDraft::new(entry, *group_rating));
             drafts.len() - 1
         });
         draft_by_group.push(Some(index));
@@ -182,17 +182,17 @@ fn build_drafts(
 }
 
 impl IncidentDraft {
-    fn new(analysis: &LogAnalysis<'_>, entry: usize, group_rating: GroupRating) -> Self {
-        let definition = &analysis.catalogue.entries[entry];
+    fn new(entry: usize, group_rating: GroupRating) -> Self {
+        let definition = &Catalogue::embedded().entries[entry];
         let verdict = group_rating.verdict();
         let has_wait_condition = verdict == Verdict::Wait && !definition.until.is_empty();
         let incident = Incident {
             id: definition.id.clone(),
             verdict: verdict.into(),
             title: definition.title.clone(),
-            check: analysis.catalogue.texts(entry).check.clone(),
+            check: Catalogue::embedded().texts(entry).check.clone(),
             asks_rings: definition.asks_rings,
-            fix: analysis.catalogue.texts(entry).fix.clone(),
+            fix: Catalogue::embedded().texts(entry).fix.clone(),
             avoid: definition.avoid.clone(),
             routine: verdict == Verdict::Harmless && definition.is_informational(),
             links: definition.links.clone(),
@@ -257,7 +257,7 @@ fn add_counts<K: Ord>(totals: &mut BTreeMap<K, u64>, counts: impl IntoIterator<I
 }
 
 /// Links each consequence to its root cause, following chains of causes.
-fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
+fn link_causes(drafts: &mut [IncidentDraft]) {
     let (mut by_entry_and_pod, mut by_catalogue_entry) =
         (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
     for (index, draft) in drafts.iter().enumerate() {
@@ -265,8 +265,8 @@ fn link_causes(analysis: &LogAnalysis<'_>, drafts: &mut [IncidentDraft]) {
         by_catalogue_entry.entry(draft.entry).or_default().push(index);
     }
     let nearest_cause = |index: usize, draft: &IncidentDraft| {
-        let cause_ids = &analysis.catalogue.entries[draft.entry].follows_from;
-        cause_ids.iter().filter_map(|id| analysis.catalogue.index_of(id)).find_map(|entry| {
+        let cause_ids = &Catalogue::embedded().entries[draft.entry].follows_from;
+        cause_ids.iter().filter_map(|id| Catalogue::embedded().index_of(id)).find_map(|entry| {
             let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
             let any_pod = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
             let candidates = same_pod.chain(any_pod.filter(|_| !draft.peers.is_empty())).copied();
@@ -308,7 +308,7 @@ fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraf
 }
 
 fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RankedIncident {
-    let entries = &analysis.catalogue.entries;
+    let entries = &Catalogue::embedded().entries;
     let definition = &entries[draft.entry];
     let to_related_lines = |(entry, count): (usize, u64)| RelatedLines {
         id: entries[entry].id.clone(),
@@ -327,7 +327,7 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RankedIncid
     ranking::merge_related(&mut incident.reasons, draft.nested_errors.into_iter().map(to_related_lines));
     ranking::merge_related(&mut incident.symptoms, draft.symptoms.into_iter().map(to_related_lines));
     let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
-    let rule = main_rule.and_then(|index| analysis.catalogue.rules(draft.entry).nth(index));
+    let rule = main_rule.and_then(|index| Catalogue::embedded().rules(draft.entry).nth(index));
     incident.why = rule.map_or_else(|| definition.why.clone(), |rule| rule.why.clone());
     if let Some(rule) = rule {
         if let Some(check) = &rule.check {
@@ -387,7 +387,7 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<
         add_event(Some(end), LogEventKind::Vanished, &pod, text, None);
     }
     for group in analysis.groups.all.iter().filter(|group| !group.key.is_inner) {
-        let entry = &analysis.catalogue.entries[group.key.entry as usize];
+        let entry = group.entry();
         if entry.mark == Some(LifecycleMark::PeerFailed) {
             let pod = analysis.processes[group.key.process as usize].display_name();
             let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));

@@ -62,7 +62,7 @@ pub(crate) struct Ranking {
 
 pub(crate) fn rank(analysis: &LogAnalysis<'_>, mut recognised: Vec<RankedIncident>) -> Ranking {
     let is_symptom =
-        |item: &RankedIncident| item.entry.is_some_and(|entry| analysis.catalogue.effect(entry).is_some());
+        |item: &RankedIncident| item.entry.is_some_and(|entry| Catalogue::embedded().effect(entry).is_some());
     let has_better_message = |cause: &Cause| {
         recognised.iter().any(|item| {
             let same_pod = item.incident.pods.iter().any(|pod| cause.incident.pods.contains(pod));
@@ -111,7 +111,8 @@ pub(crate) fn rank(analysis: &LogAnalysis<'_>, mut recognised: Vec<RankedInciden
     let mut incidents: Vec<_> = top_level.into_iter().map(|item| item.incident).collect();
     if let Some(top_incident) = incidents.first_mut().filter(|first| !first.told && !first.routine) {
         let is_request_failure = |id: &str| {
-            let effect = analysis.catalogue.index_of(id).and_then(|entry| analysis.catalogue.effect(entry));
+            let effect =
+                Catalogue::embedded().index_of(id).and_then(|entry| Catalogue::embedded().effect(entry));
             matches!(effect, Some(FailureEffect::PushesFail | FailureEffect::QueriesFail))
         };
         if !is_request_failure(&top_incident.id) {
@@ -138,7 +139,7 @@ pub(super) fn word_incident(
     index: usize,
     rule: Option<&RatingRule>,
 ) -> RankedIncident {
-    let (entry, texts) = (&analysis.catalogue.entries[index], analysis.catalogue.texts(index));
+    let (entry, texts) = (&Catalogue::embedded().entries[index], Catalogue::embedded().texts(index));
     let past = texts.past.as_ref().filter(|_| rule.is_some_and(|rule| rule.tense() == Tense::Past));
     let title = rule.and_then(|rule| rule.title.as_ref()).or(past).unwrap_or(match incident.count {
         _ if incident.peers.len() > 1 && !entry.many.is_empty() => &entry.many,
@@ -192,7 +193,7 @@ fn add_details(
     };
     let is_about_peer = entry.peer.first().is_some_and(|name| name != "from");
     if entry.by_error && incident.verdict().needs_attention() {
-        return explain_by_error(analysis, incident, rule);
+        return explain_by_error(incident, rule);
     }
     let mut title_is_sentence = false;
     let peer_detail = match entry.peer.first().map(String::as_str) {
@@ -288,10 +289,8 @@ fn pods_of_events(incident: &Incident) -> Option<String> {
 
 /// Returns the related catalogue entry with an `as_reason` phrase and the highest weight, and its index, if
 /// the incident needs action.
-pub(super) fn find_reason<'c>(
-    catalogue: &'c Catalogue,
-    incident: &Incident,
-) -> Option<(usize, &'c CatalogueEntry)> {
+pub(super) fn find_reason(incident: &Incident) -> Option<(usize, &'static CatalogueEntry)> {
+    let catalogue = Catalogue::embedded();
     let entry = |id: &str| catalogue.index_of(id).map(|index| (index, &catalogue.entries[index]));
     let (_, own) = entry(&incident.id).filter(|_| incident.verdict() == Verdict::Act)?;
     let related = incident.reasons.iter().chain(&incident.symptoms).filter_map(|related| entry(&related.id));
@@ -304,12 +303,11 @@ pub(super) fn find_reason<'c>(
 
 /// Words the reason for an incident, with the names in the reason's lines.
 fn reason_phrase(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
-    let (index, entry) = find_reason(analysis.catalogue, incident)?;
+    let (index, entry) = find_reason(incident)?;
     let groups = analysis.groups.all.iter().filter(|group| {
-        let pod = analysis.processes[group.key.process as usize].display_name();
         group.key.entry as usize == index
             && group.key.peer != NO_PEER
-            && incident.pods.iter().any(|own| own == pod)
+            && analysis.is_logged_by(group, &incident.pods)
     });
     let names: BTreeSet<_> = groups.map(|group| analysis.groups.peer_name(group.key.peer)).collect();
     let names: Vec<_> = names.into_iter().collect();
@@ -320,10 +318,9 @@ fn reason_phrase(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<Stri
 /// Lists the members that didn't respond to the incident's pods at that time, if there are only a few.
 fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
     let is_unresponsive = |group: &&LineGroup| {
-        let pod = analysis.processes[group.key.process as usize].display_name();
-        analysis.catalogue.effect(group.key.entry as usize) == Some(FailureEffect::NoAnswer)
+        group.effect() == Some(FailureEffect::NoAnswer)
             && group.key.peer != NO_PEER
-            && incident.pods.iter().any(|incident_pod| incident_pod == pod)
+            && analysis.is_logged_by(group, &incident.pods)
             && group.last_time >= incident.first.map(|time| time.plus_secs(-CAUSE_LAG_SECS))
             && group.first_time <= incident.last
     };
@@ -355,7 +352,7 @@ fn find_successor_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> 
 
 /// Appends an explanation of the line's error to the title, and replaces the incident's advice with the
 /// advice for that error.
-fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: Option<&RatingRule>) {
+fn explain_by_error(incident: &mut Incident, rule: Option<&RatingRule>) {
     let Some(fields) = best_line(incident) else { return };
     // An error also counts as empty if it is only the header of a Go multi-error ("2 errors occurred:").
     let is_empty_error = |error: &str| {
@@ -383,9 +380,10 @@ fn explain_by_error(analysis: &LogAnalysis<'_>, incident: &mut Incident, rule: O
     if rule.is_some_and(|rule| rule.check.is_some()) {
         return;
     }
-    let nested_entries = incident.reasons.iter().filter_map(|reason| analysis.catalogue.index_of(&reason.id));
+    let nested_entries =
+        incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
     let nested_entry =
-        nested_entries.map(|entry| &analysis.catalogue.entries[entry]).find(|inner| !inner.by_error);
+        nested_entries.map(|entry| &Catalogue::embedded().entries[entry]).find(|inner| !inner.by_error);
     match (advice, nested_entry) {
         (Some(advice), _) => {
             (incident.check, incident.asks_rings) = (advice.check, false);
