@@ -30,8 +30,7 @@ pub(crate) fn describe_connection_failures(
 ) -> Option<String> {
     let mut peers_by_failure = BTreeMap::<usize, BTreeSet<String>>::new();
     for group in &analysis.groups.all {
-        let entry_index = Catalogue::embedded().canonical_index(group.key.entry as usize);
-        let belongs_to_incident = Catalogue::embedded().entries[entry_index].id == incident.id
+        let belongs_to_incident = Catalogue::embedded().entries[group.canonical_index()].id == incident.id
             && !group.key.is_inner
             && group.key.peer != NO_PEER
             && analysis.is_logged_by(group, &incident.pods);

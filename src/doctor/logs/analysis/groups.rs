@@ -74,6 +74,11 @@ impl LineGroup {
         &Catalogue::embedded().entries[self.key.entry as usize]
     }
 
+    /// The entry under which the lines are counted: their own, unless that is another wording of a message.
+    pub(crate) fn canonical_index(&self) -> usize {
+        Catalogue::embedded().canonical_index(self.key.entry as usize)
+    }
+
     pub(crate) fn effect(&self) -> Option<FailureEffect> {
         Catalogue::embedded().effect(self.key.entry as usize)
     }
@@ -195,7 +200,7 @@ impl LineGroups {
 
     /// Evicts groups to get below the limits. Groups in the older half go first: those that a later group of
     /// the same process repeats, then those whose catalogue entry is routine.
-    pub(crate) fn evict(&mut self, is_routine: impl Fn(u32) -> bool) {
+    pub(crate) fn evict(&mut self) {
         let mut sorted_indexes: Vec<_> = (0..self.all.len()).collect();
         let groups = &self.all;
         sorted_indexes.sort_by_key(|index| Reverse((groups[*index].last_time, groups[*index].last_position)));
@@ -204,7 +209,8 @@ impl LineGroups {
         for (rank, index) in sorted_indexes.iter().enumerate() {
             let GroupKey { process, entry, peer, is_inner, .. } = groups[*index].key;
             let is_latest_of_kind = seen.insert((process, entry, peer, is_inner));
-            priority[*index] = (rank < groups.len() / 2, is_latest_of_kind, !is_routine(entry));
+            let is_routine = Catalogue::embedded().is_routine(entry as usize);
+            priority[*index] = (rank < groups.len() / 2, is_latest_of_kind, !is_routine);
         }
         sorted_indexes.sort_by_key(|index| Reverse(priority[*index]));
         let max_peers = retention_budget(self.peer_names.len(), MAX_PEERS);

@@ -12,8 +12,8 @@ use super::root_error::RootError;
 use super::stack_trace::StackTrace;
 use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
 use crate::base::logfmt::Level;
+use crate::doctor::logs::catalogue::LifecycleMark;
 use crate::doctor::logs::catalogue::message::{ClassifiedLine, EntryMatch};
-use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark};
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::parse::envelope;
 use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
@@ -97,7 +97,7 @@ impl LogAnalysis<'_> {
                 classified.matches.iter().enumerate()
             {
                 if self.groups.is_full() {
-                    self.groups.evict(|entry| Catalogue::embedded().is_routine(entry as usize));
+                    self.groups.evict();
                 }
                 let peer = self.groups.intern_peer(peer);
                 let key = GroupKey {

@@ -44,14 +44,11 @@ impl GroupRating {
 
 /// Rates a group by the first rule that holds for it, or else by its catalogue entry's default.
 pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> GroupRating {
-    let entry_index = group.key.entry as usize;
-    let mut rules = Catalogue::embedded().rules(entry_index).enumerate();
+    let catalogue = Catalogue::embedded();
+    let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     match rules.find(|(rule_index, rule)| rule_holds(analysis, group, *rule_index, rule)) {
         Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule_index: Some(rule_index) },
-        None => GroupRating {
-            rating: Catalogue::embedded().entries[Catalogue::embedded().canonical_index(entry_index)].verdict,
-            rule_index: None,
-        },
+        None => GroupRating { rating: catalogue.entries[group.canonical_index()].verdict, rule_index: None },
     }
 }
 
@@ -78,10 +75,8 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
     };
 
     satisfies_followed_by(analysis, group, condition)
-        && (condition.preceded_by.is_empty()
-            || any_related_group(analysis, group, &condition.preceded_by, &comes_before))
-        && (condition.still_seen.is_empty()
-            || any_related_group(analysis, group, &condition.still_seen, &is_still_seen))
+        && has_required_group(analysis, group, &condition.preceded_by, comes_before)
+        && has_required_group(analysis, group, &condition.still_seen, is_still_seen)
         && condition
             .at_start
             .is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
@@ -109,16 +104,16 @@ fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, 
         && condition.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
 }
 
-/// Whether the run of `group` has a group that belongs to one of `entry_ids` and satisfies `predicate`.
-fn any_related_group(
+/// Whether the run of `group` has a group that belongs to one of `entry_ids` and satisfies `predicate`. A rule
+/// that names no entries needs none.
+fn has_required_group(
     analysis: &LogAnalysis<'_>,
     group: &LineGroup,
     entry_ids: &[String],
-    predicate: &dyn Fn(&LineGroup) -> bool,
+    predicate: impl Fn(&LineGroup) -> bool,
 ) -> bool {
-    entry_ids
-        .iter()
-        .any(|id| analysis.groups_of_entry(group.key.process, Some(group.key.run), id).any(predicate))
+    let groups = |id: &String| analysis.groups_of_entry(group.key.process, Some(group.key.run), id);
+    entry_ids.is_empty() || entry_ids.iter().flat_map(groups).any(predicate)
 }
 
 fn satisfies_followed_by(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
@@ -130,8 +125,7 @@ fn satisfies_followed_by(analysis: &LogAnalysis<'_>, group: &LineGroup, conditio
         }
         _ => other.last_position > group.last_position,
     };
-    condition.followed_by.is_empty()
-        || any_related_group(analysis, group, &condition.followed_by, &comes_after)
+    has_required_group(analysis, group, &condition.followed_by, comes_after)
 }
 
 /// Whether all of the group's lines are within `seconds` after `event_time`.

@@ -47,13 +47,13 @@ pub(crate) struct ErrorAdvice {
 }
 
 pub(crate) fn advice_for_error(error: &str) -> Option<ErrorAdvice> {
-    let advice = first_match(&MEANINGS.errors, error)?;
+    let advice = MEANINGS.errors.iter().find_map(|meaning| meaning.advice_for(error))?;
     Some(ErrorAdvice { explanation: describe_full_disk(error).or(advice.explanation), ..advice })
 }
 
 /// Returns the advice for a panic in `function`, if there is any.
 pub(super) fn advice_for_panic(function: &str) -> Option<ErrorAdvice> {
-    first_match(&MEANINGS.panics, function)
+    MEANINGS.panics.iter().find_map(|meaning| meaning.advice_for(function))
 }
 
 /// Names the disk that is full, from the path of the file that could not be written.
@@ -61,10 +61,6 @@ fn describe_full_disk(error: &str) -> Option<String> {
     let (path, _) = error.split_once(": no space left on device")?;
     let (folder, _) = path.rsplit([' ', '"']).next()?.rsplit_once('/')?;
     (!folder.is_empty()).then(|| format!("the disk with {folder} is full"))
-}
-
-fn first_match(meanings: &[ErrorMeaning], error: &str) -> Option<ErrorAdvice> {
-    meanings.iter().find_map(|meaning| meaning.advice_for(error))
 }
 
 impl ErrorMeaning {

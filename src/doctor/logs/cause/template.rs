@@ -160,8 +160,8 @@ impl Cause {
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
         let groups = analysis.groups.all.iter().filter(|group| {
-            self.template.lines.contains(&group.entry().id)
-                && process.is_none_or(|process| group.key.process == process)
+            process.is_none_or(|process| group.key.process == process)
+                && self.template.lines.contains(&group.entry().id)
         });
         let lines = &mut self.incident.evidence;
         for line in groups.flat_map(|group| &group.evidence) {

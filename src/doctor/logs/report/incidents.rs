@@ -111,7 +111,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
     for (verdict, group) in verdicts.into_iter().zip(&analysis.groups.all) {
-        let entry = Catalogue::embedded().canonical_index(group.key.entry as usize);
+        let entry = group.canonical_index();
         let verdict =
             symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
         line_verdicts.by_group.insert(group.id, verdict.into());
@@ -157,7 +157,7 @@ fn build_drafts(
             draft_by_group.push(None);
             continue;
         }
-        let entry = Catalogue::embedded().canonical_index(group.key.entry as usize);
+        let entry = group.canonical_index();
         let pod = analysis.processes[group.key.process as usize].display_name();
         let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
