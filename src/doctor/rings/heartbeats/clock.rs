@@ -197,19 +197,15 @@ fn detect_isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_
     if !lost_all_others || min_age <= MAX_HEARTBEAT_AGE_SECS || max_age - min_age >= HEARTBEAT_SPREAD_SECS {
         return None;
     }
-    let memberlist = view.process.memberlist();
-    let (mut member_count, mut lost_count) = (0, 0);
-    for (id, desc) in view.page.desc.ingesters.iter().filter(|(id, _)| *id != own_id) {
-        match memberlist.map(|memberlist| memberlist.member_of(id, &desc.addr).is_some()) {
-            Some(true) => member_count += 1,
-            Some(false) => lost_count += 1,
-            None => {}
-        }
-    }
+    let others = view.page.desc.ingesters.iter().filter(|(id, _)| *id != own_id);
+    let (members, lost): (Vec<_>, Vec<_>) = match view.process.memberlist() {
+        Some(memberlist) => others.partition(|(id, desc)| memberlist.member_of(id, &desc.addr).is_some()),
+        None => Default::default(),
+    };
     let mut states = view.page.desc.ingesters.values().map(|desc| desc.state);
     let is_any_leaving = states.any(|state| state == InstanceState::Leaving);
     // Memberlist drops dead members within half a minute.
-    let isolation = match (member_count, lost_count) {
+    let isolation = match (members.len(), lost.len()) {
         (0, 0) => Isolation::Possible,
         (_, 0) => Isolation::HeartbeatsMissing,
         // The others were shutting down, so there is no reason to assume that this process is cut off.

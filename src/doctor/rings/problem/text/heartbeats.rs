@@ -18,7 +18,7 @@ use crate::doctor::rings::wording::{
 };
 use crate::doctor::rings::{Finding, NextStep, Readiness};
 
-fn format_secs(seconds: i64) -> String {
+pub(super) fn format_secs(seconds: i64) -> String {
     duration::format(Duration::from_secs(seconds.unsigned_abs()))
 }
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use super::heartbeats::format_secs;
 use super::membership::duplicate_id;
 use super::{Class, finding};
-use crate::base::go::duration;
 use crate::base::time::format_age;
 use crate::cluster::command::Action;
 use crate::doctor::rings::problem::history::HistoryProblem;
@@ -36,7 +36,7 @@ fn frozen_response(class: Class, name: &str, elapsed: Duration) -> Finding {
 }
 
 fn local_clock_skew(class: Class, name: &str, seconds: i64) -> Finding {
-    let offset = duration::format(Duration::from_secs(seconds.unsigned_abs()));
+    let offset = format_secs(seconds);
     let direction = if seconds > 0 { "ahead of" } else { "behind" };
     finding(
         class,
