@@ -7,7 +7,6 @@ use leptos::prelude::*;
 use super::drawer::log::{LINES_ID, LogPanelState};
 use super::session::SimulatorSession;
 use super::session::open_panels::StageTab;
-use super::session::pane::cluster_pane;
 use crate::base::time::Instant;
 use crate::draw::scene::Scene;
 use crate::draw::svg::{SvgColours, render_svg};
@@ -48,9 +47,7 @@ pub(super) fn MessagesPanel() -> impl IntoView {
         let MessageStory { caption, diagram } = story.get().filter(|_| width > 200)?;
         let (mut diagram, now) = diagram?;
         diagram.stage_height = Some(f64::from(height));
-        session.with(|state| {
-            cluster_pane(&state.panes, false).map(|pane| diagram.use_colours_of(pane.diagram().view()))
-        });
+        session.with(|state| state.diagram().map(|cluster| diagram.use_colours_of(cluster.view())));
         let mut scene = Scene::default();
         let (size, _) = diagram.paint(now, f64::from(width), &mut scene);
         Some(render_svg(&scene, size, &caption, SvgColours::OfPage))

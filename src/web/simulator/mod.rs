@@ -52,17 +52,17 @@ pub(super) fn SimulatorPage() -> impl IntoView {
         session::preferences::persist_changes(session);
     }
     listen_on_window(ev::keydown, move |event| {
-        let is_typing = event
-            .target()
-            .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
-            .is_some_and(|element| accepts_text(&element));
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let is_typing = target.as_ref().is_some_and(accepts_text);
         let Some(action) = shortcuts::action_for_key(&event) else { return };
         let has_modifier = event.ctrl_key() || event.meta_key();
         if (is_typing && !has_modifier) || event.default_prevented() {
             return;
         }
         // If a control has the focus, Space activates it instead of running the shortcut.
-        let is_space_on_control = event.key() == " " && is_target_a_control(&event);
+        let is_space_on_control = event.key() == " "
+            && target
+                .is_some_and(|target| matches!(&*target.tag_name(), "BUTTON" | "SUMMARY" | "A" | "INPUT"));
         if !is_space_on_control {
             event.prevent_default();
             session.run_action(action);
@@ -107,10 +107,7 @@ pub(super) fn SimulatorPage() -> impl IntoView {
 #[component]
 fn EmbeddedFigure() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| state.simulator.current().scenario().title).unwrap_or_default()
-    });
+    let title = session.edit_memo(|state| state.simulator.current().scenario().title);
     view! {
         <h1 class="unseen">{title}</h1>
         <div class="lab-figure">
@@ -136,10 +133,4 @@ fn accepts_text(element: &web_sys::Element) -> bool {
         }
         _ => element.has_attribute("contenteditable"),
     }
-}
-
-/// Whether the event's target is a button, link, input or `<summary>`.
-fn is_target_a_control(event: &web_sys::KeyboardEvent) -> bool {
-    let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-    element.is_some_and(|element| matches!(element.tag_name().as_str(), "BUTTON" | "SUMMARY" | "A" | "INPUT"))
 }

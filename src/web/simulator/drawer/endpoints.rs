@@ -26,7 +26,7 @@ impl EndpointsPanelState {
 }
 
 /// A response, prepared for display.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 struct ResponseView {
     status: String,
     is_ok: bool,
@@ -43,12 +43,8 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
         let fallback = session.observer.get().or(session.selection.get().pod_index());
         pod.get().or(fallback).unwrap_or(0)
     });
-    let served_paths = Memo::new(move |_| {
-        let pod_index = target_pod.get();
-        session
-            .with_tracked(|state| endpoints::endpoint_paths(state.simulator.simulation(), pod_index))
-            .unwrap_or_default()
-    });
+    let served_paths = session
+        .tick_memo(move |state| endpoints::endpoint_paths(state.simulator.simulation(), target_pod.get()));
     // Keep the selected path in the list even if this pod doesn't serve it. The request then returns 404.
     let path_options = Memo::new(move |_| {
         let mut options = served_paths.get();
@@ -58,30 +54,10 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
         }
         options
     });
-    let request_and_response = throttled_response(session, target_pod, path);
-    let text_memo = move |selector: fn(&ResponseView) -> String| {
-        Memo::new(move |_| {
-            request_and_response
-                .with(|(_, response_view)| response_view.as_ref().map_or_else(String::new, selector))
-        })
-    };
-    let status = text_memo(|response_view| response_view.status.clone());
-    let text = text_memo(|response_view| response_view.text.clone());
-    let is_ok = Memo::new(move |_| {
-        request_and_response.with(|(_, response_view)| {
-            response_view.as_ref().is_some_and(|response_view| response_view.is_ok)
-        })
-    });
-    let full_len = Memo::new(move |_| {
-        request_and_response.with(|(_, response_view)| {
-            response_view.as_ref().and_then(|response_view| response_view.full_len)
-        })
-    });
-    let full_text = move || {
-        fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()).map(|(_, text)| text)
-    };
+    let response = throttled_response(session, target_pod, path);
+    let is_ok = move || response.with(|response| response.is_ok);
     let copy = move |_| {
-        if let Some(text) = full_text() {
+        if let Some((_, text)) = fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()) {
             session.copy_to_clipboard(text, "Select the text and copy it.");
         }
     };
@@ -99,14 +75,14 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
                     </select>
                 </label>
                 <button type="button" data-testid="pages-copy" on:click=copy>"Copy"</button>
-                <p class="lab-page-status" class:good=move || is_ok.get() class:bad=move || !is_ok.get() data-testid="pages-status">
-                    {move || status.get()}
+                <p class="lab-page-status" class:good=is_ok class:bad=move || !is_ok() data-testid="pages-status">
+                    {move || response.with(|response| response.status.clone())}
                 </p>
             </div>
             <pre class="lab-page" tabindex="0" role="region" aria-label="Response" data-testid="pages-body">
-                {move || text.get()}
+                {move || response.with(|response| response.text.clone())}
             </pre>
-            {move || full_len.get().map(|byte_count| view! {
+            {move || response.with(|response| response.full_len).map(|byte_count| view! {
                 <p class="note">
                     {format!("Showing the first {} kB of {} kB. Copy takes all of it.", MAX_SHOWN_BYTES / 1000, byte_count / 1000)}
                 </p>
@@ -138,32 +114,26 @@ fn PodSelect(pod: RwSignal<Option<u32>>) -> impl IntoView {
     }
 }
 
-/// A memo of the request (pod index and path) and its response. During playback, an unchanged request is
-/// repeated only every `REFRESH_MILLIS`.
+/// During playback, an unchanged request is repeated only every `REFRESH_MILLIS`.
 fn throttled_response(
     session: SimulatorSession,
     target_pod: Memo<u32>,
     path: RwSignal<String>,
-) -> Memo<((u32, String), Option<ResponseView>)> {
-    let last_refresh = StoredValue::new_local((f64::MIN, 0_u64));
-    Memo::new(move |previous: Option<&((u32, String), Option<ResponseView>)>| {
-        let request = (target_pod.get(), path.get());
-        let edit_count = session.edit_count.get();
+) -> Memo<ResponseView> {
+    let last_refresh = StoredValue::new_local((f64::MIN, (0_u32, String::new(), 0_u64)));
+    Memo::new(move |previous: Option<&ResponseView>| {
+        let request = (target_pod.get(), path.get(), session.edit_count.get());
         session.tick.track();
         let now = browser::performance_now();
-        let (last_at, last_edit_count) = last_refresh.get_value();
         if let Some(previous) = previous
             && session.is_playing.get_untracked()
-            && previous.0 == request
-            && last_edit_count == edit_count
-            && now - last_at < REFRESH_MILLIS
+            && last_refresh.with_value(|(at, last)| *last == request && now - *at < REFRESH_MILLIS)
         {
             return previous.clone();
         }
-        last_refresh.set_value((now, edit_count));
-        let response_view = fetch_endpoint(session, request.0, &request.1)
-            .map(|(response, text)| to_response_view(&response, text));
-        (request, response_view)
+        let fetched = fetch_endpoint(session, request.0, &request.1);
+        last_refresh.set_value((now, request));
+        fetched.map(|(response, text)| to_response_view(&response, text)).unwrap_or_default()
     })
 }
 

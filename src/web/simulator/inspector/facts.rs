@@ -14,19 +14,18 @@ pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> 
             section.map_or_else(Vec::new, |section| section.rows.clone())
         })
     });
-    let row_count = Memo::new(move |_| rows.with(Vec::len));
-    view! {
-        <ul class="lab-facts">
-            <For each=move || 0..row_count.get() key=|index| *index children=move |index| {
-                let fact = Memo::new(move |_| rows.with(|rows| rows.get(index).cloned()));
-                view! { <FactRow fact /> }
-            } />
-        </ul>
-    }
+    view! { <ul class="lab-facts"><FactRows rows /></ul> }
 }
 
 #[component]
-pub(crate) fn FactRow(fact: Memo<Option<InspectorRow>>) -> impl IntoView {
+pub(crate) fn FactRows(rows: Memo<Vec<InspectorRow>>) -> impl IntoView {
+    let row_count = Memo::new(move |_| rows.with(Vec::len));
+    view! { <For each=move || 0..row_count.get() key=|index| *index children=move |index| view! { <FactRow rows index /> } /> }
+}
+
+#[component]
+fn FactRow(rows: Memo<Vec<InspectorRow>>, index: usize) -> impl IntoView {
+    let fact = Memo::new(move |_| rows.with(|rows| rows.get(index).cloned()));
     let field_text = move |selector: fn(&InspectorRow) -> String| {
         move || fact.with(|fact| fact.as_ref().map_or_else(String::new, selector))
     };

@@ -90,9 +90,9 @@ pub(super) fn Details(#[prop(into)] target: Signal<MenuTarget>) -> impl IntoView
 #[component]
 pub(super) fn Inspector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = Memo::new(move |_| {
+    let title = session.tick_memo(move |state| {
         let target = session.selection.get();
-        session.with_tracked(|state| target_title(state, target)).unwrap_or_default()
+        target_title(state, target)
     });
     let selection = Memo::new(move |_| session.selection.get());
     let is_open = move || selection.get() != MenuTarget::default() && session.side_tab.get().is_none();

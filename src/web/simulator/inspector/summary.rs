@@ -3,11 +3,10 @@
 
 use leptos::prelude::*;
 
-use super::facts::FactRow;
+use super::facts::FactRows;
 use crate::draw::snapshot::Phase;
 use crate::simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
 use crate::simulator::view::inspect;
-use crate::simulator::view::inspect::InspectorRow;
 use crate::web::simulator::drawer::log::LogPanelState;
 use crate::web::simulator::menu::items::MenuItems;
 use crate::web::simulator::session::SimulatorSession;
@@ -16,25 +15,15 @@ use crate::web::simulator::session::open_panels::StageTab;
 #[component]
 pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let status = Memo::new(move |_| {
-        session.edit_count.track();
-        session
-            .with_tracked(|state| {
-                let (now, history) = (state.now(), &state.simulator.current().record().history);
-                let lane = history.lanes.get(node as usize)?;
-                let since = lane.phases().iter().rev().find(|(since, _)| *since <= now);
-                Some((lane.phase_at(now), since.map(|(since, _)| since.format_stopwatch(0))))
-            })
-            .flatten()
-            .unwrap_or_default()
+    let status = session.memo(move |state| {
+        let (now, history) = (state.now(), &state.simulator.current().record().history);
+        let Some(lane) = history.lanes.get(node as usize) else { return (Phase::default(), None) };
+        let since = lane.phases().iter().rev().find(|(since, _)| *since <= now);
+        (lane.phase_at(now), since.map(|(since, _)| since.format_stopwatch(0)))
     });
-    let rows = Memo::new(move |_| {
-        session.edit_count.track();
-        let rows = session.with_tracked(|state| {
-            let observed_ring = state.ring.as_ref().map(|ring| (ring, state.observer_clock));
-            inspect::summary_section(state.simulator.simulation(), node, observed_ring).rows
-        });
-        rows.unwrap_or_default()
+    let rows = session.memo(move |state| {
+        let observed_ring = state.ring.as_ref().map(|ring| (ring, state.observer_clock));
+        inspect::summary_section(state.simulator.simulation(), node, observed_ring).rows
     });
     let colour_class = move || match status.get().0 {
         Phase::Active => "good",
@@ -48,12 +37,7 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     };
     view! {
         <p class=move || format!("verdict-chip {}", colour_class()) data-testid="standing">{status_text}</p>
-        <ul class="lab-facts" data-testid="brief">
-            <For each=move || 0..rows.with(Vec::len) key=|index| *index children=move |index| {
-                let fact = Memo::new(move |_| rows.with(|rows: &Vec<InspectorRow>| rows.get(index).cloned()));
-                view! { <FactRow fact /> }
-            } />
-        </ul>
+        <ul class="lab-facts" data-testid="brief"><FactRows rows /></ul>
         <QuickActions node on_done=Callback::new(|()| ()) />
     }
 }
@@ -65,16 +49,11 @@ pub(crate) fn QuickActions(node: u32, on_done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let log_state = expect_context::<LogPanelState>();
     let is_menu_open = RwSignal::new(false);
-    let common_items = Memo::new(move |_| {
+    let common_items = session.memo(move |state| {
         let observer = session.observer.get();
-        session.edit_count.track();
-        let items = session.with_tracked(|state| {
-            let mut items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
-            let indices = primary_actions(&items);
-            items = indices.into_iter().map(|index| items[index].clone()).collect();
-            items
-        });
-        items.unwrap_or_default()
+
+        let items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
+        primary_actions(&items).into_iter().map(|index| items[index].clone()).collect::<Vec<_>>()
     });
     let show_log = move |_| {
         log_state.show_selected_node();

@@ -19,11 +19,9 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
     let session = expect_context::<SimulatorSession>();
     let list_ref = NodeRef::<Div>::new();
     let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
-    let items = Memo::new(move |_| {
+    let items = session.tick_memo(move |state| {
         let observer = session.observer.get();
-        session
-            .with_tracked(|state| menu_for(target, observer, state.simulator.simulation()))
-            .unwrap_or_default()
+        menu_for(target, observer, state.simulator.simulation())
     });
     let groups = Memo::new(move |_| items.with(|items| group_items(items)));
     let hovered_index = RwSignal::new(None::<usize>);
@@ -31,9 +29,7 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
         // Rebuild the items, because the rendered list may be slightly out of date during playback.
         let observer = session.observer.get_untracked();
         let current_items = session.with(|state| menu_for(target, observer, state.simulator.simulation()));
-        let Some(item) =
-            current_items.and_then(|mut items| (index < items.len()).then(|| items.swap_remove(index)))
-        else {
+        let Some(item) = current_items.and_then(|items| items.into_iter().nth(index)) else {
             return;
         };
         match (item.disabled_reason, item.act) {
@@ -226,17 +222,12 @@ pub(crate) fn FaultPanel() -> impl IntoView {
             session.side_tab.set(None);
         }
     });
-    let zones = Memo::new(move |_| {
-        let zones = session.with_tracked(|state| {
-            let named = state.snapshot.zones.iter().zip(0_u16..).filter(|(zone, _)| !zone.is_empty());
-            named.map(|(_, index)| (index, state.snapshot.format_zone(index))).collect::<Vec<_>>()
-        });
-        zones.unwrap_or_default()
+    let zones = session.tick_memo(|state| {
+        let named = state.snapshot.zones.iter().zip(0_u16..).filter(|(zone, _)| !zone.is_empty());
+        named.map(|(_, index)| (index, state.snapshot.format_zone(index))).collect::<Vec<_>>()
     });
-    let has_store = Memo::new(move |_| {
-        session.edit_count.track();
-        let store = session.with(|state| state.simulator.simulation().world.options.store);
-        matches!(store, Some(StoreKind::Consul | StoreKind::Etcd))
+    let has_store = session.edit_memo(|state| {
+        matches!(state.simulator.simulation().world.options.store, StoreKind::Consul | StoreKind::Etcd)
     });
     let render_section = move |title: String, target: MenuTarget| {
         view! { <section><h3>{title}</h3><MenuItems target on_done /></section> }
@@ -255,7 +246,7 @@ pub(crate) fn FaultPanel() -> impl IntoView {
 /// Moves the focus by `offset` buttons, wrapping around.
 fn move_focus(list_ref: NodeRef<Div>, offset: i32) {
     let Some(list_element) = list_ref.get_untracked() else { return };
-    let focused_element = browser::window().and_then(|window| window.document()?.active_element());
+    let focused_element = browser::focused_element();
     let buttons = list_element.get_elements_by_tag_name("button");
     let count = buttons.length() as i32;
     let current = (0..count).find(|index| buttons.item(*index as u32) == focused_element);

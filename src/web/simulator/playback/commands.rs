@@ -32,16 +32,9 @@ enum EditTarget {
 pub(crate) fn CommandList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let editing = RwSignal::new(EditTarget::Nothing);
-    let rows = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| command_rows(state.simulator.current().steps())).unwrap_or_default()
-    });
-    let executed_count = Memo::new(move |_| {
-        session.edit_count.track();
-        session
-            .with_tracked(|state| script::executed_count(state.simulator.current().steps(), state.now()))
-            .unwrap_or(0)
-    });
+    let rows = session.edit_memo(|state| command_rows(state.simulator.current().steps()));
+    let executed_count =
+        session.memo(|state| script::executed_count(state.simulator.current().steps(), state.now()));
     let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
     let summary = move || match (rows.with(Vec::len), executed_count.get()) {
         (0, _) => "No commands yet. Everything you do to this cluster is listed here.".to_owned(),
@@ -117,6 +110,7 @@ fn CommandRowView(
     let session = expect_context::<SimulatorSession>();
     let has_executed = Memo::new(move |_| position < executed_count.get());
     let CommandRow { step_index, at, description, note, .. } = row.clone();
+    let row = StoredValue::new(row);
     let go_to_command = move |_| session.seek_and_pause(at);
     let is_editing = move || editing.get() == EditTarget::Row(step_index);
     let time_text = at.format_stopwatch(3);
@@ -142,14 +136,7 @@ fn CommandRowView(
                     "Edit"
                 </button>
             </div>
-            {
-                let row = StoredValue::new(row);
-                view! {
-                    <Show when=is_editing>
-                        <CommandEditor row=Some(row.get_value()) editing />
-                    </Show>
-                }
-            }
+            <Show when=is_editing><CommandEditor row=Some(row.get_value()) editing /></Show>
         </li>
     }
 }

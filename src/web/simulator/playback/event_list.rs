@@ -24,14 +24,10 @@ struct EventRow {
 pub(crate) fn EventList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // Wording takes longer than comparing, so it waits until these change.
-    let events = Memo::new(move |_| {
-        session.edit_count.track();
-        let events = session.with_tracked(|state| {
-            let (events, now) = (state.forecast.events(), state.now());
-            let shown = events_around(events, now);
-            shown.map(|index| (index, events[index].at <= now, events[index].clone())).collect::<Vec<_>>()
-        });
-        events.unwrap_or_default()
+    let events = session.memo(|state| {
+        let (events, now) = (state.forecast.events(), state.now());
+        let shown = events_around(events, now);
+        shown.map(|index| (index, events[index].at <= now, events[index].clone())).collect::<Vec<_>>()
     });
     let rows = Memo::new(move |_| {
         let (events, mut previous) = (events.get(), None);

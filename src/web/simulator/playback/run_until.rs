@@ -13,14 +13,11 @@ pub(super) fn RunUntil() -> impl IntoView {
     let log_text = RwSignal::new(String::new());
     let time_text = RwSignal::new(String::new());
     let error_message = RwSignal::new(None::<String>);
-    let run_until = move |condition: StopCondition| {
-        session.apply_change(|simulator| simulator.run_until(condition));
-    };
     let submit_log_text = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         let text = log_text.get_untracked();
         if !text.trim().is_empty() {
-            run_until(StopCondition::LogLine { text });
+            session.run_until(StopCondition::LogLine { text });
         }
     };
     let submit_time = move |event: leptos::ev::SubmitEvent| {
@@ -36,7 +33,7 @@ pub(super) fn RunUntil() -> impl IntoView {
     view! {
         <section class="lab-time">
             <h3>"Run until"</h3>
-            <ConditionList run_until />
+            <ConditionList />
             <form on:submit=submit_log_text class="field">
                 <label>"a log line contains "
                     <input type="text" data-testid="until-text" prop:value=move || log_text.get()
@@ -58,13 +55,13 @@ pub(super) fn RunUntil() -> impl IntoView {
 
 /// Buttons for the stop conditions that don't need any text input.
 #[component]
-fn ConditionList(run_until: impl Fn(StopCondition) + Copy + Send + Sync + 'static) -> impl IntoView {
+fn ConditionList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let condition_button = move |condition: StopCondition, test_id: &'static str| {
         let label = condition.to_string();
         view! {
             <li>
-                <button type="button" class="quiet" data-testid=test_id on:click=move |_| run_until(condition.clone())>
+                <button type="button" class="quiet" data-testid=test_id on:click=move |_| session.run_until(condition.clone())>
                     {label}
                 </button>
             </li>

@@ -15,7 +15,7 @@ use crate::web::simulator::widgets::panel::{focus_first, is_focus_leaving};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 struct PlaybackState {
-    now_nanos: u64,
+    now: Instant,
     end_nanos: u64,
     /// Describes the actual speed if playback can't keep up with the chosen one.
     lag_text: Option<String>,
@@ -28,9 +28,7 @@ struct PlaybackState {
 #[component]
 pub(crate) fn PlaybackBar() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let playback = Memo::new(move |_| {
-        session.with_tracked(|state| playback_state(&state.simulator)).unwrap_or_default()
-    });
+    let playback = session.tick_memo(|state| playback_state(&state.simulator));
     let is_busy = Memo::new(move |_| playback.with(|playback| playback.progress_text.is_some()));
     let scrub = move |event: leptos::ev::Event| {
         if let Ok(millis) = event_target_value(&event).parse::<f64>() {
@@ -40,16 +38,14 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
     let status_text = move || {
         playback.with(|playback| playback.progress_text.clone().or_else(|| playback.lag_text.clone()))
     };
-    let now_text =
-        move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(3);
+    let now_text = move || playback.with(|playback| playback.now).format_stopwatch(3);
     // Milliseconds only flicker, unless time moves slowly or step by step.
     let shows_millis = move || {
         session.is_stepping.get() || playback.with(|playback| playback.speed_index < Speed::REAL_TIME.index())
     };
-    let seconds_text =
-        move || Instant::from_nanos(playback.with(|playback| playback.now_nanos)).format_stopwatch(0);
+    let seconds_text = move || playback.with(|playback| playback.now).format_stopwatch(0);
     let millis_text =
-        move || format!(".{:03}", playback.with(|playback| playback.now_nanos) / 1_000_000 % 1_000);
+        move || format!(".{:03}", playback.with(|playback| playback.now.nanos()) / 1_000_000 % 1_000);
     view! {
         <section class="lab-transport" aria-label="Time">
             <div class="lab-clock">
@@ -72,7 +68,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
             // The timeline takes the keys, but only this slider tells a screen reader the time.
             <input type="range" class="unseen" tabindex="-1" min="0" step="1" aria-label="Instant" data-testid="scrubber"
                 max=move || playback.with(|playback| playback.end_nanos / 1_000_000)
-                prop:value=move || playback.with(|playback| playback.now_nanos / 1_000_000).to_string()
+                prop:value=move || playback.with(|playback| playback.now.nanos() / 1_000_000).to_string()
                 aria-valuetext=now_text on:input=scrub
                 on:keydown=move |event| if session.seek_with_arrow_key(&event) {
                     event.prevent_default(); event.stop_propagation();
@@ -175,7 +171,7 @@ fn playback_state(simulator: &Simulator) -> PlaybackState {
     let simulated_until = simulator.current().record().history.explored;
     let scenario_end = Instant::START + simulator.current().duration().0;
     PlaybackState {
-        now_nanos: simulator.now().nanos(),
+        now: simulator.now(),
         end_nanos: scenario_end.max(simulated_until).nanos(),
         lag_text: simulator.clock.lagging_speed().map(|factor| {
             format!("running at {}× instead of {}", format_speed_factor(factor), simulator.clock.speed)

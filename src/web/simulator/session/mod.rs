@@ -20,8 +20,10 @@ use crate::sim::{Command, MAX_MEGABYTES, Scenario};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
 use crate::simulator::narration::forecast::Forecast;
+use crate::simulator::playback::compare::titles;
 use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
+use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
 };
@@ -72,7 +74,7 @@ pub(super) struct SimulatorState {
 }
 
 /// A `Copy` handle to the state, with the page's signals.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct SimulatorSession {
     state: StoredValue<Option<SimulatorState>, LocalStorage>,
     /// Incremented when panels should update.
@@ -113,8 +115,8 @@ pub(crate) struct SimulatorSession {
     pub(super) is_help_open: RwSignal<bool>,
     pub(super) is_share_open: RwSignal<bool>,
     pub(super) is_dark: RwSignal<bool>,
-    /// The initial speed, and whether idle time is skipped.
-    pub(super) initial_playback: StoredValue<(Speed, bool)>,
+    /// The initial speed, if not real time, and whether idle time is skipped.
+    pub(super) initial_playback: StoredValue<(Option<Speed>, bool)>,
 }
 
 /// The time budget of an animation frame during playback. The simulation gets the time that is left after
@@ -145,31 +147,11 @@ const MAX_OPENING_WAIT_MILLIS: f64 = 1_500.0;
 impl SimulatorSession {
     pub(super) fn new(is_dark: RwSignal<bool>) -> Self {
         Self {
-            state: StoredValue::new_local(None),
-            tick: RwSignal::new(0),
-            edit_count: RwSignal::new(0),
-            is_playing: RwSignal::new(false),
-            observer: RwSignal::new(None),
-            selection: RwSignal::default(),
-            cloud_mode: RwSignal::new(None),
-            side_tab: RwSignal::new(None),
-            stage_tab: RwSignal::new(StageTab::Ring),
             traced_tenant: RwSignal::new("fake".into()),
             traced_labels: RwSignal::new(DEFAULT_STREAM.into()),
-            stream_position: RwSignal::new(None),
-            error_message: RwSignal::default(),
-            offered_remedy: RwSignal::default(),
-            announcement: RwSignal::default(),
-            notice: RwSignal::default(),
-            seek_progress: RwSignal::default(),
-            is_stepping: RwSignal::new(false),
-            hover_version: RwSignal::new(0),
-            drag_hint: RwSignal::default(),
-            is_palette_open: RwSignal::new(false),
-            is_help_open: RwSignal::new(false),
-            is_share_open: RwSignal::new(false),
             is_dark,
-            initial_playback: StoredValue::new((Speed::REAL_TIME, true)),
+            initial_playback: StoredValue::new((None, true)),
+            ..Self::default()
         }
     }
 
@@ -187,24 +169,22 @@ impl SimulatorSession {
             self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
         } else {
             Simulator::new(scenario).map(|mut simulator| {
-                (simulator.clock.speed, simulator.clock.skips_idle) = self.initial_playback.get_value();
+                let (speed, skips_idle) = self.initial_playback.get_value();
+                simulator.clock.speed = speed.unwrap_or(Speed::REAL_TIME);
+                simulator.clock.skips_idle = skips_idle;
                 self.state.set_value(Some(SimulatorState::new(simulator)));
             })
         };
-        match result {
-            Ok(()) => {
-                self.selection.set(MenuTarget::default());
-                self.observer.set(None);
-                self.stage_tab.set(StageTab::Ring);
-                self.stream_position.set(None);
-                self.mark_changed();
-                true
-            }
-            Err(error) => {
-                self.error_message.set(Some(error.to_string()));
-                false
-            }
+        if let Err(error) = result {
+            self.error_message.set(Some(error.to_string()));
+            return false;
         }
+        self.selection.set(MenuTarget::default());
+        self.observer.set(None);
+        self.stage_tab.set(StageTab::Ring);
+        self.stream_position.set(None);
+        self.mark_changed();
+        true
     }
 
     /// Opens a scenario at its default opening time, and plays it.
@@ -245,6 +225,37 @@ impl SimulatorSession {
         self.with(access)
     }
 
+    /// A value that is read from the state at every tick. It is the default while no run is open. `read` must
+    /// not use another memo of the state, which is locked meanwhile.
+    pub(super) fn tick_memo<T: Default + PartialEq + Send + Sync + 'static>(
+        self,
+        read: impl Fn(&mut SimulatorState) -> T + Send + Sync + 'static,
+    ) -> Memo<T> {
+        Memo::new(move |_| self.with_tracked(&read).unwrap_or_default())
+    }
+
+    /// Like [`Self::tick_memo`], for a value that only the user's actions change.
+    pub(super) fn edit_memo<T: Default + PartialEq + Send + Sync + 'static>(
+        self,
+        read: impl Fn(&mut SimulatorState) -> T + Send + Sync + 'static,
+    ) -> Memo<T> {
+        Memo::new(move |_| {
+            self.edit_count.track();
+            self.with(&read).unwrap_or_default()
+        })
+    }
+
+    /// Like [`Self::tick_memo`], but follows an action without waiting for the next tick.
+    pub(super) fn memo<T: Default + PartialEq + Send + Sync + 'static>(
+        self,
+        read: impl Fn(&mut SimulatorState) -> T + Send + Sync + 'static,
+    ) -> Memo<T> {
+        self.edit_memo(move |state| {
+            self.tick.track();
+            read(state)
+        })
+    }
+
     /// Runs an action and shows its effect or its error. Returns whether it succeeded.
     pub(super) fn try_apply_change(
         self,
@@ -280,13 +291,7 @@ impl SimulatorSession {
 
     /// The names of all nodes, by index.
     pub(super) fn node_names(self) -> Memo<Vec<String>> {
-        Memo::new(move |_| {
-            self.edit_count.track();
-            let names = self.with_tracked(|state| {
-                state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>()
-            });
-            names.unwrap_or_default()
-        })
+        self.memo(|state| state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>())
     }
 
     /// Copies text to the clipboard. If the browser blocks that, announces `fallback_hint`.
@@ -481,15 +486,14 @@ impl SimulatorSession {
         if self.seek_progress.get_untracked() != seek_progress {
             self.seek_progress.set(seek_progress);
         }
-        if let Some(search_result) = frame.found {
-            match search_result {
-                Ok(search_hit) => self.announce(format!("Found: {}", search_hit.why)),
-                Err(message) => {
-                    self.error_message.set(Some(message.clone()));
-                    self.offered_remedy.set(remedy);
-                    self.announcement.set(message);
-                }
+        match frame.found {
+            Some(Ok(search_hit)) => self.announce(format!("Found: {}", search_hit.why)),
+            Some(Err(message)) => {
+                self.error_message.set(Some(message.clone()));
+                self.offered_remedy.set(remedy);
+                self.announcement.set(message);
             }
+            None => {}
         }
         if frame.is_full {
             self.error_message.set(Some(format!(
@@ -556,7 +560,11 @@ impl SimulatorState {
         });
         if can_skip_snapshot {
             self.snapshot.now = self.simulator.now();
-            collect_messages(self.simulator.simulation(), self.message_window(), &mut self.snapshot.messages);
+            collect_messages(
+                self.simulator.simulation(),
+                self.simulator.min_flight_time(),
+                &mut self.snapshot.messages,
+            );
         }
         can_skip_snapshot
     }
@@ -569,7 +577,7 @@ impl SimulatorState {
         let shows_messages = shows(PaneKind::Cluster) || shows(PaneKind::Timeline);
         let request = SnapshotRequest {
             observer,
-            messages: if shows_messages { self.message_window() } else { Duration::ZERO },
+            messages: if shows_messages { self.simulator.min_flight_time() } else { Duration::ZERO },
             beliefs: shows(PaneKind::Beliefs),
         };
         self.snapshot_builder.updates_all_rows = force_rebuild;
@@ -629,15 +637,11 @@ impl SimulatorState {
         PaneContent {
             snapshot,
             history: &branch.record().history,
-            record: branch.record(),
             simulator: &self.simulator,
             ring,
-            message_window: self.message_window(),
-            simulation: branch.simulation(),
+            branch,
             merged_ring: builder.merged_ring(),
-            steps: branch.steps(),
             events: self.forecast.events(),
-            is_comparing: self.simulator.compared().is_some(),
             diverges_at: self.diverges_at,
         }
     }
@@ -650,13 +654,18 @@ impl SimulatorState {
         Some(self.simulator.simulation().pods.get(pod as usize)?.name.to_string())
     }
 
-    /// The minimum virtual time for which a message is drawn.
-    pub(super) fn message_window(&self) -> Duration {
-        self.simulator.min_flight_time()
-    }
-
     pub(super) fn now(&self) -> Instant {
         self.simulator.now()
+    }
+
+    /// The cluster diagram of the current run.
+    pub(super) fn diagram(&self) -> Option<&ClusterDiagram> {
+        pane::cluster_pane(&self.panes, false).map(Pane::diagram)
+    }
+
+    /// The titles of the current and the compared run.
+    pub(super) fn compared_titles(&self) -> Option<[String; 2]> {
+        Some(titles(self.simulator.current(), self.simulator.compared()?))
     }
 
     /// Whether a seek or search has run for so long since the last paint that an intermediate state should be

@@ -33,8 +33,9 @@ impl SideTab {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) enum StageTab {
+    #[default]
     Ring,
     Messages,
     Beliefs,

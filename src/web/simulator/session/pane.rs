@@ -11,14 +11,13 @@ use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::{Desc, Ring};
 use crate::loki::Labels;
-use crate::sim::{Simulation, TimedCommand};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::narration::events::Event;
 use crate::simulator::narration::overview::run_overview;
 use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
 use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
-use crate::simulator::{RunRecord, Simulator};
+use crate::simulator::{Branch, Simulator};
 use crate::web::browser;
 use crate::web::surface::Surface;
 
@@ -80,20 +79,13 @@ pub(crate) struct StreamChoice {
 pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
     pub(crate) history: &'a History,
-    pub(crate) record: &'a RunRecord,
     pub(crate) simulator: &'a Simulator,
     pub(crate) ring: Option<&'a Ring>,
-    /// The minimum virtual time for which a message is drawn.
-    pub(crate) message_window: Duration,
-    pub(crate) simulation: &'a Simulation,
+    pub(crate) branch: &'a Branch,
     /// The ring merged from all processes' copies, with the newest entry of every instance.
     pub(crate) merged_ring: &'a Desc,
-    /// The run's commands, both executed and scheduled.
-    pub(crate) steps: &'a [TimedCommand],
     /// The main events of the current run, past and predicted.
     pub(crate) events: &'a [Event],
-    /// Whether two runs are shown side by side.
-    pub(crate) is_comparing: bool,
     /// When this run and the compared one start to differ.
     pub(crate) diverges_at: Option<Instant>,
 }
@@ -142,18 +134,14 @@ impl Pane {
         }
         stream.tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
         self.cluster_diagram.expected_arrivals = content.simulator.expected_arrivals();
-        self.cluster_diagram.is_beside_another = content.is_comparing;
+        self.cluster_diagram.is_beside_another = content.simulator.compared().is_some();
         self.cluster_diagram.stream_handle.position = stream.position;
-        let PaneContent { merged_ring, simulation, snapshot, message_window, .. } = content;
-        self.cluster_diagram.update_from_merged_ring(
-            merged_ring,
-            simulation,
-            snapshot.observer,
-            message_window,
-        );
+        let PaneContent { merged_ring, branch, snapshot, simulator, .. } = content;
+        let (simulation, flight_time) = (branch.simulation(), simulator.min_flight_time());
+        self.cluster_diagram.update_from_merged_ring(merged_ring, simulation, snapshot.observer, flight_time);
         let view = self.cluster_diagram.view();
         let cloud =
-            stream.cloud_mode.and_then(|mode| content.record.stream_cloud(simulation.now(), view, mode));
+            stream.cloud_mode.and_then(|mode| branch.record().stream_cloud(simulation.now(), view, mode));
         self.cluster_diagram.show_cloud(cloud);
     }
 
@@ -174,7 +162,8 @@ impl Pane {
         match self.kind {
             PaneKind::Cluster => {
                 self.cluster_diagram.expected_arrivals = content.simulator.expected_arrivals();
-                self.cluster_diagram.update_traffic(content.simulation, content.message_window)
+                self.cluster_diagram
+                    .update_traffic(content.branch.simulation(), content.simulator.min_flight_time())
             }
             PaneKind::Beliefs => false,
             PaneKind::Timeline => true,
@@ -197,7 +186,7 @@ impl Pane {
 
     fn paint_diagram(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
         let Some(size) = self.surface.fit_to_element() else { return };
-        let PaneContent { snapshot, history, simulation, steps, diverges_at, .. } = content;
+        let PaneContent { snapshot, history, branch, diverges_at, .. } = content;
         let interaction = Interaction {
             node: selection.pod_index(),
             hover: self.hover,
@@ -222,8 +211,8 @@ impl Pane {
                 let window = self.time_window.unwrap_or_else(|| default_window(content));
                 let timeline = &mut self.timeline;
                 timeline.parts_at = diverges_at;
-                timeline.owners = colour_indices(simulation);
-                timeline.set_overview(run_overview(content.record, simulation, steps));
+                timeline.owners = colour_indices(branch.simulation());
+                timeline.set_overview(run_overview(branch.record(), branch.simulation(), branch.steps()));
                 timeline.markers = Some(content.events.iter().filter_map(Event::marker).collect());
                 self.surface
                     .paint(|scene| timeline.paint(history, snapshot, window, &interaction, size, scene));
@@ -266,32 +255,21 @@ impl Pane {
         (self.kind == PaneKind::Timeline).then(|| self.timeline.preferred_height())
     }
 
-    /// The instant at position `x` of the timeline.
-    pub(crate) fn instant_at(&self, x: f64) -> Instant {
-        self.timeline.instant_at(x)
-    }
-
     /// Zooms the timeline around a point. Other diagrams don't zoom.
     pub(crate) fn zoom(&mut self, content: PaneContent<'_>, point: Point, factor: f64) {
         if self.kind == PaneKind::Timeline {
             let instant = self.timeline.instant_at(point.x);
-            let mut window = self.time_window.unwrap_or_else(|| default_window(content));
+            let window = self.time_window.get_or_insert_with(|| default_window(content));
             window.zoom_at(instant, factor);
-            self.time_window = Some(window);
         }
     }
 
     /// Pans the timeline. Other diagrams don't pan.
     pub(crate) fn pan(&mut self, content: PaneContent<'_>, delta: Point) {
         if self.kind == PaneKind::Timeline {
-            let mut window = self.time_window.unwrap_or_else(|| default_window(content));
+            let window = self.time_window.get_or_insert_with(|| default_window(content));
             window.pan(-delta.x / self.timeline.width().max(1.0));
-            self.time_window = Some(window);
         }
-    }
-
-    pub(crate) fn reset_zoom(&mut self) {
-        self.time_window = None;
     }
 }
 

@@ -31,11 +31,8 @@ pub(crate) fn persist_changes(session: SimulatorSession) {
             .with(|state| (state.simulator.clock.speed.index(), state.simulator.clock.skips_idle))
             .unwrap_or((Speed::REAL_TIME.index(), true));
         let speed = if skips_idle { AUTO_SPEED.to_owned() } else { speed_index.to_string() };
-        session.traced_tenant.with(|tenant| {
-            session
-                .traced_labels
-                .with(|labels| query::encode([("speed", &*speed), ("tenant", tenant), ("labels", labels)]))
-        })
+        let (tenant, labels) = (session.traced_tenant.get(), session.traced_labels.get());
+        query::encode([("speed", &*speed), ("tenant", &*tenant), ("labels", &*labels)])
     });
     Effect::new(move |previous: Option<String>| {
         let current = encoded.get();
@@ -52,14 +49,14 @@ fn apply_preference(session: SimulatorSession, name: &str, value: &str) {
     match name {
         "speed" => {
             if let Ok(speed_index) = value.parse() {
-                session.initial_playback.set_value((Speed::from_index(speed_index), false));
+                session.initial_playback.set_value((Some(Speed::from_index(speed_index)), false));
             }
         }
         // `skip` comes from an older format, which always stored a speed. In that format, 1× was the default
         // rather than the user's choice, so it also turns on skipping idle time.
-        "skip" => session
-            .initial_playback
-            .update_value(|(speed, skips_idle)| *skips_idle = value == "true" || *speed == Speed::REAL_TIME),
+        "skip" => session.initial_playback.update_value(|(speed, skips_idle)| {
+            *skips_idle = value == "true" || speed.is_none_or(|speed| speed == Speed::REAL_TIME)
+        }),
         "tenant" => session.traced_tenant.set(value.to_owned()),
         "labels" => session.traced_labels.set(value.to_owned()),
         _ => {}

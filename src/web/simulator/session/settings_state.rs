@@ -86,12 +86,9 @@ impl SettingsPanelContext {
             Some(Arc::new(ClusterSettings { running, edited, running_values, edited_values, draft_error }))
         });
         // The draft is discarded when the scenario changes.
-        let scenario_identity = Memo::new(move |_| {
-            session.edit_count.track();
-            session.with(|state| {
-                let scenario = state.simulator.current().scenario();
-                (scenario.name, scenario.options)
-            })
+        let scenario_identity = session.edit_memo(|state| {
+            let scenario = state.simulator.current().scenario();
+            Some((scenario.name, scenario.options))
         });
         Effect::new(move |previous_run: Option<()>| {
             scenario_identity.with(|_| ());
@@ -162,10 +159,6 @@ impl SettingsPanelContext {
     pub(crate) fn is_visible(self, path: &str, setting: &Setting) -> bool {
         self.search_query.with(|query| setting.matches_query(query))
             && (!self.only_changed.get() || self.with(|current| current.is_changed(path, setting)))
-    }
-
-    pub(crate) fn search_text(self) -> String {
-        self.search_query.get()
     }
 
     /// Whether a search or the "only changed" filter is active.

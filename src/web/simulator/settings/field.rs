@@ -3,7 +3,6 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
 use crate::simulator::setup::settings::{Setting, SettingKind, can_change_live};
@@ -102,9 +101,8 @@ fn SettingInput(
     match setting.kind {
         SettingKind::Bool => {
             let on_change = move |event: leptos::ev::Event| {
-                if !submit.run(event_target_checked(&event).to_string())
-                    && let Some(input) = target_input(&event)
-                {
+                if !submit.run(event_target_checked(&event).to_string()) {
+                    let input: HtmlInputElement = event_target(&event);
                     input.set_checked(value.with_untracked(|value| value == "true"));
                 }
             };
@@ -116,10 +114,8 @@ fn SettingInput(
         }
         SettingKind::Choice(choices) => {
             let on_change = move |event: leptos::ev::Event| {
-                let select = event.target().and_then(|target| target.dyn_into::<HtmlSelectElement>().ok());
-                if !submit.run(event_target_value(&event))
-                    && let Some(select) = select
-                {
+                let select: HtmlSelectElement = event_target(&event);
+                if !submit.run(event_target_value(&event)) {
                     select.set_value(&value.get_untracked());
                 }
             };
@@ -184,11 +180,7 @@ fn TextInput(
             input.set_value(&value.get_untracked());
         }
     };
-    let on_change = move |event: leptos::ev::Event| {
-        if let Some(input) = target_input(&event) {
-            commit(&input);
-        }
-    };
+    let on_change = move |event: leptos::ev::Event| commit(&event_target::<HtmlInputElement>(&event));
     let input_mode = match kind {
         SettingKind::Count { .. } => "numeric",
         SettingKind::Percent => "decimal",
@@ -197,7 +189,7 @@ fn TextInput(
     // Emulate a number field's arrow keys. A real number field would hide invalid input.
     let on_key_down = move |event: leptos::ev::KeyboardEvent| {
         let SettingKind::Count { min, max } = kind else { return };
-        let Some(input) = target_input(&event) else { return };
+        let input: HtmlInputElement = event_target(&event);
         let Ok(count) = input.value().trim().parse::<u64>() else { return };
         let count = match event.key().as_str() {
             "ArrowUp" => count.saturating_add(1),
@@ -212,12 +204,8 @@ fn TextInput(
         <input type="text" inputmode=input_mode class="mono" autocomplete="off" spellcheck="false"
             aria-labelledby=name_id aria-describedby=note_id aria-invalid=aria_invalid
             prop:value=move || value.get() on:change=on_change on:keydown=on_key_down
-            on:focus=move |event| if let Some(input) = target_input(&event) { input.select() } />
+            on:focus=move |event| { event_target::<HtmlInputElement>(&event).select() } />
     }
-}
-
-fn target_input(event: &web_sys::Event) -> Option<HtmlInputElement> {
-    event.target().and_then(|target| target.dyn_into().ok())
 }
 
 fn last_two_segments(path: &'static str) -> &'static str {

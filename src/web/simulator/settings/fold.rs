@@ -21,7 +21,6 @@ pub(crate) fn Collapsible(
     let children = StoredValue::new(children);
     let changed_label = move || match changed_count.get() {
         0 => String::new(),
-        1 => "1 changed".to_owned(),
         count => format!("{count} changed"),
     };
     view! {

@@ -29,8 +29,9 @@ pub(crate) fn ScaleField() -> impl IntoView {
 pub(crate) fn GroupList() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let group_count = Memo::new(move |_| panel.with(|cluster| cluster.edited.options.groups.len()));
-    let has_match =
-        move || settings::group_settings().iter().any(|setting| setting.matches_query(&panel.search_text()));
+    let has_match = move || {
+        settings::group_settings().iter().any(|setting| setting.matches_query(&panel.search_query.get()))
+    };
     let target_name = RwSignal::new("querier".to_owned());
     let error_message = RwSignal::new(None::<String>);
     let add_group = move |_| {
@@ -69,19 +70,14 @@ pub(crate) fn GroupList() -> impl IntoView {
 #[component]
 fn GroupView(group_index: usize) -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
-    let name = Memo::new(move |_| {
-        panel
-            .with(|cluster| cluster.edited.options.groups.get(group_index).map(|group| group.name.clone()))
-            .unwrap_or_default()
+    let group = Memo::new(move |_| {
+        panel.with(|cluster| {
+            let group = cluster.edited.options.groups.get(group_index)?;
+            Some((group.name.clone(), format!("{} × {}", group.count, group.target.name())))
+        })
     });
-    let summary = Memo::new(move |_| {
-        panel
-            .with(|cluster| {
-                let group = cluster.edited.options.groups.get(group_index)?;
-                Some(format!("{} × {}", group.count, group.target.name()))
-            })
-            .unwrap_or_default()
-    });
+    let name = Signal::derive(move || group.get().unwrap_or_default().0);
+    let summary = move || group.get().unwrap_or_default().1;
     let has_several_groups =
         Memo::new(move |_| panel.with(|cluster| cluster.edited.options.groups.len() > 1));
     let error_message = RwSignal::new(None::<String>);

@@ -64,8 +64,7 @@ fn ShareDialog(draft: EmbedDraft) -> impl IntoView {
             close_dialog();
         }
     };
-    let is_seeking =
-        Memo::new(move |_| session.with_tracked(|state| state.simulator.is_busy()) == Some(true));
+    let is_seeking = session.tick_memo(|state| state.simulator.is_busy());
     let permalink = Memo::new(move |_| if is_seeking.get() { None } else { current_permalink(session) });
     let real_name =
         move || permalink.with(|permalink| permalink.as_ref()?.custom_pod_names().next().map(str::to_owned));

@@ -118,7 +118,7 @@ fn paint_ring(session: SimulatorSession) -> Option<Picture> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
     session.with(|state| {
         let mut diagram = ClusterDiagram::new(StreamSelection { tenant, labels });
-        diagram.update(state.simulator.simulation(), observer, state.message_window());
+        diagram.update(state.simulator.simulation(), observer, state.simulator.min_flight_time());
         let mut scene = Scene::default();
         diagram.paint(&Interaction { node, ..Interaction::default() }, RING_SIZE, &mut scene);
         Picture { scene, size: RING_SIZE, title: state.simulator.current().scenario().title }

@@ -177,9 +177,7 @@ impl SimulatorSession {
             UiAction::TogglePlay => self.apply_change(|simulator| simulator.toggle_playing()),
             UiAction::Step => self.apply_change(|simulator| simulator.step()),
             UiAction::StepBack => self.apply_change(|simulator| simulator.step_back()),
-            UiAction::NextMilestone => {
-                self.apply_change(|simulator| simulator.run_until(StopCondition::NextMilestone))
-            }
+            UiAction::NextMilestone => self.run_until(StopCondition::NextMilestone),
             UiAction::SeekForward => self.apply_change(|simulator| simulator.seek_by(10)),
             UiAction::SeekBack => self.apply_change(|simulator| simulator.seek_by(-10)),
             UiAction::ToStart => {
@@ -211,18 +209,10 @@ impl SimulatorSession {
             UiAction::Forget => self.forget_selected(),
             UiAction::Fork => self.apply_change(|simulator| simulator.fork()),
             UiAction::Undo => self.undo(),
-            UiAction::UntilFailedPush => {
-                self.apply_change(|simulator| simulator.run_until(StopCondition::FirstFailedPush))
-            }
-            UiAction::UntilFailedQuery => {
-                self.apply_change(|simulator| simulator.run_until(StopCondition::FirstFailedQuery))
-            }
-            UiAction::UntilRecovered => {
-                self.apply_change(|simulator| simulator.run_until(StopCondition::Served))
-            }
-            UiAction::UntilAgreement => {
-                self.apply_change(|simulator| simulator.run_until(StopCondition::ViewsAgree))
-            }
+            UiAction::UntilFailedPush => self.run_until(StopCondition::FirstFailedPush),
+            UiAction::UntilFailedQuery => self.run_until(StopCondition::FirstFailedQuery),
+            UiAction::UntilRecovered => self.run_until(StopCondition::Served),
+            UiAction::UntilAgreement => self.run_until(StopCondition::ViewsAgree),
             UiAction::UntilUnhealthy => self.run_until_selected(|id| StopCondition::Unhealthy { id }),
             UiAction::UntilSuspected => self.run_until_selected(|pod| StopCondition::Suspected { pod }),
             UiAction::Heal => {
@@ -233,6 +223,10 @@ impl SimulatorSession {
             UiAction::ToggleHelp => self.is_help_open.update(|open| *open = !*open),
             UiAction::Deselect => self.dismiss(),
         }
+    }
+
+    pub(super) fn run_until(self, condition: StopCondition) {
+        self.apply_change(|simulator| simulator.run_until(condition));
     }
 
     /// Closes the topmost thing that is open.
@@ -308,7 +302,7 @@ impl SimulatorSession {
 
     fn run_until_selected(self, make_condition: impl FnOnce(String) -> StopCondition) {
         if let Some(name) = self.require_selected_pod() {
-            self.apply_change(|simulator| simulator.run_until(make_condition(name)));
+            self.run_until(make_condition(name));
         }
     }
 

@@ -107,16 +107,9 @@ pub(crate) fn CommandPalette() -> impl IntoView {
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
     let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
     let is_match = |shortcut: &Shortcut| {
-        let keywords = EXTRA_KEYWORDS
-            .iter()
-            .filter(|(action, _)| *action == shortcut.action)
-            .map(|(_, keywords)| *keywords);
-        let haystack = [shortcut.group, shortcut.description]
-            .into_iter()
-            .chain(keywords)
-            .collect::<Vec<_>>()
-            .join(" ")
-            .to_lowercase();
+        let extra = EXTRA_KEYWORDS.iter().find(|(action, _)| *action == shortcut.action);
+        let keywords = extra.map_or("", |(_, keywords)| *keywords);
+        let haystack = [shortcut.group, shortcut.description, keywords].join(" ").to_lowercase();
         terms.iter().all(|term| haystack.contains(term.as_str())) && shortcut.action != UiAction::OpenPalette
     };
     let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));

@@ -9,10 +9,7 @@ use crate::web::simulator::session::SimulatorSession;
 #[component]
 pub(crate) fn FollowButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let is_following = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with_tracked(|state| state.simulator.is_following()) == Some(true)
-    });
+    let is_following = session.memo(|state| state.simulator.is_following());
     view! {
         <button type="button" data-testid="follow" aria-pressed=move || is_following.get().to_string()
             title="See how one heartbeat reaches all ingesters"

@@ -176,7 +176,7 @@ impl GestureHandler for PaneInput {
                 )));
             }
             (Grip::Background, PaneKind::Timeline) if !has_shift => {
-                if let Some(to) = self.with_pane(|pane| Some(pane.instant_at(at.x))) {
+                if let Some(to) = self.with_pane(|pane| Some(pane.timeline.instant_at(at.x))) {
                     self.session.seek_and_pause(to);
                 }
             }
@@ -217,7 +217,7 @@ impl GestureHandler for PaneInput {
             _ if has_folded => self.session.mark_changed(),
             Some(element) => self.select_element(element, at, self.kind == PaneKind::Cluster),
             None if self.kind == PaneKind::Timeline => {
-                if let Some(instant) = self.with_pane(|pane| Some(pane.instant_at(at.x))) {
+                if let Some(instant) = self.with_pane(|pane| Some(pane.timeline.instant_at(at.x))) {
                     self.session.apply_change(|simulator| simulator.seek(instant));
                 }
             }
@@ -238,6 +238,6 @@ impl GestureHandler for PaneInput {
     }
 
     fn reset_zoom(&mut self) {
-        self.update_pane(|pane, _| pane.reset_zoom());
+        self.update_pane(|pane, _| pane.time_window = None);
     }
 }

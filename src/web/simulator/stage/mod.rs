@@ -25,10 +25,7 @@ use crate::web::surface::{Surface, watch_size};
 #[component]
 pub(super) fn Stage() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let is_comparing = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| state.simulator.compared_index()).flatten().is_some()
-    });
+    let is_comparing = session.edit_memo(|state| state.simulator.compared_index().is_some());
     view! {
         <div class="lab-panes" class:two=move || is_comparing.get()>
             <ClusterPane is_compared=false />
@@ -63,9 +60,7 @@ pub(super) fn BeliefsPane() -> impl IntoView {
 #[component]
 pub(super) fn TimelineStrip() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let height = Memo::new(move |_| {
-        session.with_tracked(|state| state.panes.iter().find_map(pane::Pane::timeline_height)).flatten()
-    });
+    let height = session.tick_memo(|state| state.panes.iter().find_map(pane::Pane::timeline_height));
     view! {
         <div class="lab-strip" data-testid="pane-timeline" style=("--wanted", move || format!("{}px", height.get().unwrap_or_default()))>
             <PaneCanvas kind=PaneKind::Timeline is_compared=false />

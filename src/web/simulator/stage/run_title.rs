@@ -3,7 +3,6 @@
 
 use leptos::prelude::*;
 
-use crate::simulator::playback::compare::titles;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::story::verdicts::Verdicts;
 
@@ -11,12 +10,8 @@ use crate::web::simulator::story::verdicts::Verdicts;
 #[component]
 pub(crate) fn RunTitle(is_compared: bool) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = Memo::new(move |_| {
-        session.edit_count.track();
-        let titles =
-            session.with(|state| Some(titles(state.simulator.current(), state.simulator.compared()?)));
-        titles.flatten().map(|titles| titles[usize::from(is_compared)].clone())
-    });
+    let title =
+        session.edit_memo(move |state| Some(state.compared_titles()?[usize::from(is_compared)].clone()));
     view! {
         <Show when=move || title.with(Option::is_some)>
             <header class="lab-run" data-testid=if is_compared { "title-other" } else { "title" }>

@@ -10,16 +10,12 @@ use crate::simulator::view::traced_stream::key_in_adjacent_slice;
 use crate::web::browser;
 use crate::web::label_editor::{EVENTS, EditedStream, LabelEditor};
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::pane::cluster_pane;
 
 #[component]
 pub(super) fn StreamField() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let container_ref = NodeRef::<Div>::new();
-    let label_box = Memo::new(move |_| {
-        session.tick.track();
-        session.label_box()
-    });
+    let label_box = session.tick_memo(|state| state.diagram()?.stream_label());
     container_ref.on_load(move |container| {
         let Some(editor) = LabelEditor::new(container.into()).map(Rc::new) else { return };
         let weak = Rc::downgrade(&editor);
@@ -43,7 +39,7 @@ pub(super) fn StreamField() -> impl IntoView {
 
 impl EditedStream for SimulatorSession {
     fn label_box(&self) -> Option<Rect> {
-        self.with(|state| cluster_pane(&state.panes, false)?.diagram().stream_label())?
+        self.with(|state| state.diagram()?.stream_label())?
     }
 
     fn selection(&self) -> (String, Option<u32>) {
@@ -57,8 +53,7 @@ impl EditedStream for SimulatorSession {
     }
 
     fn step(&mut self, step: isize) {
-        let key = self
-            .with(|state| key_in_adjacent_slice(cluster_pane(&state.panes, false)?.diagram().view(), step));
+        let key = self.with(|state| key_in_adjacent_slice(state.diagram()?.view(), step));
         if let Some(key) = key.flatten() {
             self.move_stream(key);
         }

@@ -55,15 +55,12 @@ fn member_state_name(node: &Node) -> &'static str {
 #[component]
 pub(crate) fn HoverDescription(kind: PaneKind) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let text = Memo::new(move |_| {
+    let text = session.tick_memo(move |state| {
         let selection = session.selection.get();
         session.hover_version.track();
-        session
-            .with_tracked(|state| {
-                let hover = state.panes.iter().find_map(|pane| pane.hover);
-                describe_target(state, hover, selection)
-            })
-            .unwrap_or_default()
+
+        let hover = state.panes.iter().find_map(|pane| pane.hover);
+        describe_target(state, hover, selection)
     });
     // The cluster diagram needs no hint, because it has a caption.
     let hint = (kind == PaneKind::Beliefs)
@@ -136,22 +133,18 @@ const MAX_TABLE_ROWS: usize = 200;
 #[component]
 pub(crate) fn NodeTable() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let rows = Memo::new(move |_| {
-        session
-            .with_tracked(|state| {
-                let to_row = |node: &Node| {
-                    (
-                        node.name.to_string(),
-                        node.process,
-                        ring_state_name(node),
-                        node.instance,
-                        (member_state_name(node), node.member == Some(MemberState::Alive)),
-                        node.ready,
-                    )
-                };
-                state.snapshot.nodes.iter().take(MAX_TABLE_ROWS).map(to_row).collect::<Vec<_>>()
-            })
-            .unwrap_or_default()
+    let rows = session.tick_memo(move |state| {
+        let to_row = |node: &Node| {
+            (
+                node.name.to_string(),
+                node.process,
+                ring_state_name(node),
+                node.instance,
+                (member_state_name(node), node.member == Some(MemberState::Alive)),
+                node.ready,
+            )
+        };
+        state.snapshot.nodes.iter().take(MAX_TABLE_ROWS).map(to_row).collect::<Vec<_>>()
     });
     let observer_label = move || {
         let name = session.observer.get().and_then(|pod| session.with(|state| state.pod_name(pod))?);

@@ -12,8 +12,7 @@ use verdicts::Verdicts;
 use walk::{MovedStreamsButton, WalkText};
 
 use super::playback::event_list::EventList;
-use super::session::pane::cluster_pane;
-use super::session::{SimulatorSession, SimulatorState};
+use super::session::SimulatorSession;
 use super::share::MismatchWarning;
 use super::stage::follow::FollowButton;
 use super::stage::notices::ErrorNotice;
@@ -23,13 +22,9 @@ use crate::simulator::narration::MIN_LARGE_CLUSTER_SIZE;
 pub(super) fn Story() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // In a large cluster, a heartbeat shows more than a fault does.
-    let offers_heartbeat = Memo::new(move |_| {
-        session.edit_count.track();
-        let is_large = |state: &SimulatorState| {
-            cluster_pane(&state.panes, false)
-                .is_some_and(|pane| pane.diagram().view().ingesters.len() >= MIN_LARGE_CLUSTER_SIZE)
-        };
-        session.with_tracked(|state| state.simulator.is_following() || is_large(state)) == Some(true)
+    let offers_heartbeat = session.memo(|state| {
+        let ingester_count = state.diagram().map_or(0, |diagram| diagram.view().ingesters.len());
+        state.simulator.is_following() || ingester_count >= MIN_LARGE_CLUSTER_SIZE
     });
     view! {
         <section class="lab-column" aria-label="What happens" tabindex="0">

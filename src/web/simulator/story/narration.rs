@@ -6,11 +6,8 @@ use leptos::prelude::*;
 use crate::base::time::Instant;
 use crate::simulator::narration::ending::{description, for_finished_run};
 use crate::simulator::narration::{caption, describe_remaining_faults, idle_hint_for};
-use crate::simulator::playback::compare::titles;
 use crate::simulator::story::main_events;
 use crate::simulator::story::sentences::Sentences;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::text::render_prose;
 
@@ -28,22 +25,15 @@ pub(super) fn Narration() -> impl IntoView {
             .map(Sentences::new)
             .or_else(|| session.with_tracked(|state| caption_text(state, is_paused)).flatten())
     });
-    let is_over =
-        Memo::new(move |_| session.with_tracked(|state| state.simulator.current().is_over()) == Some(true));
+    let is_over = session.tick_memo(|state| state.simulator.current().is_over());
     let ending = Memo::new(move |_| {
         session.edit_count.track();
-        is_over
-            .get()
-            .then(|| session.with(|state| for_finished_run(state.simulator.current())))
-            .flatten()
-            .flatten()
+        if is_over.get() { session.with(|state| for_finished_run(state.simulator.current()))? } else { None }
     });
-    let remaining_faults = Memo::new(move |_| {
-        session
-            .with_tracked(|state| {
-                Some(describe_remaining_faults(state.simulator.current(), cluster_diagram(state)?))
-            })
-            .flatten()
+    let remaining_faults = session.tick_memo(|state| {
+        state
+            .diagram()
+            .map(|diagram| describe_remaining_faults(state.simulator.current(), diagram))
             .unwrap_or_default()
     });
     move || {
@@ -78,38 +68,30 @@ pub(super) fn Narration() -> impl IntoView {
 #[component]
 pub(super) fn Introduction() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let texts = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| {
-            let run = state.simulator.current();
-            let title = match state.simulator.compared() {
-                Some(compared) => format!("In the run “{}”", titles(run, compared)[0]),
-                None => run.scenario().title,
-            };
-            (title, description(run), main_events(run.steps()).map(|(at, _)| at).min())
-        })
+    let texts = session.edit_memo(|state| {
+        let run = state.simulator.current();
+        let title = match state.compared_titles() {
+            Some([current, _]) => format!("In the run “{current}”"),
+            None => run.scenario().title,
+        };
+        (title, description(run), main_events(run.steps()).map(|(at, _)| at).min())
     });
     let about = Memo::new(move |_| {
         let now = session.with_tracked(|state| state.now())?;
-        texts.with(|texts| {
-            let (_, about, first_fault_at) = texts.as_ref()?;
+        texts.with(|(_, about, first_fault_at)| {
             (!about.is_empty() && first_fault_at.is_none_or(|at| now < at)).then(|| about.clone())
         })
     });
     view! {
-        <p class="lab-kicker" data-testid="scenario-title">{move || texts.get().map(|(title, ..)| title)}</p>
+        <p class="lab-kicker" data-testid="scenario-title">{move || texts.get().0}</p>
         {move || about.get().map(|about| view! { <p class="lab-about">{render_prose(&about)}</p> })}
     }
-}
-
-fn cluster_diagram(state: &SimulatorState) -> Option<&ClusterDiagram> {
-    Some(cluster_pane(&state.panes, false)?.diagram())
 }
 
 /// The caption for the cluster diagram; `None` while the diagram has no ingesters, as before it is first
 /// drawn.
 fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<Sentences> {
-    let diagram = cluster_diagram(state)?;
+    let diagram = state.diagram()?;
     if diagram.view().ingesters.is_empty() {
         return None;
     }

@@ -59,8 +59,8 @@ fn is_starting(state: &SimulatorState) -> bool {
 #[component]
 pub(crate) fn Verdicts(#[prop(optional)] is_compared: bool) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let rows = Memo::new(move |_| session.with_tracked(|state| rows(state, is_compared)).flatten());
-    let is_starting = Memo::new(move |_| session.with_tracked(|state| is_starting(state)) == Some(true));
+    let rows = session.tick_memo(move |state| rows(state, is_compared));
+    let is_starting = session.tick_memo(|state| is_starting(state));
     let render_row = move |index: usize| {
         let row = Memo::new(move |_| rows.with(|rows| rows.as_ref()?.get(index).cloned()));
         let test_id = format!("{}verdict-{index}", if is_compared { "other-" } else { "" });

@@ -5,14 +5,13 @@ use leptos::prelude::*;
 use crate::base::text::format_count;
 use crate::draw::ring::Stop;
 use crate::simulator::run::ownership::CloudMode;
-use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 /// With more stops than this, skipped tokens in a row are named together.
 const MAX_STOPS: usize = 6;
 
 fn describe_walk(state: &mut SimulatorState) -> Option<(String, Vec<String>)> {
-    let diagram = cluster_pane(&state.panes, false)?.diagram();
+    let diagram = state.diagram()?;
     let view = diagram.view();
     let stream = view.stream.as_ref()?;
     let subject = if stream.labels.is_empty() { "a stream here" } else { &stream.labels };
@@ -26,7 +25,7 @@ fn describe_walk(state: &mut SimulatorState) -> Option<(String, Vec<String>)> {
 #[component]
 pub(super) fn WalkText() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let text = Memo::new(move |_| session.with_tracked(describe_walk).flatten());
+    let text = session.tick_memo(describe_walk);
     move || {
         let (question, stops) = text.get().filter(|_| session.cloud_mode.get().is_none())?;
         Some(view! {
@@ -42,12 +41,12 @@ pub(super) fn WalkText() -> impl IntoView {
 #[component]
 pub(super) fn MovedStreamsButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let has_changed = Memo::new(move |_| {
-        let cloud = session.with_tracked(|state| {
-            let view = cluster_pane(&state.panes, false)?.diagram().view();
-            state.simulator.current().record().stream_cloud(state.now(), view, CloudMode::Ring)
-        });
-        cloud.flatten().is_some_and(|cloud| cloud.has_changed)
+    let has_changed = session.tick_memo(|state| {
+        let record = state.simulator.current().record();
+        let cloud = state
+            .diagram()
+            .and_then(|diagram| record.stream_cloud(state.now(), diagram.view(), CloudMode::Ring));
+        cloud.is_some_and(|cloud| cloud.has_changed)
     });
     let is_shown = move || session.cloud_mode.get().is_some();
     view! {

@@ -17,14 +17,10 @@ struct RunChoices {
 #[component]
 pub(crate) fn BranchSelector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let runs = Memo::new(move |_| {
-        session.edit_count.track();
-        let runs = session.with(|state| RunChoices {
-            labels: run_labels(state.simulator.branches()),
-            current_index: state.simulator.current_index(),
-            compared_index: state.simulator.compared_index(),
-        });
-        runs.unwrap_or_default()
+    let runs = session.edit_memo(|state| RunChoices {
+        labels: run_labels(state.simulator.branches()),
+        current_index: state.simulator.current_index(),
+        compared_index: state.simulator.compared_index(),
     });
     let selected_index = |event: leptos::ev::Event| event_target_value(&event).parse::<usize>().ok();
     let on_run_change = move |event: leptos::ev::Event| {

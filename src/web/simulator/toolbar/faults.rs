@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use crate::simulator::actions::faults::{Effect, QuickAction, Situation, zone_loss_scenario};
 use crate::simulator::setup::settings::effective_scenario;
-use crate::web::simulator::session::pane::cluster_pane;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 struct ButtonText {
@@ -67,7 +66,7 @@ pub(super) fn FaultButtons() -> impl IntoView {
 fn run(session: SimulatorSession, action: QuickAction) {
     let selected_pod = session.selection.get_untracked().pod_index();
     let effect = session.with(|state: &mut SimulatorState| {
-        let (run, view) = (state.simulator.current(), cluster_pane(&state.panes, false)?.diagram().view());
+        let (run, view) = (state.simulator.current(), state.diagram()?.view());
         Some(action.effect(Situation {
             simulation: run.simulation(),
             steps: run.steps(),

@@ -29,10 +29,7 @@ pub(super) fn Toolbar() -> impl IntoView {
     let settings = expect_context::<SettingsPanelContext>();
     let cluster =
         Memo::new(move |_| settings.running.get().map(|scenario| ClusterShape::of(&scenario).button_label()));
-    let can_undo = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| state.simulator.can_undo()) == Some(true)
-    });
+    let can_undo = session.edit_memo(|state| state.simulator.can_undo());
     view! {
         <div class="lab-doors">
             <PanelButton tab=SideTab::Scenario>"Scenarios"</PanelButton>

@@ -13,23 +13,17 @@ use crate::web::text::render_prose;
 #[component]
 pub(crate) fn ScenarioMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let current = Memo::new(move |_| {
-        session.edit_count.track();
-        let scenario = session.with(|state| state.simulator.current().scenario());
-        scenario.map(|Scenario { name, watch, seed, .. }| (name, watch, seed)).unwrap_or_default()
+    let current = session.edit_memo(|state| {
+        let Scenario { name, watch, seed, .. } = state.simulator.current().scenario();
+        (name, watch, seed)
     });
     let is_current = move |name: &str| current.with(|(current_name, ..)| current_name == name);
     let groups: Vec<_> = catalog::groups().collect();
     let own_group = groups
         .iter()
         .find(|(_, scenarios)| scenarios.iter().any(|scenario| untrack(|| is_current(&scenario.name))));
-    let expanded_titles = RwSignal::new(
-        own_group
-            .or(groups.first())
-            .map(|(heading, _)| (*heading).to_owned())
-            .into_iter()
-            .collect::<BTreeSet<_>>(),
-    );
+    let open_heading = own_group.or(groups.first()).map(|(heading, _)| (*heading).to_owned());
+    let expanded_titles = RwSignal::new(BTreeSet::from_iter(open_heading));
     let render_scenario = move |scenario: Scenario| {
         let (name, title) = (scenario.name.clone(), scenario.title.clone());
         let open = move |_| {

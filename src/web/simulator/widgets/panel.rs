@@ -25,7 +25,7 @@ pub(crate) fn Panel(
         move || is_open.get(),
         move |is_open, _, _| {
             let Some(panel) = panel_ref.get_untracked() else { return };
-            let focused = browser::window().and_then(|window| window.document()?.active_element());
+            let focused = browser::focused_element();
             if *is_open {
                 opener.set_value(focused.and_then(|element| element.dyn_into().ok()));
                 request_animation_frame(move || drop(panel.focus()));

@@ -10,7 +10,6 @@ use wasm_bindgen::prelude::*;
 use web_sys::{HtmlCanvasElement, IntersectionObserver, IntersectionObserverEntry, PointerEvent};
 
 use crate::base::time::Instant;
-use crate::simulator::playback::compare::titles;
 use crate::simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
 use crate::simulator::{Branch, Series};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -25,10 +24,7 @@ pub(crate) fn Charts() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // The instant under the pointer in any chart.
     let hovered_at = RwSignal::new(None::<Instant>);
-    let run_titles = Memo::new(move |_| {
-        session.edit_count.track();
-        session.with(|state| compared_titles(state)).flatten()
-    });
+    let run_titles = session.edit_memo(|state| state.compared_titles());
     let export_series = move |extension: &'static str| {
         let file = session.with(|state| {
             let branch = state.simulator.current();
@@ -42,13 +38,9 @@ pub(crate) fn Charts() -> impl IntoView {
             session.announce(format!("Saved {name}"));
         }
     };
-    let sample_interval = move || {
-        session
-            .with_tracked(|state| {
-                crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
-            })
-            .unwrap_or_default()
-    };
+    let sample_interval = session.tick_memo(|state| {
+        crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
+    });
     view! {
         <section class="lab-charts" aria-label="Charts" data-testid="charts">
             {move || run_titles.get().map(|[current, compared]| view! {
@@ -192,12 +184,12 @@ fn ReadoutTable(
 ) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // The values under the pointer, or else at the playback cursor.
-    let readout = Memo::new(move |_| {
-        is_visible
-            .get()
-            .then(|| session.with_tracked(|state| build_readout(state, subject, hovered_at.get())))
-            .flatten()
-            .unwrap_or_default()
+    let readout = session.tick_memo(move |state| {
+        if is_visible.get() {
+            build_readout(state, subject, hovered_at.get())
+        } else {
+            ChartReadout::default()
+        }
     });
     let cell = move |is_compared: bool, line_index: usize| {
         move || readout.with(|readout| readout.values[usize::from(is_compared)].get(line_index).cloned())
@@ -241,18 +233,10 @@ fn build_readout(state: &SimulatorState, subject: ChartSubject, hovered_at: Opti
         Some(values) => values.into_iter().map(|value| subject.format_value(value)).collect(),
         None => vec!["–".to_owned(); subject.line_styles().len()],
     };
-    let current = state.simulator.current();
-    ChartReadout {
-        caption: format!("at {}", at.format_stopwatch(0)),
-        values: [
-            format_values(&current.record().series),
-            state
-                .simulator
-                .compared()
-                .map(|compared| format_values(&compared.record().series))
-                .unwrap_or_default(),
-        ],
-    }
+    let runs = [Some(state.simulator.current()), state.simulator.compared()];
+    let values: [Vec<String>; 2] =
+        runs.map(|run| run.map(|run| format_values(&run.record().series)).unwrap_or_default());
+    ChartReadout { caption: format!("at {}", at.format_stopwatch(0)), values }
 }
 
 fn chart_frame(state: &SimulatorState, subject: ChartSubject, width: f64) -> ChartFrame {
@@ -272,10 +256,6 @@ fn chart_frame(state: &SimulatorState, subject: ChartSubject, width: f64) -> Cha
         fault_times: faults.map(|milestone| milestone.at).collect(),
         run_names: Default::default(),
     }
-}
-
-fn compared_titles(state: &SimulatorState) -> Option<[String; 2]> {
-    Some(titles(state.simulator.current(), state.simulator.compared()?))
 }
 
 /// The latest time that has been simulated in the current or the compared run.
@@ -327,7 +307,7 @@ fn save_chart_image(session: SimulatorSession, subject: ChartSubject) {
     let (width, height, pixel_ratio) = EXPORT_SIZE;
     let Some(canvas) = browser::new_canvas(width, height, pixel_ratio) else { return };
     let name = session.with(|state| {
-        let run_names = compared_titles(state).unwrap_or_default();
+        let run_names = state.compared_titles().unwrap_or_default();
         let frame = ChartFrame { run_names, ..chart_frame(state, subject, width) };
         ChartPainter::new(&surface::theme_colours()).paint(
             canvas.clone(),
