@@ -32,18 +32,16 @@ impl Surface {
         let context = canvas.get_context_with_context_options("2d", &options).ok()??.dyn_into().ok()?;
         // The canvas is opaque and stays black until the first paint, so the stylesheet hides it until then.
         let _ = canvas.set_attribute(BLANK_ATTRIBUTE, "");
-        let mut surface = Self {
+        Some(Self {
             canvas,
             is_blank: true,
             context,
-            colours: Vec::new(),
+            colours: theme_colours(),
             size: Size::default(),
             scene: Scene::default(),
             pixel_buffer: Vec::new(),
             frame_times: browser::frame_time_recorder("__ringside_frames"),
-        };
-        surface.load_theme_colours();
-        Some(surface)
+        })
     }
 
     pub(super) fn load_theme_colours(&mut self) {

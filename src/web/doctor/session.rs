@@ -231,15 +231,10 @@ impl ClusterSession {
         self.last_id.get_value()
     }
 
-    /// Changes a source. The UI only updates after [`Self::notify_sources`].
+    /// Changes a source. The UI only updates after `tracked_sources.notify()`.
     pub(super) fn update_source<T>(self, id: u32, modify: impl FnOnce(&mut TrackedSource) -> T) -> Option<T> {
         self.tracked_sources
             .update_untracked(|sources| index_of(sources, id).map(|index| modify(&mut sources[index])))
-    }
-
-    /// Notifies the UI of changes made with `update_source` or `add_source`.
-    pub(super) fn notify_sources(self) {
-        self.tracked_sources.notify();
     }
 
     pub(super) fn with_source<T>(self, id: u32, read: impl FnOnce(&TrackedSource) -> T) -> Option<T> {

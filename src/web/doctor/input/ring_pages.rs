@@ -62,7 +62,7 @@ impl ClusterSession {
                     Err(reason) => self.add_error_response(&name, &origin.unwrap_or_default(), &reason),
                 }
             }
-            self.notify_sources();
+            self.tracked_sources.notify();
             self.pod_census.update(|census| census.add(text));
             return Ok(());
         }
@@ -80,7 +80,7 @@ impl ClusterSession {
         let existing = self.find_by_origin(name, address);
         let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
         self.update_source(id, |tracked| tracked.source.set_error(reason));
-        self.notify_sources();
+        self.tracked_sources.notify();
     }
 
     fn index_sources(self) -> SourceIndex {
@@ -159,7 +159,7 @@ impl ClusterSession {
         {
             self.selected_source_id.set(Some(first_id));
         }
-        self.notify_sources();
+        self.tracked_sources.notify();
     }
 
     /// Adds a ring page to its process's source, creating the source if needed. Returns the source's ID.
@@ -202,7 +202,7 @@ impl ClusterSession {
         {
             self.select_if_first(self.add_source(source.into()));
         }
-        self.notify_sources();
+        self.tracked_sources.notify();
         Ok(())
     }
 

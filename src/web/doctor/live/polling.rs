@@ -77,7 +77,7 @@ impl ClusterSession {
             }
         });
         self.select_if_first(id);
-        self.notify_sources();
+        self.tracked_sources.notify();
         if !paused {
             self.refresh(id);
         }
@@ -93,7 +93,7 @@ impl ClusterSession {
             let id = self.watch(pod, &demo::ring_url(pod), UserHeaders::default(), true, false);
             self.update_source(id, |tracked| tracked.is_example = true);
         }
-        self.notify_sources();
+        self.tracked_sources.notify();
     }
 
     /// Requests every source that is due. Call this several times per second.
@@ -134,7 +134,7 @@ impl ClusterSession {
         let Some((address, headers, extra_paths)) = request else { return };
         // Only the first request changes the displayed status while it is in flight.
         if self.update_source(id, |tracked| tracked.source.history.latest_frame().is_none()) == Some(true) {
-            self.notify_sources();
+            self.tracked_sources.notify();
         }
         wasm_bindgen_futures::spawn_local(async move {
             let response = self.fetch_page_or_demo(&address, &headers, &controller).await;
@@ -217,7 +217,7 @@ impl ClusterSession {
             tracked.failure = failure;
             tracked.failure.is_none()
         });
-        self.notify_sources();
+        self.tracked_sources.notify();
         has_ring == Some(true)
     }
 
@@ -233,14 +233,14 @@ impl ClusterSession {
             (PARTITIONS_PATH, Some(text)) => tracked.source.partitions = partition_ring::parse(text),
             (_, Some(text)) => tracked.source.metrics = metrics::parse(text),
         });
-        self.notify_sources();
+        self.tracked_sources.notify();
     }
 
     pub(crate) fn set_paused(self, id: u32, paused: bool) {
         self.update_source(id, |tracked| {
             tracked.poller.iter_mut().for_each(|poller| poller.set_paused(paused))
         });
-        self.notify_sources();
+        self.tracked_sources.notify();
         self.poll_due_sources();
     }
 

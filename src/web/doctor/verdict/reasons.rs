@@ -25,10 +25,8 @@ pub(crate) fn Reason() -> impl IntoView {
         top_finding.map(|finding| result.diagnosis.explanation_for(finding)).unwrap_or_default()
     });
     let scenario = diagnosis.select(|result| result.diagnosis.findings.first()?.scenario.clone());
-    let (session, is_from_log) = (
-        expect_context::<ClusterSession>(),
-        diagnosis.select(|result| result.has_headline_from(FindingKind::Log)),
-    );
+    let session = expect_context::<ClusterSession>();
+    let is_from_log = diagnosis.select(|result| result.has_headline_from(FindingKind::Log));
     let error_page = Memo::new(move |_| {
         let report = session.log_report.get().filter(|_| is_from_log.get() == Some(true))?;
         error_page_of(report.incidents.first()?)
