@@ -15,7 +15,7 @@ use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring::{
-    self, ButtonPlacer, FlightTiming, Overlays, Rect, RingCut, RingInteraction, RingLayout, RingPainter,
+    ButtonPlacer, FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter,
     RingTarget, RingView, StreamCloud, Walk,
 };
 use crate::draw::scene::{Anchor, Layer, Scene, Style};
@@ -71,19 +71,16 @@ struct PartitionView {
     /// The caption that names the pods whose view this is. Only shown if there are several partitions.
     caption: String,
     /// `None` until the partition has been painted.
-    painted: Option<PaintedRing>,
+    painted: Option<PaintedPartition>,
 }
 
 /// A ring as it was last painted. Hit tests use it even if a newer view exists, because it is what the user
 /// sees.
 #[derive(Debug)]
-struct PaintedRing {
+struct PaintedPartition {
+    ring: PaintedRing,
     bounds: Rect,
-    layout: RingLayout,
     view: Arc<RingView>,
-    stream_label: Option<Rect>,
-    store: Option<Rect>,
-    free_area: Rect,
 }
 
 /// An element of the diagram that no other diagram has, and that [`Hover`] therefore doesn’t name.
@@ -272,12 +269,13 @@ impl ClusterDiagram {
 
     /// Where the box with the stream’s labels was last painted.
     pub(crate) fn stream_label(&self) -> Option<Rect> {
-        self.partitions[0].painted.as_ref()?.stream_label
+        self.partitions[0].painted.as_ref()?.ring.stream_label
     }
 
     /// The stream’s handle or the store, if it is within `radius` of `point`.
     pub(crate) fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
-        let PaintedRing { layout, view, store, .. } = self.painted_at(point)?;
+        let PaintedPartition { ring: PaintedRing { layout, store, .. }, view, .. } =
+            self.painted_at(point)?;
         let shows_stream = view.followed.is_none() && self.cloud().is_none();
         if shows_stream && layout.hit_test(view, point, radius) == Some(RingTarget::Stream) {
             return Some(DiagramPart::Stream);
@@ -287,7 +285,7 @@ impl ClusterDiagram {
 
     /// The key that the stream gets if it is dragged from `start` to `point`.
     pub(crate) fn key_at(&self, start: Point, point: Point) -> Option<u32> {
-        Some(self.painted_at(start)?.layout.key_at(point))
+        Some(self.painted_at(start)?.ring.layout.key_at(point))
     }
 
     /// The number of separate rings, including those that don't fit into the diagram.
@@ -342,7 +340,7 @@ impl ClusterDiagram {
 
     /// The element within `radius` of `point`.
     pub fn hit_test(&self, point: Point, radius: f64) -> Option<Hover> {
-        let PaintedRing { layout, view, .. } = self.painted_at(point)?;
+        let PaintedPartition { ring: PaintedRing { layout, .. }, view, .. } = self.painted_at(point)?;
         match layout.hit_test(view, point, radius)? {
             RingTarget::Ingester(index) => {
                 let pod = view.places.iter().position(|pod_ingester| *pod_ingester == Some(index))?;
@@ -354,14 +352,14 @@ impl ClusterDiagram {
         }
     }
 
-    fn painted_at(&self, point: Point) -> Option<&PaintedRing> {
+    fn painted_at(&self, point: Point) -> Option<&PaintedPartition> {
         let mut painted = self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
         painted.find(|painted| painted.bounds.distance(point) <= 0.0)
     }
 
     /// The pods that a line from `from` to `to` separates from all others.
     pub fn partition_gesture(&self, from: Point, to: Point) -> Option<PartitionGesture> {
-        let PaintedRing { layout, view, .. } = self.painted_at(from)?;
+        let PaintedPartition { ring: PaintedRing { layout, .. }, view, .. } = self.painted_at(from)?;
         let RingCut { beyond, near, .. } = layout.cut(from, to)?;
         let is_separated = |index: &Option<u32>| index.is_some_and(|index| beyond.contains(&index));
         let pods = view.places.iter().zip(0..).filter(|(index, _)| is_separated(index));
@@ -381,10 +379,10 @@ impl ClusterDiagram {
     pub fn button_position(&self, text: &str, pod: Option<u32>, size: Size, scene: &Scene) -> Option<Point> {
         let painted = || self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
         let area = match self.partitions.as_slice() {
-            [PartitionView { painted: Some(painted), .. }] => painted.free_area,
+            [PartitionView { painted: Some(painted), .. }] => painted.ring.free_area,
             _ => Rect::new(Point::default(), size.width, size.height),
         };
-        let placer = ButtonPlacer::within(painted().map(|painted| &painted.layout), area, scene);
+        let placer = ButtonPlacer::within(painted().map(|painted| &painted.ring.layout), area, scene);
         let Some(pod) = pod else {
             let mut centers = painted().map(|painted| painted.bounds.center());
             let first = centers.next()?;
@@ -392,7 +390,7 @@ impl ClusterDiagram {
                 .place_between(first, centers.next().unwrap_or(first), text)
                 .or_else(|| placer.place_in_corner(text));
         };
-        painted().find_map(|PaintedRing { layout, view, .. }| {
+        painted().find_map(|PaintedPartition { ring: PaintedRing { layout, .. }, view, .. }| {
             let index = view.ingester_index(pod)?;
             // A corner could seem to belong to another zone.
             let corner = || placer.place_in_corner(text).filter(|_| !view.has_zones());
@@ -456,8 +454,8 @@ impl ClusterDiagram {
                 stream: self.stream_handle.interaction,
                 ..RingPainter::new(&partition.view, &partition.overlays)
             };
-            let ring::PaintedRing { layout, stream_label, store, free_area } =
-                painter.paint(bounds, None, scene);
+            let ring = painter.paint(bounds, None, scene);
+            let layout = &ring.layout;
             if partition_count > 1 {
                 let hidden_count = if index + 1 == partition_count { self.hidden_count } else { 0 };
                 let top = (layout.center.y + layout.radius + layout.stub).min(bounds.to.y);
@@ -469,14 +467,7 @@ impl ClusterDiagram {
                 }
                 scene.add_layer(Role::Ink, Style::Stroke(3.0)).line(from, to);
             }
-            partition.painted = Some(PaintedRing {
-                bounds,
-                layout,
-                view: Arc::clone(&partition.view),
-                stream_label,
-                store,
-                free_area,
-            });
+            partition.painted = Some(PaintedPartition { ring, bounds, view: Arc::clone(&partition.view) });
         }
         if self.is_cut {
             paint_cuts((columns, rows), partition_count, size, scene);
