@@ -500,14 +500,12 @@ impl<'r> Narrator<'r> {
         let Some((loss, entry)) = still_healthy.min_by_key(|(_, entry)| entry.silent) else {
             let was_listed =
                 |loss: &LostIngester<'_>| self.entered_phase_at(loss.ingester, Phase::Active).is_some();
-            return if entries.is_empty() {
-                if lost.iter().all(was_listed) {
-                    format!("The ring no longer lists {referent}.")
-                } else {
-                    format!("The ring doesn’t list {referent}.")
-                }
-            } else {
+            return if !entries.is_empty() {
                 format!("The ring marks {referent} as UNHEALTHY.")
+            } else if lost.iter().all(was_listed) {
+                format!("The ring no longer lists {referent}.")
+            } else {
+                format!("The ring doesn’t list {referent}.")
             };
         };
         // Show no countdown if the pod's clock is ahead, because its last heartbeat may stay valid for a long

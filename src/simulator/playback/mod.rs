@@ -500,16 +500,11 @@ impl Simulator {
                 }
             }
             Some(UndoEntry::BranchDeleted(run)) => self.branches.extend(run.restore()),
-            Some(UndoEntry::ScenarioOpened {
-                previous_branches: runs,
-                current_index: current,
-                branches_created: saved_count,
-                at,
-            }) => {
-                let runs: Vec<_> = runs.into_iter().filter_map(DeletedBranch::restore).collect();
-                if current < runs.len() {
-                    (self.branches, self.current, self.compared) = (runs, current, None);
-                    self.branches_created = saved_count;
+            Some(UndoEntry::ScenarioOpened { previous_branches, current_index, branches_created, at }) => {
+                let runs: Vec<_> = previous_branches.into_iter().filter_map(DeletedBranch::restore).collect();
+                if current_index < runs.len() {
+                    (self.branches, self.current, self.compared) = (runs, current_index, None);
+                    self.branches_created = branches_created;
                     self.seek(at);
                 }
             }

@@ -250,14 +250,10 @@ impl LogFilter {
 /// Writes the line into `buffer` in lower case, without its timestamp and quotes.
 fn write_search_text(line: &LogLine, buffer: &mut String) {
     buffer.clear();
-    for part in ["level=", line.level.name(), " caller=", line.caller] {
-        buffer.push_str(part);
-    }
+    buffer.extend(["level=", line.level.name(), " caller=", line.caller]);
     let message = ("msg", line.message.clone());
     for (key, value) in line.context.iter().chain([&message]).chain(&line.fields) {
-        for part in [" ", key, "=", value] {
-            buffer.push_str(part);
-        }
+        buffer.extend([" ", *key, "=", &**value]);
     }
     buffer.make_ascii_lowercase();
 }

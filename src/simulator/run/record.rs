@@ -272,14 +272,9 @@ impl RunRecord {
         state: MemberState,
         simulation: &Simulation,
     ) {
-        let is_new_state = match state {
-            MemberState::Alive | MemberState::Left => {
-                self.member_states.remove(member);
-                return;
-            }
-            _ => self.member_states.insert(Arc::clone(member), state) != Some(state),
-        };
-        if is_new_state {
+        if matches!(state, MemberState::Alive | MemberState::Left) {
+            self.member_states.remove(member);
+        } else if self.member_states.insert(Arc::clone(member), state) != Some(state) {
             let (observer_name, member_name) =
                 (pod_name(entry, simulation), member_display_name(member, simulation));
             let text = match state {

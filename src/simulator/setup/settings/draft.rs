@@ -112,11 +112,7 @@ impl SettingsDraft {
                     (Some(index), _) => format!(" of group {}", index + 1),
                     (None, _) => String::new(),
                 };
-                let old_value = if group.is_some() || group_position.is_none() {
-                    values.text(path)
-                } else {
-                    String::new()
-                };
+                let old_value = values.text(path);
                 format!(
                     "{label}{group_suffix}: {} → {}",
                     text_or_placeholder(old_value),
@@ -140,11 +136,7 @@ impl SettingsDraft {
         let is_group_setting = path.starts_with("groups.");
         let last_removal = self.0.iter().rposition(|edit| matches!(edit, SettingEdit::RemoveGroup { .. }));
         let first_removable = if is_group_setting { last_removal.map_or(0, |index| index + 1) } else { 0 };
-        let mut position = 0;
-        self.0.retain(|edit| {
-            position += 1;
-            position <= first_removable || !edits_same_path(edit)
-        });
+        self.0.extract_if(first_removable.., |edit| edits_same_path(edit)).for_each(drop);
     }
 }
 

@@ -245,7 +245,6 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
     const MAX_GROUP_SIZE: usize = 1000;
 
     let Options { network, workload, groups, .. } = &changed.options;
-    let no_change = WorkloadChange::default();
     let command = match path.strip_prefix("options.").unwrap_or(path) {
         "network.loss" => Command::Loss { millionths: network.loss },
         "network.latency_min" => network_command(Some(network.latency_min), None, None, None),
@@ -254,27 +253,22 @@ pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
             network_command(None, None, Some(network.latency_between_zones), None)
         }
         "network.duplication" => network_command(None, None, None, Some(network.duplication)),
-        "workload.pushes_per_second" => Command::Workload(WorkloadChange {
-            pushes_per_second: Some(workload.pushes_per_second),
-            ..no_change
-        }),
-        "workload.queries_per_second" => Command::Workload(WorkloadChange {
-            queries_per_second: Some(workload.queries_per_second),
-            ..no_change
-        }),
-        "workload.streams" => {
-            Command::Workload(WorkloadChange { streams: Some(workload.streams), ..no_change })
+        path if path.starts_with("workload.") => {
+            let mut change = WorkloadChange::default();
+            match path {
+                "workload.pushes_per_second" => change.pushes_per_second = Some(workload.pushes_per_second),
+                "workload.queries_per_second" => {
+                    change.queries_per_second = Some(workload.queries_per_second)
+                }
+                "workload.streams" => change.streams = Some(workload.streams),
+                "workload.streams_per_push" => change.streams_per_push = Some(workload.streams_per_push),
+                "workload.lines_per_stream" => change.lines_per_stream = Some(workload.lines_per_stream),
+                "workload.skew" => change.skew = Some(workload.skew),
+                "workload.shards" => change.shards = Some(workload.shards),
+                _ => return None,
+            }
+            Command::Workload(change)
         }
-        "workload.streams_per_push" => Command::Workload(WorkloadChange {
-            streams_per_push: Some(workload.streams_per_push),
-            ..no_change
-        }),
-        "workload.lines_per_stream" => Command::Workload(WorkloadChange {
-            lines_per_stream: Some(workload.lines_per_stream),
-            ..no_change
-        }),
-        "workload.skew" => Command::Workload(WorkloadChange { skew: Some(workload.skew), ..no_change }),
-        "workload.shards" => Command::Workload(WorkloadChange { shards: Some(workload.shards), ..no_change }),
         path => {
             let group = groups.get(group_index(path.strip_suffix(".count")?)?);
             let group = group.filter(|group| group.count <= MAX_GROUP_SIZE)?;
