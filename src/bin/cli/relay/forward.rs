@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::body::{Body, Bytes};
-use axum::extract::Request;
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::rules::{RelayAction, RelayRules, RequestHead};
+use super::rules::{RelayAction, RelayRules};
 use crate::remote::{self, Address, Endpoint, Failure, HttpClient};
 
 /// The maximum number of responses of one address that are in memory at a time, each up to `MAX_PAGE_BYTES`.
@@ -52,9 +52,8 @@ pub(crate) fn router(
     timeout: Duration,
 ) -> Router {
     let state = Arc::new((Relay::new(rules, MAX_CONCURRENT, timeout), address, client));
-    Router::new().fallback(async move |request: Request| {
-        let ((relay, address, client), (head, _)) = (&*state, request.into_parts());
-        let head = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
+    Router::new().fallback(async move |head: Parts| {
+        let (relay, address, client) = &*state;
         let get = |Forwarded { endpoint, query, headers }| async move {
             client.get(address, endpoint, &query, headers).await
         };
@@ -70,7 +69,7 @@ impl Relay {
     /// Answers a request, with `get` if the rules allow it. `name` is what errors call the process.
     pub(crate) async fn handle<F: Future<Output = Result<remote::Response, Failure>>>(
         &self,
-        request: &RequestHead<'_>,
+        request: &Parts,
         name: &str,
         get: impl FnOnce(Forwarded) -> F,
     ) -> Response {
@@ -80,11 +79,8 @@ impl Relay {
             RelayAction::Preflight => preflight_response(request),
             RelayAction::Forward(endpoint) => {
                 let query = request.uri.query().unwrap_or_default().to_owned();
-                self.proxy(
-                    name,
-                    get(Forwarded { endpoint, query, headers: forwarded_headers(request.headers) }),
-                )
-                .await
+                let headers = forwarded_headers(&request.headers);
+                self.proxy(name, get(Forwarded { endpoint, query, headers })).await
             }
         };
         let status = response.status();
@@ -131,7 +127,7 @@ fn forwarded_headers(headers: &HeaderMap) -> HeaderMap {
 
 /// Answers a CORS preflight request. Browsers send one before a request with credentials or a tenant header,
 /// and before any request to the local network.
-fn preflight_response(request: &RequestHead<'_>) -> Response {
+fn preflight_response(request: &Parts) -> Response {
     let mut response = uncached_response(StatusCode::NO_CONTENT, None, Bytes::new());
     let headers = response.headers_mut();
     headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET"));

@@ -18,7 +18,7 @@ pub(crate) use deadline::DeadlineListener;
 pub(crate) use forward::{Forwarded, Relay, error_response, router, uncached_response};
 use ringside::base::go::duration;
 use ringside::cluster::access::origin::OriginError;
-pub(crate) use rules::{RelayRules, RequestHead};
+pub(crate) use rules::RelayRules;
 
 use crate::listen::{self, ListenError};
 use crate::remote::{self, Address, AddressError, HttpArgs, HttpError};

@@ -2,17 +2,12 @@
 
 use std::net::IpAddr;
 
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, Uri, header};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 use ringside::cluster::access::origin::{Origin, OriginError};
 use ringside::cluster::endpoints::paths;
 
 use crate::remote::Endpoint;
-
-pub(crate) struct RequestHead<'a> {
-    pub(crate) method: &'a Method,
-    pub(crate) uri: &'a Uri,
-    pub(crate) headers: &'a HeaderMap,
-}
 
 /// The relay's access rules: which `Host` headers it accepts, and which origins may read its responses.
 pub(crate) struct RelayRules {
@@ -60,35 +55,31 @@ impl RelayRules {
         Ok(self)
     }
 
-    pub(super) fn decide(&self, request: &RequestHead<'_>) -> RelayDecision {
+    pub(super) fn decide(&self, request: &Parts) -> RelayDecision {
         match self.check_client(request) {
             Err(reason) => RelayDecision {
                 action: RelayAction::Reject(StatusCode::FORBIDDEN, reason),
                 allow_origin: None,
             },
             Ok(allow_origin) => {
-                let action = choose_action(request, allow_origin.is_some());
-                RelayDecision {
-                    action: action.unwrap_or_else(|(status, reason)| RelayAction::Reject(status, reason)),
-                    allow_origin,
-                }
+                RelayDecision { action: choose_action(request, allow_origin.is_some()), allow_origin }
             }
         }
     }
 
     /// Whether the client may read anything here. Returns the value for `Access-Control-Allow-Origin`.
-    pub(crate) fn check_client(&self, request: &RequestHead<'_>) -> Result<Option<HeaderValue>, String> {
+    pub(crate) fn check_client(&self, request: &Parts) -> Result<Option<HeaderValue>, String> {
         self.check_host(request)?;
-        self.allowed_origin(request.headers)
+        self.allowed_origin(&request.headers)
     }
 
     /// Rejects requests with an unknown `Host` header, to prevent DNS rebinding: a hostile site can point its
     /// own DNS name at this machine, but the browser then sends that name in `Host`.
-    fn check_host(&self, request: &RequestHead<'_>) -> Result<(), String> {
+    fn check_host(&self, request: &Parts) -> Result<(), String> {
         if request.uri.authority().is_some() {
             return Err("this is not a proxy: request a path".to_owned());
         }
-        let host = single_header(request.headers, &header::HOST)
+        let host = single_header(&request.headers, &header::HOST)
             .and_then(|host| host.to_str().ok())
             .unwrap_or_default();
         if self.is_own_host(host) {
@@ -147,29 +138,23 @@ impl RelayRules {
     }
 }
 
-fn choose_action(
-    request: &RequestHead<'_>,
-    has_allowed_origin: bool,
-) -> Result<RelayAction, (StatusCode, String)> {
+fn choose_action(request: &Parts, has_allowed_origin: bool) -> RelayAction {
     let Some(endpoint) = paths::find(request.uri.path()) else {
         let known_paths = paths::all().map(|endpoint| endpoint.path).collect::<Vec<_>>().join(" ");
-        return Err((StatusCode::NOT_FOUND, format!("no such path here; there are {known_paths}")));
+        return RelayAction::Reject(
+            StatusCode::NOT_FOUND,
+            format!("no such path here; there are {known_paths}"),
+        );
     };
-    match *request.method {
-        Method::GET => {}
-        Method::OPTIONS if has_allowed_origin => {
-            let requested_method = request.headers.get(header::ACCESS_CONTROL_REQUEST_METHOD);
-            return match requested_method.map(HeaderValue::as_bytes) {
-                Some(b"GET") => Ok(RelayAction::Preflight),
-                _ => Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
-            };
-        }
-        _ => return Err((StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned())),
+    let requested_method = request.headers.get(header::ACCESS_CONTROL_REQUEST_METHOD);
+    match (&request.method, requested_method.map(HeaderValue::as_bytes)) {
+        (&Method::GET, _) => match endpoint.check_query(request.uri.query().unwrap_or_default()) {
+            Ok(()) => RelayAction::Forward(endpoint.into()),
+            Err(error) => RelayAction::Reject(StatusCode::BAD_REQUEST, error.to_string()),
+        },
+        (&Method::OPTIONS, Some(b"GET")) if has_allowed_origin => RelayAction::Preflight,
+        _ => RelayAction::Reject(StatusCode::METHOD_NOT_ALLOWED, "only GET is forwarded".to_owned()),
     }
-    let query_check = endpoint.check_query(request.uri.query().unwrap_or_default());
-    query_check
-        .map(|()| RelayAction::Forward(endpoint.into()))
-        .map_err(|error| (StatusCode::BAD_REQUEST, error.to_string()))
 }
 
 /// The value of a header, if it occurs exactly once.
@@ -195,11 +180,11 @@ mod tests {
         uri: &str,
         headers: &[(&'static str, &str)],
     ) -> RelayDecision {
-        let mut header_map = HeaderMap::new();
+        let mut request = axum::http::Request::builder().method(method).uri(uri);
         for (name, value) in headers {
-            header_map.append(*name, HeaderValue::from_str(value).unwrap());
+            request = request.header(*name, *value);
         }
-        rules.decide(&RequestHead { method: &method, uri: &uri.parse().unwrap(), headers: &header_map })
+        rules.decide(&request.body(()).unwrap().into_parts().0)
     }
 
     fn status(decision: &RelayDecision) -> u16 {

@@ -4,7 +4,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-use axum::extract::{Request, State};
+use axum::extract::State;
+use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, StatusCode, Uri};
 use axum::response::{Redirect, Response};
 use axum::{Router, routing};
@@ -14,7 +15,7 @@ use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::kubernetes::{self, Client, Installation, KubernetesArgs, KubernetesError, LokiPod};
-use crate::relay::{Forwarded, Relay, RelayRules, RequestHead, error_response, uncached_response};
+use crate::relay::{Forwarded, Relay, RelayRules, error_response, uncached_response};
 use crate::remote::{self, Budget, Endpoint, Failure};
 
 /// The most requests to pods at once. A browser sends 6.
@@ -139,10 +140,8 @@ fn relay_path(pod: &LokiPod) -> String {
     format!("{RELAY_PREFIX}namespaces/{}/pods/{}/proxy", pod.namespace, pod.name)
 }
 
-async fn discover(State(cluster): State<Arc<Cluster>>, request: Request) -> Response {
-    let (head, _) = request.into_parts();
-    let request = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
-    if let Err(reason) = cluster.relay.rules.check_client(&request) {
+async fn discover(State(cluster): State<Arc<Cluster>>, head: Parts) -> Response {
+    if let Err(reason) = cluster.relay.rules.check_client(&head) {
         return error_response(StatusCode::FORBIDDEN, &reason);
     }
     if head.method != Method::GET {
@@ -163,19 +162,15 @@ async fn discover(State(cluster): State<Arc<Cluster>>, request: Request) -> Resp
     }
 }
 
-async fn forward(State(cluster): State<Arc<Cluster>>, request: Request) -> Response {
-    let (head, _) = request.into_parts();
-    let request = RequestHead { method: &head.method, uri: &head.uri, headers: &head.headers };
+async fn forward(State(cluster): State<Arc<Cluster>>, mut head: Parts) -> Response {
     // First, so that other sites can't find out which pods exist.
-    if let Err(reason) = cluster.relay.rules.check_client(&request) {
+    if let Err(reason) = cluster.relay.rules.check_client(&head) {
         return error_response(StatusCode::FORBIDDEN, &reason);
     }
     let Some((pod, uri)) = cluster.resolve(&head.uri) else {
         return error_response(StatusCode::NOT_FOUND, "Loki has no such pod");
     };
+    head.uri = uri;
     // None of the browser's headers is passed on.
-    cluster
-        .relay
-        .handle(&RequestHead { uri: &uri, ..request }, &pod.name, |request| cluster.get(&pod, request))
-        .await
+    cluster.relay.handle(&head, &pod.name, |request| cluster.get(&pod, request)).await
 }
