@@ -12,6 +12,7 @@ mod helm;
 mod input;
 mod kubernetes;
 mod listen;
+mod parallel;
 mod plan;
 mod relay;
 mod remote;

@@ -1,9 +1,7 @@
 //! The `whatif` command: answers a "What if" question by calculation or from many simulation runs.
 
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
 
 use clap::Args;
 use ringside::base::document::Document;
@@ -14,10 +12,10 @@ use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::internal::comparison_as_markdown;
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
 
-use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 use crate::terminal::Progress;
+use crate::{CommandOutcome, parallel};
 
 /// The size limit for a query file. Any real query or saved answer is far smaller.
 const MAX_FILE_BYTES: usize = 4 << 20;
@@ -138,32 +136,15 @@ impl WhatifCommand {
         let jobs = query.jobs()?;
         let runs_per_job = query.runs as usize;
         let total_runs = jobs.len() * runs_per_job;
-        let next_index = AtomicUsize::new(0);
-        let results = Mutex::new(vec![vec![Vec::new(); runs_per_job]; jobs.len()]);
         let (progress, finished_runs) = (Progress::new(), AtomicUsize::new(0));
-        let worker = || -> Result<(), WhatifError> {
-            loop {
-                let index = next_index.fetch_add(1, Ordering::Relaxed);
-                let Some(job) = jobs.get(index / runs_per_job.max(1)).filter(|_| index < total_runs) else {
-                    return Ok(());
-                };
-                let run_index = (index % runs_per_job) as u32;
-                let sample = job.run(query.seed, run_index..run_index + 1)?.pop().unwrap_or_default();
-                results.lock().unwrap_or_else(PoisonError::into_inner)[index / runs_per_job]
-                    [run_index as usize] = sample;
-                let finished = finished_runs.fetch_add(1, Ordering::Relaxed) + 1;
-                progress.set(&format!("{finished} of {total_runs} runs"));
-            }
+        let run = |index: usize| -> Result<Vec<f64>, WhatifError> {
+            let run_index = (index % runs_per_job) as u32;
+            let mut samples = jobs[index / runs_per_job].run(query.seed, run_index..run_index + 1)?;
+            let finished = finished_runs.fetch_add(1, Ordering::Relaxed) + 1;
+            progress.set(&format!("{finished} of {total_runs} runs"));
+            Ok(samples.pop().unwrap_or_default())
         };
-        let thread_count = self
-            .threads
-            .map_or_else(|| std::thread::available_parallelism().map_or(1, NonZero::get), usize::from);
-        std::thread::scope(|scope| {
-            let handles: Vec<_> = (0..thread_count).map(|_| scope.spawn(worker)).collect();
-            handles
-                .into_iter()
-                .try_for_each(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-        })?;
-        Ok(results.into_inner().unwrap_or_else(PoisonError::into_inner))
+        let mut samples = parallel::try_map(total_runs, self.threads.map(usize::from), run)?.into_iter();
+        Ok(jobs.iter().map(|_| samples.by_ref().take(runs_per_job).collect()).collect())
     }
 }

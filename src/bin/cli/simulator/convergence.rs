@@ -1,19 +1,18 @@
 //! The `convergence` command: compares the convergence times of simulated clusters with samples from real
 //! ones.
 
+use std::convert::Infallible;
 use std::fmt::Write as _;
-use std::num::NonZero;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use clap::Args;
 use ringside::dskit::memberlist::Config;
 use ringside::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData, Samples};
 
-use crate::CommandOutcome;
 use crate::input::InputError;
 use crate::terminal::Progress;
+use crate::{CommandOutcome, parallel};
 
 /// Measure how fast simulated clusters converge, and compare with real ones.
 #[derive(Args)]
@@ -70,32 +69,14 @@ impl ConvergenceCommand {
     fn run_trials(&self, node_count: usize) -> Samples {
         let config = Config::dskit();
         let progress = Progress::new();
-        let next_chunk = AtomicU32::new(0);
-        let chunk_count = self.trials.div_ceil(TRIALS_PER_CHUNK);
-        let worker = || {
-            let mut results = Vec::new();
-            loop {
-                let chunk = next_chunk.fetch_add(1, Ordering::Relaxed);
-                if chunk >= chunk_count {
-                    return results;
-                }
-                let trials = chunk * TRIALS_PER_CHUNK..self.trials.min((chunk + 1) * TRIALS_PER_CHUNK);
-                progress.set(&format!("{node_count} nodes: {} of {} trials", trials.start, self.trials));
-                results.push((chunk, convergence::run(&config, node_count, self.seed, trials)));
-            }
-        };
-        let thread_count = std::thread::available_parallelism().map_or(1, NonZero::get);
-        let mut results = std::thread::scope(|scope| {
-            let handles: Vec<_> = (1..thread_count).map(|_| scope.spawn(worker)).collect();
-            let mut results = worker();
-            // The panic hook has already reported a worker's panic. That worker's trials are left out of
-            // `samples`.
-            results.extend(handles.into_iter().filter_map(|thread| thread.join().ok()).flatten());
-            results
+        let Ok(chunks) = parallel::try_map(self.trials.div_ceil(TRIALS_PER_CHUNK) as usize, None, |chunk| {
+            let start = chunk as u32 * TRIALS_PER_CHUNK;
+            let trials = start..self.trials.min(start + TRIALS_PER_CHUNK);
+            progress.set(&format!("{node_count} nodes: {start} of {} trials", self.trials));
+            Ok::<_, Infallible>(convergence::run(&config, node_count, self.seed, trials))
         });
-        results.sort_by_key(|(chunk, _)| *chunk);
         let mut samples = Samples::default();
-        results.into_iter().for_each(|(_, chunk_samples)| samples.append(chunk_samples));
+        chunks.into_iter().for_each(|chunk| samples.append(chunk));
         samples
     }
 }
