@@ -146,11 +146,8 @@ impl HelmArgs {
         let files =
             self.layers.iter().map(alone).chain([paths.to_vec()]).chain(self.overlays.iter().map(alone));
         let files: Vec<_> = files.collect();
-        let mut input = HelmInput::read(&texts.iter().map(String::as_str).collect::<Vec<_>>()).map_err(
-            |(index, error)| {
-                InputError::scenario(format!("{}: {error}", input::display_name(files[index][0])))
-            },
-        )?;
+        let mut input = HelmInput::read(&texts.iter().map(String::as_str).collect::<Vec<_>>())
+            .map_err(|(index, error)| InputError::in_file(files[index][0], error))?;
         if let Some(missing) = input.missing.first() {
             return Err(HelmObstacle::Missing(missing.clone()).into());
         }
@@ -201,8 +198,7 @@ impl HelmArgs {
 fn read_values(path: &Path) -> Result<String, InputError> {
     let text = input::read(path, MAX_BYTES)?;
     if text.len() > MAX_BYTES {
-        let name = input::display_name(path);
-        return Err(InputError::scenario(format!("{name}: values may be at most {} MiB", MAX_BYTES >> 20)));
+        return Err(InputError::in_file(path, format!("values may be at most {} MiB", MAX_BYTES >> 20)));
     }
     Ok(text)
 }
@@ -262,12 +258,7 @@ impl Helm {
     fn local_path(&mut self, chart: &Chart) -> Result<PathBuf, InputError> {
         let (reference, repository, version) = match chart {
             Chart::Local(path) if path.exists() => return Ok(path.clone()),
-            Chart::Local(path) => {
-                return Err(InputError::scenario(format!(
-                    "{}: there is no such chart",
-                    input::display_name(path)
-                )));
-            }
+            Chart::Local(path) => return Err(InputError::in_file(path, "there is no such chart")),
             Chart::Remote { reference, repository, version } => (reference, repository, version),
         };
         if let Some(path) = self.downloads.get(chart) {

@@ -9,8 +9,7 @@ use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::cluster::endpoints::ring::{self, RingPage};
 use ringside::cluster::pasted::ProcessPages;
 use ringside::doctor::case::UnusableInput;
 use ringside::doctor::input::kind::InputKind;
@@ -18,19 +17,8 @@ use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{archive, kind, unsupported};
 use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
-use ringside::sim::experiment::convergence::ReferenceError;
 
 use crate::terminal::{self, ProgressReader};
-
-/// A ring, and settings that its JSON does not contain.
-#[derive(Args)]
-pub(crate) struct RingInput {
-    /// The JSON of a ring page; `-` reads standard input
-    #[arg(value_name = "RING.json")]
-    path: PathBuf,
-    #[command(flatten)]
-    settings: RingSettingsArgs,
-}
 
 /// Settings that no ring page contains.
 #[derive(Args)]
@@ -52,14 +40,6 @@ pub(crate) struct RingSettingsArgs {
 /// Why a command could not run.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InputError {
-    #[error("{path}: {error}")]
-    Unusable { path: String, error: UnusableInput },
-    #[error("{path}: this is an archive: `ringside check` reads everything in it")]
-    Archive { path: String },
-    #[error("{path}: {hint}")]
-    WrongCommand { path: String, hint: String },
-    #[error("{path}: {error}")]
-    InvalidSamples { path: String, error: ReferenceError },
     #[error("{0}")]
     Scenario(String),
     #[error(transparent)]
@@ -78,7 +58,12 @@ pub(crate) enum InputError {
 
 impl InputError {
     pub(crate) fn unusable(path: impl Into<String>, error: impl Into<UnusableInput>) -> Self {
-        Self::Unusable { path: path.into(), error: error.into() }
+        let error: UnusableInput = error.into();
+        Self::Scenario(format!("{}: {error}", path.into()))
+    }
+
+    pub(crate) fn in_file(path: &Path, error: impl std::fmt::Display) -> Self {
+        Self::Scenario(format!("{}: {error}", display_name(path)))
     }
 
     pub(crate) fn scenario(error: impl std::fmt::Display) -> Self {
@@ -86,33 +71,21 @@ impl InputError {
     }
 }
 
-impl RingInput {
-    /// Parses the ring in `text`, and returns it with the time to evaluate it at.
-    pub(crate) fn parse(&self, text: &str) -> Result<(Ring, WallTime), InputError> {
-        self.parse_from(&self.path, text)
-    }
-
-    /// Parses a ring from `text`. `path` names the input in error messages.
-    pub(crate) fn parse_from(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
-        let page = ring::parse(text).map_err(|error| {
-            let error = InputError::unusable(display_name(path), error);
-            wrong_command_or(path, text, Ok(InputKind::Page), error)
-        })?;
-        let now = self.settings.now.or(page.now).unwrap_or_else(system_now);
-        Ok((Ring::new(&page.desc, self.settings.override_assumptions(RingAssumptions::default()).ring), now))
-    }
-
-    /// The name of this input in error messages.
-    pub(crate) fn display_name(&self) -> String {
-        display_name(&self.path)
-    }
-
-    pub(crate) fn read_text(&self) -> Result<String, InputError> {
-        read(&self.path, MAX_PAGE_BYTES)
-    }
+/// Parses a ring page from `text`. `path` names the input in error messages.
+pub(crate) fn parse_ring_page(path: &Path, text: &str) -> Result<RingPage, InputError> {
+    ring::parse(text).map_err(|error| {
+        wrong_command_or(path, text, Ok(InputKind::Page), InputError::unusable(display_name(path), error))
+    })
 }
 
 impl RingSettingsArgs {
+    /// Parses the ring in `text`, and returns it with the time to evaluate it at.
+    pub(crate) fn parse_ring(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
+        let page = parse_ring_page(path, text)?;
+        let now = self.now.or(page.now).unwrap_or_else(system_now);
+        Ok((Ring::new(&page.desc, self.override_assumptions(RingAssumptions::default()).ring), now))
+    }
+
     /// Overrides the assumptions with the settings from the command line.
     pub(crate) fn override_assumptions(&self, mut assumptions: RingAssumptions) -> RingAssumptions {
         if let Some(replication_factor) = self.rf {
@@ -150,20 +123,17 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
         let mut paths = entries.collect::<std::io::Result<Vec<PathBuf>>>()?;
         paths.sort();
         for path in paths {
-            if path.is_dir() {
-                if depth < MAX_DEPTH {
-                    collect_files(&path, depth + 1, files)?
-                }
-            } else {
-                files.push(path)
+            if !path.is_dir() {
+                files.push(path);
+            } else if depth < MAX_DEPTH {
+                collect_files(&path, depth + 1, files)?;
             }
         }
         Ok(())
     }
 
     let mut files = Vec::new();
-    collect_files(folder, 1, &mut files)
-        .map_err(|error| InputError::unusable(display_name(folder), error))?;
+    collect_files(folder, 1, &mut files).map_err(|error| InputError::in_file(folder, error))?;
     Ok(files)
 }
 
@@ -172,18 +142,18 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
 pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
     let mut bytes = Vec::new();
     let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
-    result.map_err(|error| InputError::unusable(display_name(path), error))?;
+    result.map_err(|error| InputError::in_file(path, error))?;
     if archive::is_archive(&bytes) {
-        return Err(InputError::Archive { path: display_name(path) });
+        return Err(InputError::in_file(path, "this is an archive: `ringside check` reads everything in it"));
     }
     let text = archive::decode_text(&bytes, max_bytes + 1);
     match unsupported::detect(&text, true) {
-        Some(binary @ UnsupportedInput::Binary(_)) => Err(InputError::unusable(display_name(path), binary)),
+        Some(binary @ UnsupportedInput::Binary(_)) => Err(InputError::in_file(path, binary)),
         _ => Ok(String::from_utf8_lossy(&text).into_owned()),
     }
 }
 
-/// Returns `InputError::WrongCommand` if `text` is input for another command, and `error` otherwise.
+/// Returns a hint if `text` is input for another command, and `error` otherwise.
 /// `expected` is the kind of input that this command reads.
 pub(crate) fn wrong_command_or(
     path: &Path,
@@ -192,7 +162,7 @@ pub(crate) fn wrong_command_or(
     error: InputError,
 ) -> InputError {
     let hint = kind::wrong_input_hint(text, expected);
-    hint.map_or(error, |hint| InputError::WrongCommand { path: display_name(path), hint })
+    hint.map_or(error, |hint| InputError::in_file(path, hint))
 }
 
 /// Opens a file, or standard input for `-`, for streaming.
@@ -208,7 +178,7 @@ pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
             let size = file.metadata().ok().filter(std::fs::Metadata::is_file).map(|metadata| metadata.len());
             Ok(Box::new(ProgressReader::new(file, display_name(path), size)))
         }
-        Err(error) => Err(InputError::unusable(display_name(path), error)),
+        Err(error) => Err(InputError::in_file(path, error)),
     }
 }
 

@@ -5,9 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
 use ringside::base::document::Document;
-use ringside::cluster::endpoints::ring;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::internal::comparison_as_markdown;
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
@@ -69,11 +67,7 @@ impl WhatifCommand {
         };
         let mut query = self.load_query(question)?;
         if let Some(path) = &self.ring {
-            let text = input::read(path, MAX_PAGE_BYTES)?;
-            let page = ring::parse(&text).map_err(|error| {
-                let error = InputError::unusable(input::display_name(path), error);
-                input::wrong_command_or(path, &text, Ok(InputKind::Page), error)
-            })?;
+            let page = input::parse_ring_page(path, &input::read(path, MAX_PAGE_BYTES)?)?;
             query.use_real_ring(page).map_err(InputError::scenario)?;
         }
         for (name, value) in &self.settings {
@@ -125,7 +119,7 @@ impl WhatifCommand {
         }
         let text = input::read(path, MAX_FILE_BYTES)?;
         WhatIfQuery::from_json(&text).map_err(|error| {
-            let error = InputError::scenario(format!("{}: {error}", input::display_name(path)));
+            let error = InputError::in_file(path, error);
             input::wrong_command_or(path, &text, Err(UnsupportedInput::Whatif), error)
         })
     }

@@ -182,7 +182,7 @@ fn add_file(
                 _ => {}
             }
             if let Some(hint) = kind::wrong_input_hint(&text, Ok(InputKind::Log)) {
-                return Err(InputError::WrongCommand { path, hint });
+                return Err(InputError::scenario(format!("{path}: {hint}")));
             }
         }
     }

@@ -17,14 +17,17 @@ use serde_json::json;
 
 use super::ring::partitions::reader_json;
 use crate::CommandOutcome;
-use crate::input::{self, InputError, RingInput};
+use crate::input::{self, InputError, RingSettingsArgs};
 
 /// Find the owners of a stream: its replicas, or, with /partition-ring, its partition and the ingesters that
 /// read it.
 #[derive(Args)]
 pub(crate) struct OwnerCommand {
+    /// The JSON of a ring page; `-` reads standard input
+    #[arg(value_name = "RING.json")]
+    path: PathBuf,
     #[command(flatten)]
-    input: RingInput,
+    settings: RingSettingsArgs,
     /// The tenant (X-Scope-OrgID); Loki uses "fake" without authentication
     #[arg(long, value_name = "T")]
     tenant: String,
@@ -69,13 +72,13 @@ impl OwnerCommand {
         if self.discover_service_name {
             labels = with_service_name(&labels);
         }
-        let input_text = self.input.read_text()?;
+        let input_text = input::read(&self.path, MAX_PAGE_BYTES)?;
         if let Some(partitions) = find_partitions(&input_text) {
             let partitions =
-                partitions.map_err(|error| InputError::unusable(self.input.display_name(), error))?;
+                partitions.map_err(|error| InputError::unusable(input::display_name(&self.path), error))?;
             return self.trace_partition(partitions, &input_text, &labels);
         }
-        let (ring, now) = self.input.parse(&input_text)?;
+        let (ring, now) = self.settings.parse_ring(&self.path, &input_text)?;
         let operation = match self.op {
             OperationName::Write => Operation::WRITE,
             OperationName::WriteNoExtend => Operation::WRITE_NO_EXTEND,
@@ -100,9 +103,10 @@ impl OwnerCommand {
         labels: &Labels,
     ) -> Result<(String, CommandOutcome), InputError> {
         let ingester_ring = match &self.ring {
-            Some(path) => Some(self.input.parse_from(path, &input::read(path, MAX_PAGE_BYTES)?)?),
+            Some(path) => Some(self.settings.parse_ring(path, &input::read(path, MAX_PAGE_BYTES)?)?),
             // Without `--ring`, the ingester ring may be in the same file as the partitions.
-            None => response::split_responses(input_text).find_map(|page| self.input.parse(page).ok()),
+            None => response::split_responses(input_text)
+                .find_map(|page| self.settings.parse_ring(&self.path, page).ok()),
         };
         let ingester_ring = ingester_ring.as_ref().map(|(ring, now)| (ring, *now));
         let partitions = PartitionRing::new(partitions);

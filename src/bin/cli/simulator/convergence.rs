@@ -36,8 +36,8 @@ impl ConvergenceCommand {
         let path = || self.against.display().to_string();
         let text =
             std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
-        let reference = ReferenceData::parse(&text)
-            .map_err(|error| InputError::InvalidSamples { path: path(), error })?;
+        let reference =
+            ReferenceData::parse(&text).map_err(|error| InputError::in_file(&self.against, error))?;
 
         let mut text = format!(
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",

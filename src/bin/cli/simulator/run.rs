@@ -89,7 +89,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     }
     let text = input::read(path, MAX_FILE_BYTES)?;
     Permalink::from_file(&text).map_err(|error| {
-        let error = InputError::scenario(format!("{}: {error}", input::display_name(path)));
+        let error = InputError::in_file(path, error);
         input::wrong_command_or(path, &text, Err(UnsupportedInput::Simulation), error)
     })
 }
@@ -113,10 +113,8 @@ impl RunCommand {
         }
         let _progress = show_simulating(scenario.until.0);
         let report = ScenarioReport::run(&scenario).map_err(InputError::scenario)?;
-        let pod = match &self.node {
-            None => None,
-            Some(name) => Some(report.simulation.find_pod(name).map_err(InputError::scenario)?),
-        };
+        let pod = self.node.as_ref().map(|name| report.simulation.find_pod(name));
+        let pod = pod.transpose().map_err(InputError::scenario)?;
         let outcome =
             if report.is_as_expected() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = match self.format {
