@@ -56,6 +56,17 @@ pub(super) fn add_scenario(document: &mut Document, prefix: &str, scenario: &str
     document.command(prefix.chars().count().max(4), format!("ringside run {scenario}"));
 }
 
+pub(super) fn join_reports(reports: impl IntoIterator<Item = Document>) -> Document {
+    let mut document = Document::default();
+    for report in reports {
+        if !document.is_empty() {
+            document.blank_line();
+        }
+        document.append(report);
+    }
+    document
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -19,7 +19,7 @@ use serde_json::Value as Json;
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::terminal::format_table;
+use crate::terminal::{format_table, json_line};
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
 #[derive(Args)]
@@ -153,7 +153,7 @@ impl ConfigCommand {
         let is_shown = |value: &&EffectiveValue| self.all || !value.is_default();
         let mut rows: Vec<([String; 3], usize)> = Vec::new();
         for value in report.effective.iter().filter(is_shown) {
-            let cells = value_row(value);
+            let cells = [value.key.clone(), value.value.to_string(), describe_origin(value)];
             // A value that all rings get from the same setting is shown once.
             let last_key_segment = |key: &str| key.rsplit('.').next().map(str::to_owned);
             let is_duplicate = |(existing, _): &&mut ([String; 3], usize)| {
@@ -178,9 +178,7 @@ impl ConfigCommand {
                     duplicate_count => [format!("{key} (and {duplicate_count} more)"), value, from],
                 },
             );
-        let header = ["KEY", "VALUE", "FROM"].map(str::to_owned);
-        let mut text =
-            format!("\n{}", format_table(&std::iter::once(header).chain(visible_rows).collect::<Vec<_>>()));
+        let mut text = format!("\n{}", format_table(&["KEY", "VALUE", "FROM"], visible_rows));
         if hidden_count > 0 {
             text += &format!("{hidden_count} more with --all\n");
         }
@@ -201,8 +199,7 @@ pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, Com
 fn common_dir_len<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
     let first = names.next().unwrap_or_default();
     let shared_len = names.fold(first.len(), |limit, name| {
-        let matching = first.bytes().zip(name.bytes()).take(limit).take_while(|(a, b)| a == b).count();
-        matching.min(limit)
+        first.bytes().zip(name.bytes()).take(limit).take_while(|(a, b)| a == b).count()
     });
     first.as_bytes()[..shared_len].iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)
 }
@@ -238,10 +235,6 @@ fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
         document.blank_line();
         document.diff(fix.diff(name));
     }
-}
-
-fn value_row(value: &EffectiveValue) -> [String; 3] {
-    [value.key.clone(), value.value.to_string(), describe_origin(value)]
 }
 
 fn format_json(files: &[(String, ConfigReport)], cross_file_findings: &[ConfigFinding]) -> String {
@@ -288,7 +281,5 @@ fn format_json(files: &[(String, ConfigReport)], cross_file_findings: &[ConfigFi
         })
     });
     let json_report = ConfigReportJson { findings: findings.collect(), effective: effective.collect() };
-    let mut text = serde_json::to_string(&json_report).unwrap_or_default();
-    text.push('\n');
-    text
+    json_line(&json_report)
 }

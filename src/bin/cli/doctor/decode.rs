@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 use std::fs::File;
-use std::io::{Read, Seek as _, Write};
+use std::io::{BufWriter, Read, Seek as _, Write};
 use std::path::PathBuf;
 use std::rc::Rc;
 
@@ -21,17 +21,17 @@ use ringside::doctor::logs::{Incident, LineVerdicts, LogReport, ObservedLine, Om
 use ringside::internal::has_unread_input;
 use serde::Serialize;
 
-use super::blocks::{add_advice, add_row, add_scenario, add_title, row_prefix, verdict_style};
+use super::blocks::{add_advice, add_row, add_scenario, add_title, join_reports, row_prefix, verdict_style};
 use super::report::{format_diagnosis, to_outcome};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::terminal::{self, BufferedStdout};
+use crate::terminal::{self, BufferedStdout, json_line};
 
-const READ_BUFFER_BYTES: usize = 256 << 10;
+const BUFFER_BYTES: usize = 256 << 10;
 
-/// The size of the record that is kept for a line until its verdict is known: the file index, the line
+/// What is kept for a line until its verdict is known: the file index, the low and high half of the line
 /// number, the catalogue entry index and the group index.
-const RECORD_BYTES: usize = 20;
+type Record = [[u8; 4]; 5];
 
 /// Encodes a missing catalogue entry or group in a record.
 const NO_INDEX: u32 = u32::MAX;
@@ -192,8 +192,7 @@ fn add_file(
 /// One record for each log line, kept in a temporary file until the verdicts are known, so that memory use
 /// does not grow with the log.
 struct RecordSpool {
-    file: File,
-    buffer: Vec<u8>,
+    file: BufWriter<File>,
     write_error: Option<std::io::Error>,
 }
 
@@ -205,56 +204,35 @@ impl RecordSpool {
         let file = options.read(true).write(true).create_new(true).open(&path).map_err(to_input_error)?;
         // Unlink the file right away, so that it disappears when the process exits.
         let _ = std::fs::remove_file(&path);
-        Ok(Self { file, buffer: Vec::new(), write_error: None })
+        Ok(Self { file: BufWriter::with_capacity(BUFFER_BYTES, file), write_error: None })
     }
 
     fn push(&mut self, observed: ObservedLine) {
-        self.buffer.extend_from_slice(&observed.file.to_le_bytes());
-        self.buffer.extend_from_slice(&observed.line.to_le_bytes());
-        self.buffer.extend_from_slice(&observed.entry.unwrap_or(NO_INDEX).to_le_bytes());
-        self.buffer.extend_from_slice(&observed.group.unwrap_or(NO_INDEX).to_le_bytes());
-        if self.buffer.len() >= 4096 * RECORD_BYTES {
-            self.flush();
-        }
-    }
-
-    fn flush(&mut self) {
-        if let Err(error) = self.file.write_all(&self.buffer) {
+        let ObservedLine { file, line, entry, group } = observed;
+        let words =
+            [file, line as u32, (line >> 32) as u32, entry.unwrap_or(NO_INDEX), group.unwrap_or(NO_INDEX)];
+        if let Err(error) = self.file.write_all(words.map(u32::to_le_bytes).as_flattened()) {
             self.write_error.get_or_insert(error);
         }
-        self.buffer.clear();
     }
 
     /// Prints one JSON object for each record. Call this once the verdicts are known.
     fn print(mut self, log_report: &LogReport, verdicts: &LineVerdicts) -> Result<(), InputError> {
-        self.flush();
         let to_input_error =
             |error: std::io::Error| InputError::unusable("the temporary file of records", error);
         if let Some(error) = self.write_error {
             return Err(to_input_error(error));
         }
         self.file.rewind().map_err(to_input_error)?;
-        let mut input = std::io::BufReader::with_capacity(READ_BUFFER_BYTES, self.file);
+        let mut input = std::io::BufReader::with_capacity(BUFFER_BYTES, self.file.get_ref());
         let mut output = BufferedStdout::new();
         let catalogue = Catalogue::embedded();
-        let mut record = [0; RECORD_BYTES];
-        while input.read_exact(&mut record).is_ok() {
-            let u32_at = |offset: usize| {
-                u32::from_le_bytes([
-                    record[offset],
-                    record[offset + 1],
-                    record[offset + 2],
-                    record[offset + 3],
-                ])
-            };
+        let mut record = Record::default();
+        while input.read_exact(record.as_flattened_mut()).is_ok() {
+            let [file, line_low, line_high, entry, group] = record.map(u32::from_le_bytes);
             let to_option = |number: u32| (number != NO_INDEX).then_some(number);
-            let line = u64::from(u32_at(4)) | u64::from(u32_at(8)) << 32;
-            let observed = ObservedLine {
-                file: u32_at(0),
-                line,
-                entry: to_option(u32_at(12)),
-                group: to_option(u32_at(16)),
-            };
+            let line = u64::from(line_low) | u64::from(line_high) << 32;
+            let observed = ObservedLine { file, line, entry: to_option(entry), group: to_option(group) };
             let entry = observed.entry.and_then(|entry| catalogue.entries.get(entry as usize));
             let line = LineJson {
                 file: log_report.totals.files.get(observed.file as usize).map_or("", String::as_str),
@@ -262,9 +240,7 @@ impl RecordSpool {
                 id: entry.map(|entry| entry.id.as_str()),
                 verdict: verdicts.for_line(observed),
             };
-            let mut text = serde_json::to_string(&line).unwrap_or_default();
-            text.push('\n');
-            if let Err(error) = output.write(&text) {
+            if let Err(error) = output.write(&json_line(&line)) {
                 return terminal::ignore_closed_pipe(Err(error)).map_err(InputError::scenario);
             }
         }
@@ -300,20 +276,7 @@ fn format_summary_line(log_report: &LogReport) -> String {
         unknown: totals.unknown,
         left_out: Some(&totals.left_out).filter(|left_out| **left_out != Omissions::default()),
     };
-    let mut text = serde_json::to_string(&SummaryLineJson { summary }).unwrap_or_default();
-    text.push('\n');
-    text
-}
-
-fn join_reports(reports: impl IntoIterator<Item = Document>) -> Document {
-    let mut document = Document::default();
-    for report in reports {
-        if !document.is_empty() {
-            document.blank_line();
-        }
-        document.append(report);
-    }
-    document
+    json_line(&SummaryLineJson { summary })
 }
 
 fn format_report(log_report: &LogReport) -> Document {

@@ -18,6 +18,7 @@ use serde_json::json;
 use super::ring::partitions::reader_json;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingSettingsArgs};
+use crate::terminal::json_line;
 
 /// Find the owners of a stream: its replicas, or, with /partition-ring, its partition and the ingesters that
 /// read it.
@@ -175,9 +176,7 @@ fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> Strin
         },
         Err(error) => OwnerJson::Error { key, error: error.to_string() },
     };
-    let mut text = serde_json::to_string(&output).unwrap_or_default();
-    text.push('\n');
-    text
+    json_line(&output)
 }
 
 fn replicas_text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {

@@ -10,7 +10,7 @@ use ringside::doctor::config;
 use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 use serde_json::{Value, json};
 
-use super::blocks::{add_advice, add_scenario, verdict_style};
+use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
@@ -43,15 +43,8 @@ pub(crate) fn format_all(mut diagnoses: Vec<Diagnosed>, as_json: bool) -> (Docum
         }
         return (format!("{output}\n").into(), outcome);
     }
-    let mut document = Document::default();
     // The most urgent comes last, where the terminal still shows it.
-    for diagnosed in diagnoses.iter().rev() {
-        if !document.is_empty() {
-            document.blank_line();
-        }
-        document.append(diagnosed.to_document());
-    }
-    (document, outcome)
+    (join_reports(diagnoses.iter().rev().map(Diagnosed::to_document)), outcome)
 }
 
 impl Diagnosed {

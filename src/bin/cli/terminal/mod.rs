@@ -87,16 +87,21 @@ pub(crate) fn print_usage_error(error: &clap::Error) {
     let _ = write!(io::stderr(), "{}", sanitize(&error.render().to_string()));
 }
 
+pub(crate) fn json_line(value: &impl serde::Serialize) -> String {
+    serde_json::to_string(value).unwrap_or_default() + "\n"
+}
+
 /// Formats rows as a table whose columns are as wide as their widest cell.
-pub(crate) fn format_table(rows: &[impl AsRef<[String]>]) -> String {
-    let mut widths = Vec::new();
-    for row in rows.iter().map(AsRef::as_ref) {
-        widths.resize(row.len(), 0);
+pub(crate) fn format_table(header: &[&str], body: impl Iterator<Item = impl Into<Vec<String>>>) -> String {
+    let mut rows: Vec<Vec<String>> = vec![header.iter().copied().map(str::to_owned).collect()];
+    rows.extend(body.map(Into::into));
+    let mut widths = vec![0; header.len()];
+    for row in &rows {
         widths.iter_mut().zip(row).for_each(|(width, cell)| *width = cell.chars().count().max(*width));
     }
     let mut text = String::new();
     for row in rows {
-        let cells = row.as_ref().iter().zip(&widths).map(|(cell, &width)| format!("{cell:width$}"));
+        let cells = row.iter().zip(&widths).map(|(cell, &width)| format!("{cell:width$}"));
         text.push_str(cells.collect::<Vec<_>>().join("  ").trim_end());
         text.push('\n');
     }

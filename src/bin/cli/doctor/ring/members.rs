@@ -33,18 +33,14 @@ pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
 /// Formats the members and the keys that a process knows as two tables.
 pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> String {
     let member_row = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
-    let member_header = std::iter::once(["MEMBER", "ADDRESS"].map(str::to_owned));
-    let member_rows: Vec<_> = member_header.chain(page.members.iter().map(member_row)).collect();
-    let format_optional = |value: Option<&u64>, formatter: fn(u64) -> String| {
-        value.map_or("?".to_owned(), |value| formatter(*value))
-    };
     let key_row = |key: &String| {
-        let version = format_optional(page.keys.get(key), |version| version.to_string());
-        [key.clone(), version, format_optional(page.sizes.get(key), |size| format_bytes(size as usize))]
+        let version = page.keys.get(key).map_or("?".to_owned(), u64::to_string);
+        let size = page.sizes.get(key).map_or("?".to_owned(), |size| format_bytes(*size as usize));
+        [key.clone(), version, size]
     };
-    let key_header = std::iter::once(["KEY", "CHANGES HERE", "SIZE"].map(str::to_owned));
-    let key_rows: Vec<_> = key_header.chain(all_keys(page).into_iter().map(key_row)).collect();
-    format!("\nMemberlist of {source_name}\n{}\n{}", format_table(&member_rows), format_table(&key_rows))
+    let members = format_table(&["MEMBER", "ADDRESS"], page.members.iter().map(member_row));
+    let keys = format_table(&["KEY", "CHANGES HERE", "SIZE"], all_keys(page).into_iter().map(key_row));
+    format!("\nMemberlist of {source_name}\n{members}\n{keys}")
 }
 
 fn all_keys(page: &MemberlistPage) -> BTreeSet<&String> {

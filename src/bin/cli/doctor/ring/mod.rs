@@ -261,8 +261,7 @@ fn format_optional_time(unix_secs: i64) -> Option<String> {
 /// Formats one table per ring, with a row per instance and a state column per process that reports the ring.
 fn format_tables(copies: &[RingCopy<'_>]) -> String {
     let mut text = String::new();
-    let mut ring_names: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
-    ring_names.dedup();
+    let ring_names: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
     for (position, name) in
         ring_names.iter().enumerate().filter(|(position, name)| !ring_names[..*position].contains(name))
     {
@@ -284,8 +283,7 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
             .any(|(_, instance)| instance.read_only);
         let header =
             std::iter::once("INSTANCE").chain(state_columns).chain(["ZONE", "ADDRESS", "TOKENS", "OWNS"]);
-        let header = header.chain(has_read_only.then_some("READ-ONLY"));
-        let mut rows = vec![header.map(str::to_owned).collect::<Vec<_>>()];
+        let header: Vec<_> = header.chain(has_read_only.then_some("READ-ONLY")).collect();
         let build_row = |id: &&std::sync::Arc<str>| {
             let (copy, index) =
                 copies_of_ring.iter().find_map(|copy| Some((copy, copy.ring.index_of(id)?)))?;
@@ -301,8 +299,7 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
             row.extend(has_read_only.then(|| read_only.to_owned()));
             Some(row)
         };
-        rows.extend(ids.iter().filter_map(build_row));
-        text.push_str(&format_table(&rows));
+        text.push_str(&format_table(&header, ids.iter().filter_map(build_row)));
     }
     text
 }

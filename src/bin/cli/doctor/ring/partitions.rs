@@ -77,7 +77,7 @@ impl<'w> PartitionsCopy<'w> {
 
     fn format_table(&self) -> String {
         let owned_by_partition = self.owned_key_counts();
-        let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"].map(str::to_owned);
+        let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"];
         let build_row = |partition: &Partition| {
             let locked_suffix = if partition.state_change_locked { ", locked" } else { "" };
             let owners: Vec<_> = partition_readers(partition, self.ingester_ring)
@@ -93,9 +93,7 @@ impl<'w> PartitionsCopy<'w> {
                 format!("{}%", format_3g(ownership_percent(owned_count))),
             ]
         };
-        format_table(
-            &std::iter::once(header).chain(self.partitions.iter().map(build_row)).collect::<Vec<_>>(),
-        )
+        format_table(&header, self.partitions.iter().map(build_row))
     }
 }
 
