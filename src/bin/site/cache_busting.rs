@@ -9,7 +9,7 @@ use std::path::Path;
 use xxhash_rust::xxh64::xxh64;
 
 use crate::hashed::is_hashed;
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 
 /// The files to rename. The order matters: a file may only refer to the files before it, so that its content
 /// is final when it is hashed.
@@ -30,15 +30,14 @@ const HASHED_FILES: [&str; 11] = [
 const STABLE_FILES: [&str; 5] = ["ringside.js", "embed.html", "explainer.js", "start.js", "workers.js"];
 
 /// Renames the files, and updates the references to them. Running it again changes nothing.
-pub(crate) fn hash_file_names(dist: &Path) -> Result<(), PackError> {
+pub(crate) fn hash_file_names(dist: &Path) -> Result<(), SiteError> {
     for file in HASHED_FILES {
         let path = dist.join(file);
         if !path.exists() {
             continue;
         }
-        let content = fs::read(&path).map_err(|source| PackError::Read { path: path.clone(), source })?;
-        let new_name = hashed_name(file, xxh64(&content, 0));
-        fs::rename(&path, dist.join(&new_name)).map_err(|source| PackError::Write { path, source })?;
+        let new_name = hashed_name(file, xxh64(&pack::read_bytes(&path)?, 0));
+        fs::rename(&path, dist.join(&new_name)).map_err(|source| SiteError::Write { path, source })?;
         for referrer in HASHED_FILES.iter().chain(&STABLE_FILES).map(|referrer| dist.join(referrer)) {
             // Reading fails for files that have already been renamed. None of them refers to this file, so
             // they can be skipped.
@@ -58,16 +57,12 @@ fn hashed_name(file: &str, hash: u64) -> String {
 
 /// Copies the hashed files that only the previous release has, so that pages that were open or cached during
 /// the update keep working.
-pub(crate) fn copy_previous_hashed_files(dist: &Path, previous_dist: &Path) -> Result<(), PackError> {
+pub(crate) fn copy_previous_hashed_files(dist: &Path, previous_dist: &Path) -> Result<(), SiteError> {
     for old_path in pack::list_files(previous_dist)? {
         let Ok(relative) = old_path.strip_prefix(previous_dist) else { continue };
         let new_path = dist.join(relative);
         if is_hashed(&relative.to_string_lossy()) && !new_path.exists() {
-            if let Some(folder) = new_path.parent() {
-                fs::create_dir_all(folder)
-                    .map_err(|source| PackError::Write { path: folder.to_owned(), source })?;
-            }
-            fs::copy(&old_path, &new_path).map_err(|source| PackError::Write { path: new_path, source })?;
+            pack::write(&new_path, pack::read_bytes(&old_path)?)?;
         }
     }
     Ok(())

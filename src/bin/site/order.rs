@@ -5,14 +5,13 @@
 //! closer an earlier copy is, the fewer bits the compressor needs to refer back to it.
 
 use std::convert::Infallible;
-use std::fs;
 use std::path::Path;
 
 use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{CodeSection, FunctionSection, Module};
 use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
 
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 
 /// Functions are compared by their n-grams of this many bytes. This constant and the three below are tuned to
 /// give the smallest compressed WASM module for the figure.
@@ -24,14 +23,11 @@ const DECAY_RATE: f32 = 0.105;
 const TYPICAL_BODY_BYTES: f32 = 180.0;
 
 /// Rewrites the WASM modules in `dist` that haven't been compressed yet.
-pub(crate) fn reorder_modules(dist: &Path) -> Result<(), PackError> {
-    for path in pack::list_files(dist)? {
-        if path.extension().is_some_and(|extension| extension == "wasm")
-            && !pack::append_extension(&path, "br").exists()
-        {
-            let wasm = fs::read(&path).map_err(|source| PackError::Read { path: path.clone(), source })?;
-            let reordered = reorder_functions(&wasm)
-                .map_err(|source| PackError::Reorder { path: path.clone(), source })?;
+pub(crate) fn reorder_modules(dist: &Path) -> Result<(), SiteError> {
+    for path in pack::files_with_extension(dist, "wasm")? {
+        if !path.with_added_extension("br").exists() {
+            let reordered = reorder_functions(&pack::read_bytes(&path)?)
+                .map_err(|source| SiteError::Reorder { path: path.clone(), source })?;
             pack::write(&path, reordered)?;
         }
     }

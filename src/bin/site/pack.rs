@@ -13,20 +13,34 @@ use flate2::write::GzEncoder;
 /// File types worth compressing: text and WebAssembly.
 const COMPRESSIBLE_EXTENSIONS: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
 
-/// Why a folder could not be packed or measured.
+/// Why the site could not be generated, packed or measured.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum PackError {
+pub(crate) enum SiteError {
     #[error("cannot read {}: {source}; build the page first with `make page`", path.display())]
     Read { path: PathBuf, source: io::Error },
     #[error("cannot write {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
     #[error("cannot reorder {}: {source}; a newer Rust may need a newer wasmparser", path.display())]
     Reorder { path: PathBuf, source: wasm_encoder::reencode::Error },
+    #[error("{}: {message}", path.display())]
+    InvalidContent { path: PathBuf, message: String },
+    #[error("{0} doesn't say where its site is; build the page again with `make page`")]
+    NoSiteUrl(&'static str),
+    #[error("{} exists and has no package of figures; name a new folder", .0.display())]
+    OutputExists(PathBuf),
+    #[error("the example of \"Before you merge\": {0}")]
+    Example(#[from] ringside::plan::PlanError),
+    #[error(transparent)]
+    Options(#[from] ringside::figure::FigureOptionsError),
+    #[error(transparent)]
+    Simulator(#[from] ringside::simulator::SimulatorError),
+    #[error(transparent)]
+    Whatif(#[from] ringside::whatif::WhatifError),
 }
 
 /// Writes a gzip and a Brotli copy of every compressible file in `dist`. `index.html` is compressed last, so
 /// the existence of its copies shows that the folder is complete.
-pub(crate) fn precompress(dist: &Path) -> Result<(), PackError> {
+pub(crate) fn precompress(dist: &Path) -> Result<(), SiteError> {
     let index_path = dist.join("index.html");
     let files = list_files(dist)?;
     thread::scope(|scope| {
@@ -41,8 +55,8 @@ pub(crate) fn precompress(dist: &Path) -> Result<(), PackError> {
 }
 
 /// Every file below `folder`, sorted by path.
-pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
-    let read_error = |source| PackError::Read { path: folder.to_owned(), source };
+pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, SiteError> {
+    let read_error = |source| SiteError::Read { path: folder.to_owned(), source };
     let mut files = Vec::new();
     for entry in fs::read_dir(folder).map_err(read_error)? {
         let path = entry.map_err(read_error)?.path();
@@ -56,24 +70,25 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, PackError> {
     Ok(files)
 }
 
-pub(crate) fn read(path: &Path) -> Result<String, PackError> {
-    fs::read_to_string(path).map_err(|source| PackError::Read { path: path.to_owned(), source })
+pub(crate) fn files_with_extension(folder: &Path, extension: &str) -> Result<Vec<PathBuf>, SiteError> {
+    let files = list_files(folder)?.into_iter();
+    Ok(files.filter(|file| file.extension().is_some_and(|own| own == extension)).collect())
+}
+
+pub(crate) fn read_bytes(path: &Path) -> Result<Vec<u8>, SiteError> {
+    fs::read(path).map_err(|source| SiteError::Read { path: path.to_owned(), source })
+}
+
+pub(crate) fn read(path: &Path) -> Result<String, SiteError> {
+    fs::read_to_string(path).map_err(|source| SiteError::Read { path: path.to_owned(), source })
 }
 
 /// Writes a file, creating its folder if necessary.
-pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), PackError> {
+pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>) -> Result<(), SiteError> {
     let create_result = path.parent().map_or(Ok(()), fs::create_dir_all);
     create_result
         .and_then(|()| fs::write(path, content))
-        .map_err(|source| PackError::Write { path: path.to_owned(), source })
-}
-
-/// Appends a second extension to `file`: `page.js` and `br` give `page.js.br`.
-pub(crate) fn append_extension(file: &Path, extension: &str) -> PathBuf {
-    let mut name = file.as_os_str().to_owned();
-    name.push(".");
-    name.push(extension);
-    name.into()
+        .map_err(|source| SiteError::Write { path: path.to_owned(), source })
 }
 
 fn is_compressible(file: &Path) -> bool {
@@ -82,13 +97,13 @@ fn is_compressible(file: &Path) -> bool {
         .is_some_and(|extension| COMPRESSIBLE_EXTENSIONS.contains(&extension))
 }
 
-fn compress(file: &Path) -> Result<(), PackError> {
-    let content = fs::read(file).map_err(|source| PackError::Read { path: file.to_owned(), source })?;
+fn compress(file: &Path) -> Result<(), SiteError> {
+    let content = read_bytes(file)?;
     for (extension, compressor) in [("gz", gzip as fn(&[u8]) -> io::Result<Vec<u8>>), ("br", brotli)] {
-        let path = append_extension(file, extension);
+        let path = file.with_added_extension(extension);
         compressor(&content)
             .and_then(|compressed| fs::write(&path, compressed))
-            .map_err(|source| PackError::Write { path, source })?;
+            .map_err(|source| SiteError::Write { path, source })?;
     }
     Ok(())
 }
@@ -126,11 +141,6 @@ mod tests {
         brotli::BrotliDecompress(&mut &br[..], &mut from_br).unwrap();
         assert_eq!((&from_gz, &from_br), (&content, &content));
         assert!(gz.len() < content.len() && br.len() < content.len());
-    }
-
-    #[test]
-    fn the_extension_is_appended() {
-        assert_eq!(append_extension(Path::new("dist/page.js"), "br"), Path::new("dist/page.js.br"));
     }
 
     #[test]

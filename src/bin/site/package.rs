@@ -5,11 +5,11 @@
 //! a script with the module inlined.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 use crate::single_file;
 
 /// The template of `package.json`. The order of its export conditions matters, because a tool takes the first
@@ -38,26 +38,15 @@ const STATIC_FILES: [(&str, &str); 5] = [
     ("LICENSE-MIT", include_str!("../../../LICENSE-MIT")),
 ];
 
-/// Why the package could not be written.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum PackageError {
-    #[error(transparent)]
-    File(#[from] PackError),
-    #[error("{0} doesn't say where its site is; build the page again with `make page`")]
-    NoSiteUrl(&'static str),
-    #[error("{} exists and has no package of figures; name a new folder", .0.display())]
-    OutputExists(PathBuf),
-}
-
 /// Writes the package from the packed site in `dist` to `out`, which must be a new folder or hold an earlier
 /// package. `base_url` is the URL of the site, to which figures link.
-pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(), PackageError> {
+pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(), SiteError> {
     let site_url = base_url.map_or_else(String::new, |url| format!("{}/", url.trim_end_matches('/')));
     let read_with_site_url = |script: &'static str| match pack::read(&dist.join(script))? {
         text if text.contains(SITE_URL_EXPRESSION) => {
             Ok(text.replace(SITE_URL_EXPRESSION, &json!(site_url).to_string()))
         }
-        _ => Err(PackageError::NoSiteUrl(script)),
+        _ => Err(SiteError::NoSiteUrl(script)),
     };
     let (element_script, answer_script) =
         (read_with_site_url(ENTRY_SCRIPTS[0])?, read_with_site_url(ANSWER_SCRIPT)?);
@@ -66,9 +55,9 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
             |manifest: &str| Some(serde_json::from_str::<Value>(manifest).ok()?["name"].clone());
         if package_name(&pack::read(&out.join("package.json")).unwrap_or_default()) == package_name(MANIFEST)
         {
-            fs::remove_dir_all(out).map_err(|source| PackError::Write { path: out.to_owned(), source })?;
+            fs::remove_dir_all(out).map_err(|source| SiteError::Write { path: out.to_owned(), source })?;
         } else {
-            return Err(PackageError::OutputExists(out.to_owned()));
+            return Err(SiteError::OutputExists(out.to_owned()));
         }
     }
     // The manifest is written first, so that the next run recognizes an incomplete package and can replace
@@ -79,9 +68,7 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
     for file in
         single_file::asset_file_names(&element_script).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES)
     {
-        let path = dist.join(file);
-        let content = fs::read(&path).map_err(|source| PackError::Read { path, source })?;
-        pack::write(&out.join(file), content)?;
+        pack::write(&out.join(file), pack::read_bytes(&dist.join(file))?)?;
     }
     pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element_script)?)?;
     for script in ENTRY_SCRIPTS {

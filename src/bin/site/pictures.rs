@@ -15,8 +15,7 @@ use ringside::internal::paint_lanes;
 use ringside::sim::JournalEvent;
 use ringside::simulator::run::log_store::LogFilter;
 
-use crate::pack;
-use crate::stills::PrerenderError;
+use crate::pack::{self, SiteError};
 
 const IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
 /// As wide as a phone's screen, so that its labels aren't scaled down there.
@@ -65,7 +64,7 @@ pub(crate) struct ScenarioPreview {
 }
 
 /// Writes the ring to `figures/NAME.svg` and the lanes to `figures/small/NAME.svg`, each with a dark version.
-pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), PrerenderError> {
+pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), SiteError> {
     for ScenarioPreview { scenario, time, observer } in previews {
         let mut figure = Figure::new(FigureOptions::from_attributes(|attribute| match attribute {
             "scenario" => Some(scenario.clone()),

@@ -1,17 +1,16 @@
 //! Exports a figure as one self-contained HTML file, from the files of the packed site.
 
-use std::fs;
 use std::path::Path;
 
 pub(crate) use ringside::simulator::share::asset_file_names;
 use ringside::simulator::share::{FigureAssets, standalone_html};
 
-use crate::pack::{self, PackError, append_extension};
-use crate::stills::{self, PrerenderError};
+use crate::pack::{self, SiteError};
+use crate::stills;
 
 /// Writes the HTML file to `out`. `attributes` are set on the `<ringside-figure>` element, and each has the
 /// form `name=value`.
-pub(crate) fn write(dist: &Path, out: &Path, attributes: &[String]) -> Result<(), PrerenderError> {
+pub(crate) fn write(dist: &Path, out: &Path, attributes: &[String]) -> Result<(), SiteError> {
     let element_script = pack::read(&dist.join("ringside.js"))?;
     let pairs = attributes.iter().map(|attribute| attribute.split_once('=').unwrap_or((attribute, "")));
     let html = with_figure_assets(dist, &element_script, |assets| {
@@ -21,12 +20,12 @@ pub(crate) fn write(dist: &Path, out: &Path, attributes: &[String]) -> Result<()
             assets,
         )
     })?;
-    Ok(pack::write(out, stills::prerender_figures(&html)?)?)
+    pack::write(out, stills::prerender_figures(&html)?)
 }
 
 /// Returns a script with the WASM module inlined. If the custom element's script is loaded after this one, it
 /// doesn't need to fetch anything.
-pub(crate) fn inline_script(dist: &Path, element_script: &str) -> Result<String, PackError> {
+pub(crate) fn inline_script(dist: &Path, element_script: &str) -> Result<String, SiteError> {
     with_figure_assets(dist, element_script, |assets| assets.inline_script())
 }
 
@@ -34,10 +33,9 @@ fn with_figure_assets(
     dist: &Path,
     element_script: &str,
     render: impl FnOnce(FigureAssets<'_>) -> String,
-) -> Result<String, PackError> {
+) -> Result<String, SiteError> {
     let [glue_path, wasm_path] = asset_file_names(element_script).map(|file| dist.join(file));
-    let gzip_path = append_extension(&wasm_path, "gz");
-    let gzipped_wasm = fs::read(&gzip_path).map_err(|source| PackError::Read { path: gzip_path, source })?;
+    let gzipped_wasm = pack::read_bytes(&wasm_path.with_added_extension("gz"))?;
     Ok(render(FigureAssets {
         element: element_script,
         glue: &pack::read(&glue_path)?,

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs};
 
-use crate::pack::{PackError, append_extension, list_files};
+use crate::pack::{SiteError, files_with_extension};
 
 /// The file types that a browser must load before the web UI runs; samples and icons do not count.
 const EXTENSIONS: [&str; 4] = ["wasm", "js", "css", "html"];
@@ -19,24 +19,16 @@ struct SizeRow {
 
 impl DownloadSizes {
     /// Measures the files of `dist` and the compressed copies that `pack` wrote next to them.
-    pub(crate) fn measure(dist: &Path) -> Result<Self, PackError> {
-        let files = list_files(dist)?;
-        let with_extension = |wanted_extension: &'static str| {
-            files
-                .iter()
-                .filter(move |file| file.extension().is_some_and(|extension| extension == wanted_extension))
-        };
-        let rows = EXTENSIONS.into_iter().flat_map(with_extension).map(|file| {
-            Ok(SizeRow {
-                name: file.strip_prefix(dist).unwrap_or(file).display().to_string(),
-                bytes: [
-                    file_size(file.clone())?,
-                    file_size(append_extension(file, "gz"))?,
-                    file_size(append_extension(file, "br"))?,
-                ],
-            })
-        });
-        rows.collect::<Result<_, _>>().map(Self)
+    pub(crate) fn measure(dist: &Path) -> Result<Self, SiteError> {
+        let mut rows = Vec::new();
+        for extension in EXTENSIONS {
+            for file in files_with_extension(dist, extension)? {
+                let name = file.strip_prefix(dist).unwrap_or(&file).display().to_string();
+                let [gzip, brotli] = ["gz", "br"].map(|suffix| file.with_added_extension(suffix));
+                rows.push(SizeRow { name, bytes: [file_size(file)?, file_size(gzip)?, file_size(brotli)?] });
+            }
+        }
+        Ok(Self(rows))
     }
 
     fn total(&self) -> [u64; 3] {
@@ -56,11 +48,8 @@ impl fmt::Display for DownloadSizes {
     }
 }
 
-fn file_size(path: PathBuf) -> Result<u64, PackError> {
-    match fs::metadata(&path) {
-        Ok(metadata) => Ok(metadata.len()),
-        Err(source) => Err(PackError::Read { path, source }),
-    }
+fn file_size(path: PathBuf) -> Result<u64, SiteError> {
+    fs::metadata(&path).map(|metadata| metadata.len()).map_err(|source| SiteError::Read { path, source })
 }
 
 #[cfg(test)]

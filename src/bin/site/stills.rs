@@ -6,21 +6,9 @@ use std::path::Path;
 use ringside::draw::geometry::Size;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::{Figure, FigureOptions, FigureOptionsError};
-use ringside::simulator::SimulatorError;
+use ringside::figure::{Figure, FigureOptions};
 
-use crate::pack::{self, PackError};
-
-/// Why a figure could not be prerendered.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum PrerenderError {
-    #[error(transparent)]
-    Options(#[from] FigureOptionsError),
-    #[error(transparent)]
-    Simulator(#[from] SimulatorError),
-    #[error(transparent)]
-    File(#[from] PackError),
-}
+use crate::pack::{self, SiteError};
 
 const OPEN_TAG: &str = "<ringside-figure";
 /// The end of an empty figure element: the `>` of its opening tag, followed directly by its closing tag.
@@ -29,18 +17,15 @@ const EMPTY_CLOSE_TAG: &str = "></ringside-figure>";
 const FIGURE_SIZE: Size = Size { width: 640.0, height: 528.0 };
 
 /// Prerenders the figures of all HTML files in `dist`, in place.
-pub(crate) fn prerender_all(dist: &Path) -> Result<(), PrerenderError> {
-    for file in pack::list_files(dist)?
-        .iter()
-        .filter(|file| file.extension().is_some_and(|extension| extension == "html"))
-    {
+pub(crate) fn prerender_all(dist: &Path) -> Result<(), SiteError> {
+    for file in &pack::files_with_extension(dist, "html")? {
         pack::write(file, prerender_figures(&pack::read(file)?)?)?;
     }
     Ok(())
 }
 
 /// Returns `html` with a static SVG inserted into every empty figure element.
-pub(crate) fn prerender_figures(html: &str) -> Result<String, PrerenderError> {
+pub(crate) fn prerender_figures(html: &str) -> Result<String, SiteError> {
     let mut output = String::with_capacity(html.len());
     let mut rest = html;
     while let Some((before, after)) = rest.split_once(EMPTY_CLOSE_TAG) {
@@ -59,7 +44,7 @@ pub(crate) fn prerender_figures(html: &str) -> Result<String, PrerenderError> {
 }
 
 /// Renders the SVG for a figure. `attributes_text` is the inside of its opening tag, after the tag name.
-fn render_static_svg(attributes_text: &str) -> Result<String, PrerenderError> {
+fn render_static_svg(attributes_text: &str) -> Result<String, SiteError> {
     let attribute = |name: &str| {
         let (_, value) = attributes_text.split_once(&format!(" {name}=\""))?;
         let (value, _) = value.split_once('"')?;

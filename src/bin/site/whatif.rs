@@ -6,28 +6,15 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::plan::PlanError;
 use ringside::whatif::{
     AllowedValues, AnswerRow, AnswerSnippets, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER,
     SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 use crate::questions::Preview;
 use crate::{compare, plan, questions};
-
-/// Why the "What if" pages could not be generated.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum WhatIfPageError {
-    #[error(transparent)]
-    Whatif(#[from] WhatifError),
-    #[error(transparent)]
-    File(#[from] PackError),
-    #[error("the example of \"Before you merge\": {0}")]
-    /// The example on the "Before you merge" page could not be evaluated.
-    Example(#[from] PlanError),
-}
 
 /// Each chart is rendered at two widths, in CSS pixels. The style sheet shows the one that fits the viewport.
 const WIDE_CHART_WIDTH: f64 = 920.0;
@@ -36,7 +23,7 @@ const NARROW_CHART_WIDTH: f64 = 350.0;
 const DOWNLOAD_FORMATS: [&str; 3] = ["CSV", "JSON", "SVG"];
 
 /// Writes `whatif/` into `dist`, the folder of the built web UI.
-pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIfPageError> {
+pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteError> {
     let index_html = pack::read(&dist.join("index.html"))?;
     let layout = PageLayout::from_index(&index_html, addresses, Section::WhatIf);
     let save =
@@ -62,9 +49,9 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), WhatIf
             .into_iter()
             .map(join)
             .chain([Ok((plan::NAME, Preview::of_diff(headline))), Ok((compare::NAME, comparison))]);
-        results.collect::<Result<BTreeMap<_, _>, WhatIfPageError>>()
+        results.collect::<Result<BTreeMap<_, _>, SiteError>>()
     })?;
-    Ok(save("index", questions::render_index_page(&layout, &previews))?)
+    save("index", questions::render_index_page(&layout, &previews))
 }
 
 /// Returns the HTML of a question's page, and its answer.

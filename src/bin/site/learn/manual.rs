@@ -7,7 +7,7 @@ use pulldown_cmark::{CowStr, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use super::OutputFile;
 use super::page_layout::{PageHead, PageLayout};
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 
 /// The pages below `docs/`, in the order of the navigation. The first one is the manual's index.
 const PAGES: [&str; 15] = [
@@ -50,7 +50,7 @@ pub(super) struct ManualSection {
 
 impl Manual {
     /// `root` is the repository's folder, and `repository` its address.
-    pub(super) fn build(root: &Path, repository: Option<&str>) -> Result<Self, PackError> {
+    pub(super) fn build(root: &Path, repository: Option<&str>) -> Result<Self, SiteError> {
         let mut pages = Vec::new();
         for page in PAGES {
             let markdown = pack::read(&root.join(format!("docs/{page}.md")))?;
@@ -187,7 +187,7 @@ fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
 }
 
 /// One page with every example as a block of code.
-fn examples_markdown(folder: &Path) -> Result<String, PackError> {
+fn examples_markdown(folder: &Path) -> Result<String, SiteError> {
     let mut markdown = "# Examples\n\nConfigurations to copy, for proxies, hosting and CI.\n".to_owned();
     for file in pack::list_files(folder)? {
         let name = file.strip_prefix(folder).unwrap_or(&file).display();

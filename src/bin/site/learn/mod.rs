@@ -16,7 +16,7 @@ mod source;
 #[cfg(test)]
 mod tests;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::thread;
 
 use errors::ErrorPage;
@@ -28,18 +28,9 @@ use maud::html;
 use page_layout::{PageLayout, Section, SiteAddresses};
 use source::LessonSource;
 
-use crate::pack::{self, PackError};
+use crate::pack::{self, SiteError};
 use crate::pictures::ScenarioPreview;
 use crate::questions;
-
-/// Why the lessons could not be built.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum LearnError {
-    #[error(transparent)]
-    File(#[from] PackError),
-    #[error("{}: {message}", path.display())]
-    InvalidContent { path: PathBuf, message: String },
-}
 
 #[derive(Clone)]
 struct OutputFile {
@@ -65,7 +56,7 @@ pub(crate) fn write(
     dist: &Path,
     content_dir: &Path,
     addresses: &SiteAddresses,
-) -> Result<Vec<ScenarioPreview>, LearnError> {
+) -> Result<Vec<ScenarioPreview>, SiteError> {
     let index_path = dist.join("index.html");
     let index_html = pack::read(&index_path)?;
     let layouts = [Section::Learn, Section::Errors, Section::Manual]
@@ -89,15 +80,15 @@ pub(crate) fn write(
 fn parse_file<T>(
     path: &Path,
     convert: impl FnOnce(&str, LessonSource) -> Result<T, String>,
-) -> Result<T, LearnError> {
+) -> Result<T, SiteError> {
     let text = pack::read(path)?;
     let name = path.file_stem().and_then(|name| name.to_str()).unwrap_or_default();
     let parsed = LessonSource::parse(&text).and_then(|source| convert(name, source));
-    parsed.map_err(|message| LearnError::InvalidContent { path: path.to_owned(), message })
+    parsed.map_err(|message| SiteError::InvalidContent { path: path.to_owned(), message })
 }
 
 impl Content {
-    fn build(content_dir: &Path, layout: &PageLayout) -> Result<Self, LearnError> {
+    fn build(content_dir: &Path, layout: &PageLayout) -> Result<Self, SiteError> {
         fn join<T>(handle: thread::ScopedJoinHandle<'_, T>) -> T {
             handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         }

@@ -1,6 +1,7 @@
 //! Tests the generated pages as a whole.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use ringside::base::text::format_list;
