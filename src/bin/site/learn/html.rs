@@ -126,10 +126,8 @@ pub(super) fn anchor_id(text: &str) -> String {
     if let Some(path) = text.strip_prefix('/') {
         return format!("{}-endpoint", anchor_id(path));
     }
-    let chars = text.chars().map(|c| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' });
-    let name: String = chars.into_iter().collect();
-    let parts = name.split('-').filter(|part| !part.is_empty());
-    parts.into_iter().collect::<Vec<_>>().join("-")
+    let words = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    words.collect::<Vec<_>>().join("-").to_ascii_lowercase()
 }
 
 /// The offset of the first whole-word occurrence of `term`, in the singular or the plural.

@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
+
 /// A fenced block that the generator interprets. All other blocks are shown as code.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(super) enum BlockKind {
     Figure,
     Explainer,
@@ -18,25 +21,6 @@ pub(super) enum BlockKind {
     Outages,
     /// The head of an error page.
     Error,
-}
-
-impl BlockKind {
-    fn from_fence(info: &str) -> Option<Self> {
-        Some(match info {
-            "figure" => Self::Figure,
-            "explainer" => Self::Explainer,
-            "predict" => Self::Predict,
-            "log" => Self::Log,
-            "entries" => Self::Entries,
-            "output" => Self::Output,
-            "stream" => Self::Stream,
-            "losses" => Self::Losses,
-            "alerts" => Self::Alerts,
-            "outages" => Self::Outages,
-            "error" => Self::Error,
-            _ => return None,
-        })
-    }
 }
 
 /// A parsed Markdown file from `content/`.
@@ -112,7 +96,8 @@ impl LessonSource {
         let mut in_code_block = false;
         while let Some((line_number, line)) = lines.next() {
             let fence = line.strip_prefix("```");
-            if let Some(kind) = fence.filter(|_| !in_code_block).and_then(BlockKind::from_fence) {
+            let kind = fence.and_then(|info| serde_json::from_value::<BlockKind>(info.into()).ok());
+            if let Some(kind) = kind.filter(|_| !in_code_block) {
                 let mut block = Vec::new();
                 loop {
                     let (_, line) =

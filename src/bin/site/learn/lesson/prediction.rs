@@ -21,7 +21,7 @@ pub(super) enum Subject<'s> {
 }
 
 /// A multiple-choice question that the user answers before the simulation shows the result.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Prediction {
     question: String,
     button_label: String,
@@ -60,13 +60,7 @@ impl Prediction {
     pub(super) fn parse(lines: &[String]) -> Result<Self, String> {
         let mut lines = lines.iter().filter(|line| !line.trim().is_empty());
         let question = lines.next().ok_or("a prediction begins with its question")?.clone();
-        let mut prediction = Self {
-            question,
-            button_label: "See".into(),
-            probe: String::new(),
-            actions: Vec::new(),
-            choices: Vec::new(),
-        };
+        let mut prediction = Self { question, button_label: "See".into(), ..Self::default() };
         for line in lines {
             if let Some(choice) = line.strip_prefix("- ") {
                 let (expected, text) = split_key_value(choice)?;
