@@ -197,13 +197,9 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
     let mut frames = Vec::new();
     for frame in history.frames() {
         // A frame nearly always shares the previous frame's roster.
-        let roster_index = match rosters.last() {
-            Some(last) if Arc::ptr_eq(last, &frame.roster) => rosters.len() - 1,
-            _ => {
-                rosters.push(&frame.roster);
-                rosters.len() - 1
-            }
-        };
+        if !rosters.last().is_some_and(|last| Arc::ptr_eq(last, &frame.roster)) {
+            rosters.push(&frame.roster);
+        }
         let frame_secs = frame.at.unix_secs();
         let indices = 0..frame.roster.entries().len();
         let state_letter = |index| {
@@ -219,7 +215,7 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
         frames.push(FrameJson {
             at: frame.at.to_rfc3339(),
             now: frame.server_now.map(WallTime::to_rfc3339),
-            roster: roster_index,
+            roster: rosters.len() - 1,
             states: indices.clone().map(state_letter).collect(),
             ages: indices.map(heartbeat_age).collect(),
         });

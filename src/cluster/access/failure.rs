@@ -157,7 +157,7 @@ impl FetchFailure {
             Self::Page(PageError::Truncated { line, column }) => {
                 format!("The response is cut off at line {line}, column {column}.")
             }
-            Self::Page(error) => to_sentence(&error.to_string()),
+            Self::Page(error) => format!("{}.", capitalize(&error.to_string())),
             Self::TooLarge => {
                 format!(
                     "The response is larger than {} MiB, too large for a ring page.",
@@ -221,7 +221,6 @@ impl FetchFailure {
                     .to_owned()
             }
             Self::Server(_) => "The process could not read its ring, or something in front of it failed. Its log says why.".to_owned(),
-            Self::Status(_) => "This address serves something other than a ring page.".to_owned(),
             Self::Page(PageError::Html) => {
                 "This is the human-readable page or a login form. Loki returns JSON when the request accepts it, \
                  so something in between removes the Accept header or answers itself."
@@ -232,7 +231,7 @@ impl FetchFailure {
                  next request shows whether it is still a problem."
                     .to_owned()
             }
-            Self::Page(_) => "This address serves something other than a ring page.".to_owned(),
+            Self::Status(_) | Self::Page(_) => "This address serves something other than a ring page.".to_owned(),
             Self::TooLarge => "Is this the address of a ring page?".to_owned(),
             Self::Slow(_) => {
                 "The process is overloaded or stuck, the network drops packets, or a proxy is waiting for a pod \
@@ -251,11 +250,6 @@ impl FetchFailure {
     pub const fn needs_path_help(&self) -> bool {
         matches!(self, Self::NotFound | Self::Status(_) | Self::Page(_))
     }
-}
-
-/// Capitalizes `text` and adds a full stop.
-fn to_sentence(text: &str) -> String {
-    format!("{}.", capitalize(text))
 }
 
 fn is_mixed_content(request: &FailedRequest) -> bool {
@@ -284,8 +278,7 @@ pub fn is_local_address(address: &str) -> bool {
     match unbracketed_host.parse::<std::net::IpAddr>() {
         Ok(std::net::IpAddr::V4(ip)) => ip.is_loopback() || ip.is_private() || ip.is_link_local(),
         Ok(std::net::IpAddr::V6(ip)) => {
-            let first_segment = ip.segments()[0];
-            ip.is_loopback() || first_segment & 0xfe00 == 0xfc00 || first_segment & 0xffc0 == 0xfe80
+            ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local()
         }
         Err(_) => host == "localhost" || host.ends_with(".localhost") || host.ends_with(".local"),
     }

@@ -83,19 +83,15 @@ impl<'t> SavedResponse<'t> {
     pub fn parse(text: &'t str) -> Self {
         let text = text.trim_start_matches('\u{feff}').trim();
         let (name, text) = split_heading(text).map_or((None, text), |(name, rest)| (Some(name), rest.trim()));
-        let body_only = || {
-            let status = text.lines().next().filter(|line| line.starts_with(KUBECTL_ERROR_PREFIX));
-            Self { name, request: None, host: None, status, body: strip_prompt(text), headers: "" }
-        };
-        let offset = if text.starts_with("HTTP/") {
-            0
-        } else if text.starts_with('#') {
-            match text.find("\nHTTP/").or_else(|| text.find(&format!("\n{NO_RESPONSE_PREFIX}"))) {
-                Some(offset) => offset + 1,
-                None => return body_only(),
-            }
+        let offset = if text.starts_with('#') {
+            let line_end = text.find("\nHTTP/").or_else(|| text.find(&format!("\n{NO_RESPONSE_PREFIX}")));
+            line_end.map(|offset| offset + 1)
         } else {
-            return body_only();
+            text.starts_with("HTTP/").then_some(0)
+        };
+        let Some(offset) = offset else {
+            let status = text.lines().next().filter(|line| line.starts_with(KUBECTL_ERROR_PREFIX));
+            return Self { name, request: None, host: None, status, body: strip_prompt(text), headers: "" };
         };
         let (before, response) = text.split_at(offset);
         let parts = response.split_once("\n\n").or_else(|| response.split_once("\r\n\r\n"));

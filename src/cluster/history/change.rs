@@ -1,6 +1,5 @@
 //! Computes the changes to instances between two recorded copies of a ring.
 
-use std::cmp::Ordering;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -109,45 +108,29 @@ impl fmt::Display for ChangeKind {
 /// the previous one is not a change.
 pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Duration) -> Vec<InstanceChange> {
     let mut changes = Vec::new();
-    let (old_entries, new_entries) = (old.roster.entries(), new.roster.entries());
-    let (mut old_index, mut new_index) = (0, 0);
-    let mut push = |id: &Arc<str>, kind: ChangeKind| {
-        changes.push(InstanceChange { at: new.at, id: Arc::clone(id), what: kind })
+    let mut push = |entry: &RosterEntry, what: ChangeKind| {
+        changes.push(InstanceChange { at: new.at, id: Arc::clone(&entry.id), what })
     };
-    while old_index < old_entries.len() || new_index < new_entries.len() {
-        let order = match (old_entries.get(old_index), new_entries.get(new_index)) {
-            (Some(a), Some(b)) => a.id.cmp(&b.id),
-            (Some(_), None) => Ordering::Less,
-            (None, _) => Ordering::Greater,
+    let mut old_entries = old.roster.entries().iter().enumerate().peekable();
+    for (index, entry) in new.roster.entries().iter().enumerate() {
+        while let Some((old_index, gone)) = old_entries.next_if(|(_, other)| other.id < entry.id) {
+            push(gone, ChangeKind::Left(old.state(old_index)));
+        }
+        let Some((old_index, old_entry)) = old_entries.next_if(|(_, other)| other.id == entry.id) else {
+            push(entry, ChangeKind::Joined(new.state(index)));
+            continue;
         };
-        match order {
-            Ordering::Less => {
-                push(&old_entries[old_index].id, ChangeKind::Left(old.state(old_index)));
-                old_index += 1;
-            }
-            Ordering::Greater => {
-                push(&new_entries[new_index].id, ChangeKind::Joined(new.state(new_index)));
-                new_index += 1;
-            }
-            Ordering::Equal => {
-                diff_entry(&old_entries[old_index], &new_entries[new_index], |kind| {
-                    push(&new_entries[new_index].id, kind)
-                });
-                if let Some(kind) =
-                    heartbeat_change(old.heartbeat(old_index), new.heartbeat(new_index), max_heartbeat_gap)
-                {
-                    push(&new_entries[new_index].id, kind);
-                }
-                if old.state(old_index) != new.state(new_index) {
-                    push(
-                        &new_entries[new_index].id,
-                        ChangeKind::State { from: old.state(old_index), to: new.state(new_index) },
-                    );
-                }
-                (old_index, new_index) = (old_index + 1, new_index + 1);
-            }
+        diff_entry(old_entry, entry, |kind| push(entry, kind));
+        if let Some(kind) =
+            heartbeat_change(old.heartbeat(old_index), new.heartbeat(index), max_heartbeat_gap)
+        {
+            push(entry, kind);
+        }
+        if old.state(old_index) != new.state(index) {
+            push(entry, ChangeKind::State { from: old.state(old_index), to: new.state(index) });
         }
     }
+    old_entries.for_each(|(old_index, gone)| push(gone, ChangeKind::Left(old.state(old_index))));
     changes
 }
 
