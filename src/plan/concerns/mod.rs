@@ -17,14 +17,11 @@ use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
 
-use super::PlanVerdict;
 use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
-use super::gate::Scope;
 use super::kubernetes::transition::Transition;
-use super::kubernetes::wording::HazardText;
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use super::rollout::RolloutStrategy;
@@ -85,15 +82,11 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
 
 /// What Kubernetes' rules say about two sets of manifests.
 fn manifest_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Concern> {
-    let to_concern = |hazard: HazardText| Concern {
-        scope: if hazard.is_cost_of_restart { Scope::Restart } else { Scope::Change },
-        verdict: hazard.verdict,
-        steps: hazard.steps,
+    comparison.transition.iter().flat_map(Transition::describe_hazards).map(|mut concern| {
         // A user who accepts a hazard deals with it, and then the rollout happens.
-        can_simulate: !hazard.hides_rollout || comparison.gate.accepts(hazard.key),
-        ..regression(hazard.key, hazard.summary, hazard.explanation)
-    };
-    comparison.transition.iter().flat_map(Transition::describe_hazards).map(to_concern)
+        concern.can_simulate |= comparison.gate.accepts(concern.key);
+        concern
+    })
 }
 
 /// The configuration findings that the change introduces, and that stop Helm or Loki or make every request
@@ -301,14 +294,15 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
 fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
     let (ring_ingester_count, current) =
         (comparison.ring_page.as_ref()?.desc.ingesters.len(), comparison.current());
-    (current.has_replica_count && ring_ingester_count != current.ingester_count()).then(|| Concern {
-        verdict: PlanVerdict::Unknown,
-        summary: format!(
-            "the ring page has {}, and the file deploys {}",
-            plural_without_separators(ring_ingester_count, "ingester"),
-            current.ingester_count()
-        ),
-        ..regression("ring-mismatch", "", "Give the ring page of the cluster that runs with the old file.")
+    (current.has_replica_count && ring_ingester_count != current.ingester_count()).then(|| {
+        let in_ring = plural_without_separators(ring_ingester_count, "ingester");
+        let summary =
+            format!("the ring page has {in_ring}, and the file deploys {}", current.ingester_count());
+        open_question(
+            "ring-mismatch",
+            summary,
+            "Give the ring page of the cluster that runs with the old file.",
+        )
     })
 }
 
@@ -320,10 +314,9 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
         .old
         .as_ref()
         .is_none_or(|old| old.effective_value(key).is_some_and(|old| old.value != ConfigValue::Unknown));
-    (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| Concern {
-        verdict: PlanVerdict::Unknown,
-        summary: format!("a template decides {key}"),
-        ..regression("template", "", "Give the values as Helm gets them, with all variables replaced.")
+    (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| {
+        let summary = format!("a template decides {key}");
+        open_question("template", summary, "Give the values as Helm gets them, with all variables replaced.")
     })
 }
 
@@ -331,15 +324,8 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
 fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let difference = comparison.unanalyzed_change.as_ref()?;
     let explanation = "That change may affect the ingesters.";
-    Some(Concern {
-        verdict: PlanVerdict::Unknown,
-        steps: vec![questions::WITH_MANIFESTS],
-        ..regression(
-            "unread",
-            format!("the files differ in {difference}, which the plan doesn’t read"),
-            explanation,
-        )
-    })
+    let summary = format!("the files differ in {difference}, which the plan doesn’t read");
+    Some(open_question("unread", summary, explanation).with_step(questions::WITH_MANIFESTS))
 }
 
 /// The busiest ingester gets noticeably more load.
@@ -347,18 +333,13 @@ fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
     // One pair of rings is enough to rule it out for most changes.
     let [before, after] = comparison.rings_after.load_change(&comparison.rings_before, 0).busiest;
     let [share_before, share_after] = (after > before).then(|| comparison.load_change().busiest)?;
-    (share_after > share_before * LOAD_WARNING_FACTOR).then(|| Concern {
-        verdict: PlanVerdict::Unknown,
-        is_unavoidable: true,
-        summary: format!(
-            "the busiest ingester gets {:.1} times as many logs as now",
-            share_after / share_before
-        ),
-        steps: vec!["Compare the ingesters’ memory with its limit before you merge.".into()],
-        ..regression(
+    (share_after > share_before * LOAD_WARNING_FACTOR).then(|| {
+        let concern = open_question(
             "more-load",
-            "",
+            format!("the busiest ingester gets {:.1} times as many logs as now", share_after / share_before),
             "The files don’t say whether it has the memory and the processors for them.",
         )
+        .with_steps(&["Compare the ingesters’ memory with its limit before you merge."]);
+        Concern { is_unavoidable: true, ..concern }
     })
 }

@@ -18,6 +18,6 @@ pub(super) mod settings;
 #[cfg(test)]
 mod tests;
 pub(super) mod transition;
-pub(super) mod wording;
+mod wording;
 mod workload;
 mod yaml;

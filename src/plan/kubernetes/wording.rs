@@ -5,53 +5,11 @@ use super::installation::RingProblem;
 use super::object::ObjectId;
 use super::transition::Transition;
 use crate::base::text::format_short_list;
-use crate::plan::PlanVerdict;
+use crate::plan::concerns::{Concern, open_question, regression};
 use crate::plan::step::Step;
 
-/// A hazard in words.
-#[derive(Debug, Clone)]
-pub(crate) struct HazardText {
-    /// The name for `--accept`.
-    pub(crate) key: &'static str,
-    pub(crate) verdict: PlanVerdict,
-    pub(crate) summary: String,
-    pub(crate) explanation: String,
-    pub(crate) steps: Vec<Step>,
-    /// Whether a rollout on the ring would show something that doesn't happen, or that rests on a guess.
-    pub(crate) hides_rollout: bool,
-    /// Whether every restart of the cluster costs this.
-    pub(crate) is_cost_of_restart: bool,
-}
-
-fn worse(key: &'static str, summary: impl Into<String>, explanation: impl Into<String>) -> HazardText {
-    HazardText {
-        key,
-        verdict: PlanVerdict::Worse,
-        summary: summary.into(),
-        explanation: explanation.into(),
-        steps: Vec::new(),
-        hides_rollout: false,
-        is_cost_of_restart: false,
-    }
-}
-
-fn unknown(key: &'static str, summary: impl Into<String>, explanation: impl Into<String>) -> HazardText {
-    HazardText { verdict: PlanVerdict::Unknown, ..worse(key, summary, explanation) }
-}
-
-impl HazardText {
-    fn instead_of_rollout(self) -> Self {
-        Self { hides_rollout: true, ..self }
-    }
-
-    fn with_steps(mut self, steps: &[&str]) -> Self {
-        self.steps.extend(steps.iter().copied().map(Step::from));
-        self
-    }
-}
-
 impl Transition {
-    pub(crate) fn describe_hazards(&self) -> impl Iterator<Item = HazardText> {
+    pub(in crate::plan) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {
         self.hazards.iter().map(describe)
     }
 
@@ -76,36 +34,36 @@ fn list(ids: &[ObjectId]) -> String {
 const DELETE_PODS_STEP: &str = "Delete the pods one at a time, each when the one before is Ready. Kubernetes never \
                                 updates an adopted pod that lacks a claim.";
 
-fn describe(hazard: &Hazard) -> HazardText {
+fn describe(hazard: &Hazard) -> Concern {
     match hazard {
-        Hazard::Refused(refusals) => describe_refusals(refusals).instead_of_rollout(),
-        Hazard::PodsLackClaim(id) => worse(
+        Hazard::Refused(refusals) => describe_refusals(refusals).without_simulation(),
+        Hazard::PodsLackClaim(id) => regression(
             "pods-lack-claim",
             format!("the rollout of {id} gets stuck"),
             "A job recreates it with another volume claim, and it adopts the running pods.",
         )
         .with_steps(&["Merge.", DELETE_PODS_STEP]),
-        Hazard::TargetRemoved(id) => worse(
+        Hazard::TargetRemoved(id) => regression(
             "target-removed",
             format!("{id} won’t start"),
             "Loki 4 doesn’t have the targets read, write and backend. Migrate to Monolithic or Distributed mode first.",
         )
-        .instead_of_rollout(),
+        .without_simulation(),
         Hazard::RoleGone(role) => {
             let (requests, pods) = match role {
                 Role::Ingester => ("pushes and queries", "ingester"),
                 Role::Distributor => ("pushes", "distributor"),
                 Role::Querier => ("queries", "querier or no query frontend"),
             };
-            worse("no-pods", format!("afterwards, all {requests} fail"), format!("The new manifests run no {pods}."))
-                .instead_of_rollout()
+            regression("no-pods", format!("afterwards, all {requests} fail"), format!("The new manifests run no {pods}."))
+                .without_simulation()
         }
-        Hazard::RouteBroken(id) => worse(
+        Hazard::RouteBroken(id) => regression(
             "no-pods",
             format!("the gateway still sends requests to {id}, which loses all its pods"),
             "Keep 1 pod until the gateway sends them elsewhere.",
         ),
-        Hazard::ReplicasDropped { sets, pod_count } => worse(
+        Hazard::ReplicasDropped { sets, pod_count } => regression(
             "replicas-dropped",
             format!("the ingesters go from {pod_count} to {} at once", sets.len()),
             format!(
@@ -114,26 +72,26 @@ fn describe(hazard: &Hazard) -> HazardText {
             ),
         )
         .with_steps(&["Keep spec.replicas out of the update, as in “Migrating Deployments and StatefulSets to horizontal autoscaling” in the Kubernetes documentation, or merge in a quiet moment."])
-        .instead_of_rollout(),
+        .without_simulation(),
         Hazard::DownTogether { id, count, needs_feature_gate } => {
             let summary = match count {
                 1 => format!("the only pod of {id} stops before its successor runs"),
                 count => format!("{count} pods of {id} restart at the same time"),
             };
             let condition = if *needs_feature_gate { " where the feature gate MaxUnavailableStatefulSet is on" } else { "" };
-            worse("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."))
+            regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."))
         }
-        Hazard::ChunksInPod { id, is_new } => HazardText {
-            is_cost_of_restart: !is_new,
-            ..worse(
-                if *is_new { "lost-chunks" } else { "restart-loses-chunks" },
+        Hazard::ChunksInPod { id, is_new } => {
+            let concern = regression(
+                "lost-chunks",
                 format!("the restart of {id} loses all stored logs"),
                 "Loki stores its chunks in the filesystem, in a folder that isn’t on a persistent volume.",
-            )
-        },
+            );
+            if *is_new { concern } else { concern.on_every_restart("restart-loses-chunks") }
+        }
         Hazard::PartitionsOrphaned { first, last } => {
             let partitions = if first == last { format!("partition {first} stays") } else { format!("partitions {first} to {last} stay") };
-            worse(
+            regression(
                 "orphaned-partitions",
                 format!("{partitions} Active without an owner, so recent queries fail"),
                 "With Kafka, an ingester owns the partition with its number, and a partition doesn’t become Inactive by itself.",
@@ -143,49 +101,49 @@ fn describe(hazard: &Hazard) -> HazardText {
                 "Wait until queriers don’t ask those partitions (query_ingesters_within, 3 hours by default).",
                 "Merge.",
             ])
-            .instead_of_rollout()
+            .without_simulation()
         }
-        Hazard::UnknownRing(question) => describe_unknown_ring(question).instead_of_rollout(),
+        Hazard::UnknownRing(question) => describe_unknown_ring(question).without_simulation(),
         Hazard::Open(question) => describe_question(question),
     }
 }
 
 /// Words a question that leaves the ring itself unknown.
-fn describe_unknown_ring(question: &UnknownRing) -> HazardText {
+fn describe_unknown_ring(question: &UnknownRing) -> Concern {
     match question {
-        UnknownRing::Settings(RingProblem::UnreadableConfig(id)) => unknown(
+        UnknownRing::Settings(RingProblem::UnreadableConfig(id)) => open_question(
             "unread-config",
             format!("the configuration of {id} isn’t in the manifests, or can’t be read"),
             "Add the ConfigMap or Secret that holds the file of -config.file to both sides.",
         ),
-        UnknownRing::Settings(RingProblem::SeveralRings(first, second)) => unknown(
+        UnknownRing::Settings(RingProblem::SeveralRings(first, second)) => open_question(
             "several-rings",
             format!("{first} and {second} don’t share one ring’s settings"),
             "They differ in their namespace, or in the ring’s store, label, members, replication factor or timeout. \
              Compare one installation at a time.",
         ),
-        UnknownRing::NoIngesters => unknown(
+        UnknownRing::NoIngesters => open_question(
             "no-ingesters",
             "the old manifests run no ingester",
             "Give the manifests of the whole installation.",
         ),
-        UnknownRing::Kafka => unknown(
+        UnknownRing::Kafka => open_question(
             "kafka",
             "these ingesters work with Kafka",
             "Requests then depend on the owners of partitions, which the plan doesn’t simulate. Queries of recent logs \
              fail while a partition has no healthy owner.",
         ),
-        UnknownRing::UnknownPodCount(id) => unknown(
+        UnknownRing::UnknownPodCount(id) => open_question(
             "unknown-replicas",
             format!("the manifests don’t say how many pods {id} has"),
             "Give manifests in which spec.replicas is a number.",
         ),
-        UnknownRing::UnknownZones => unknown(
+        UnknownRing::UnknownZones => open_question(
             "unknown-zones",
             "the manifests don’t show how copies are spread over zones",
             "A variable decides the ingesters’ zone, or only some distributors and queriers are zone-aware.",
         ),
-        UnknownRing::Variable(key) => unknown(
+        UnknownRing::Variable(key) => open_question(
             "template",
             format!("a variable decides {key}"),
             "Give the manifests with that variable replaced.",
@@ -193,41 +151,41 @@ fn describe_unknown_ring(question: &UnknownRing) -> HazardText {
     }
 }
 
-fn describe_question(question: &Question) -> HazardText {
+fn describe_question(question: &Question) -> Concern {
     match question {
-        Question::CeilingLowered { min, max, new_max } => unknown(
+        Question::CeilingLowered { min, max, new_max } => open_question(
             "autoscaler-limit",
             format!("{min} to {max} ingesters may be running, and up to {} go at once", max - new_max),
             format!("The manifests don’t show how many the autoscaler has started. Afterwards there are at most {new_max}."),
         )
         .with_steps(&["Count the running ingesters, and remove any surplus one at a time.", "Merge."]),
-        Question::RiskySettings(keys) => unknown(
+        Question::RiskySettings(keys) => open_question(
             "risky-setting",
             format!("this changes {}", format_short_list(keys, 3)),
             "That decides where Loki finds its logs, or how it is reached. Stored logs can become unreadable, and \
              clients or other pods can be turned away.",
         ),
-        Question::OtherVolume(id) => unknown(
+        Question::OtherVolume(id) => open_question(
             "other-volume",
             format!("{id} gets another volume for its WAL"),
             "What is only on the old volume is missing afterwards.",
         ),
-        Question::ServiceLost(id) => unknown(
+        Question::ServiceLost(id) => open_question(
             "service-lost",
             format!("{id} loses its pods, its address or a port"),
             "Requests to it fail. Move its clients first, and check whether a configuration still names it.",
         ),
-        Question::StillUsed(id) => unknown(
+        Question::StillUsed(id) => open_question(
             "still-used",
             format!("{id} goes away, but pods still need it"),
             "They can’t start unless something else creates it.",
         ),
-        Question::DependencyDown(id) => unknown(
+        Question::DependencyDown(id) => open_question(
             "dependency-down",
             format!("all pods of {id} restart at the same time"),
             "Loki’s configuration names it, so requests may fail meanwhile.",
         ),
-        Question::NotUnderstood(ids) => unknown(
+        Question::NotUnderstood(ids) => open_question(
             "unread",
             format!("the manifests differ in {}, which the plan doesn’t understand", list(ids)),
             "That change may affect Loki. Check it yourself.",
@@ -235,7 +193,7 @@ fn describe_question(question: &Question) -> HazardText {
     }
 }
 
-fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> HazardText {
+fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> Concern {
     let ids: Vec<_> = refusals.iter().map(|(id, _)| id.clone()).collect();
     let mut reasons = Vec::new();
     for (id, refusal) in refusals.iter().take(3) {
@@ -252,21 +210,23 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> HazardText {
     }
     let explanation =
         format!("{} The upgrade fails after other objects have been applied.", reasons.join(" "));
-    let text = worse("refused", format!("Kubernetes refuses the change to {}", list(&ids)), explanation);
+    let concern =
+        regression("refused", format!("Kubernetes refuses the change to {}", list(&ids)), explanation);
     // Only then does a new StatefulSet adopt the pods of the old one.
     let can_adopt = |(id, refusal): &(ObjectId, Refusal)| {
         id.kind == "StatefulSet"
             && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded)
             && *refusal != Refusal::Immutable("selector")
     };
-    let Some(first) = ids.first().filter(|_| refusals.iter().all(can_adopt)) else { return text };
+    let Some(first) = ids.first().filter(|_| refusals.iter().all(can_adopt)) else { return concern };
     let names: Vec<_> = ids.iter().map(ObjectId::safe_name).collect();
     // Helm writes `default` if it wasn't told the namespace.
     let namespace = Some(&*first.namespace).filter(|namespace| *namespace != "default");
-    let text = HazardText { steps: vec![Step::orphan_pods(namespace, &names)], ..text };
+    let concern = concern.with_step(Step::orphan_pods(namespace, &names));
     if refusals.iter().any(|(_, refusal)| *refusal == Refusal::ClaimAdded) {
-        text.with_steps(&["Merge.", DELETE_PODS_STEP])
+        concern.with_steps(&["Merge.", DELETE_PODS_STEP])
     } else {
-        text.with_steps(&["Merge. The new StatefulSets adopt the pods; claims that exist stay as they are."])
+        concern
+            .with_steps(&["Merge. The new StatefulSets adopt the pods; claims that exist stay as they are."])
     }
 }
