@@ -167,7 +167,7 @@ impl ClusterComparison {
             && replication(current) == replication(new)
             && current.options.lifecycler == new.options.lifecycler;
         let (old_count, new_count) = self.upgrade.ingester_counts;
-        matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
+        self.upgrade.restarts_pods()
             && new_count >= old_count
             && (is_same_rollout && new_count == old_count
                 || is_no_worse && (is_same_rollout || usual.queries_fail || usual.unwritable_share > 0.0))
@@ -201,8 +201,7 @@ impl ClusterComparison {
         let is_config = |key: &&str| {
             key.strip_prefix("loki.").and_then(|rest| rest.split('.').next()).is_some_and(is_loki_value)
         };
-        let restarts_pods =
-            matches!(self.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+        let restarts_pods = self.upgrade.restarts_pods();
         match keys.first() {
             Some(key) if restarts_pods && keys.iter().all(is_config) => {
                 format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
@@ -247,15 +246,14 @@ impl ClusterComparison {
         self.transition.as_ref().map_or_else(from_values, |transition| transition.restarts_any_pod)
     }
 
+    /// Whether the effective value of `key` changes.
+    pub(super) fn is_changed(&self, key: &str) -> bool {
+        self.current().report.value(key) != self.new.report.value(key)
+    }
+
     /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
     pub(super) fn first_changed_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
-        let is_changed = |key: &&&str| {
-            let value_in = |cluster: &DeployedCluster| {
-                cluster.effective_value(key).map(|effective| effective.value.clone())
-            };
-            self.old.as_ref().is_some_and(|old| value_in(old) != value_in(&self.new))
-        };
-        let key = keys.iter().find(is_changed).or(keys.first())?;
+        let key = keys.iter().find(|key| self.is_changed(key)).or(keys.first())?;
         match self.new.rollout_settings() {
             // The Helm chart has its own setting for zone awareness, which takes the place of Loki's.
             Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.ingester_component() == "ingester" => {
@@ -318,10 +316,7 @@ fn find_unreadable_change(
     changes: &[ConfigChange],
 ) -> Option<String> {
     let is_unreadable = |change: &&ConfigChange| {
-        [old, new]
-            .iter()
-            .filter_map(|cluster| cluster.effective_value(&change.key))
-            .any(|effective| effective.value == ConfigValue::Unknown)
+        [old, new].iter().any(|cluster| cluster.report.value(&change.key) == Some(&ConfigValue::Unknown))
     };
     changes.iter().find(is_unreadable).map(|change| change.key.clone())
 }

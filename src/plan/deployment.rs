@@ -172,6 +172,11 @@ impl DeployedCluster {
         lifecycler.unregister_on_shutdown && !lifecycler.persist_tokens
     }
 
+    /// The findings of the configuration's rules that need action.
+    pub(super) fn blocking_findings(&self) -> impl Iterator<Item = &ConfigFinding> {
+        self.report.findings.iter().filter(|finding| finding.severity == Severity::Act)
+    }
+
     pub(super) fn effective_value(&self, key: &str) -> Option<&EffectiveValue> {
         self.report.get(key)
     }
@@ -210,11 +215,8 @@ impl DeployedCluster {
     /// Whether every instance's heartbeat expires before its next one is sent.
     pub(super) fn heartbeats_always_expire(&self) -> bool {
         let lifecycler = &self.options.lifecycler;
-        let is_timeout_finding = |finding: &ConfigFinding| {
-            finding.rule == "HEARTBEAT-TIMEOUT" && finding.severity == Severity::Act
-        };
         lifecycler.heartbeat_timeout <= lifecycler.heartbeat_period
-            && self.report.findings.iter().any(is_timeout_finding)
+            && self.blocking_findings().any(|finding| finding.rule == "HEARTBEAT-TIMEOUT")
     }
 
     /// A one-line description of the cluster, such as `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.

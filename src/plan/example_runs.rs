@@ -22,10 +22,6 @@ pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<Strin
     kill_link(cluster, format!("Before you merge: losing {unit}"), lost, 5)
 }
 
-pub(super) fn zone_loss_link(cluster: &DeployedCluster) -> Option<String> {
-    cluster.is_zoned().then(|| loss_link(cluster, 1)).flatten()
-}
-
 /// A link to a simulation that kills one ingester. The link opens just after the ingester is marked as
 /// UNHEALTHY.
 pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Option<String> {

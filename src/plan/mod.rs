@@ -244,14 +244,14 @@ impl PlanRequest {
             let new = DeployedCluster::from_installation(&new_name, new, assumed_ingesters)?;
             return ClusterComparison::new(old.transpose()?, new, settings, page);
         }
-        let new_report = examine_with_settings(&new, "chart", &settings)?.map_err(PlanError::New)?;
+        let mut new_report = examine_with_settings(&new, "chart", &settings, PlanError::New)?;
         if old.trim().is_empty() {
             reject_other_products(&new_report)?;
             let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
             return ClusterComparison::new(None, new, settings, page);
         }
-        let old_report = examine_with_settings(&old, "old_chart", &settings)?.map_err(PlanError::Old)?;
-        let (old_report, new_report) = align_chart_versions(&old, old_report, &new, new_report);
+        let mut old_report = examine_with_settings(&old, "old_chart", &settings, PlanError::Old)?;
+        align_chart_versions([(&*old, &mut old_report), (&*new, &mut new_report)]);
         reject_other_products(&new_report)?;
         if old_report.flavour != new_report.flavour {
             return Err(PlanError::Kinds {
@@ -272,62 +272,41 @@ fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {
     }
 }
 
-/// If a file doesn't name its chart version, assumes that both files use the same one.
-fn align_chart_versions(
-    old: &str,
-    old_report: ConfigReport,
-    new: &str,
-    new_report: ConfigReport,
-) -> (ConfigReport, ConfigReport) {
-    let rollout_settings_of =
-        |report: &ConfigReport| report.topology.as_ref().map(|topology| topology.updates.clone());
-    let (Some(old_rollout), Some(new_rollout)) =
-        (rollout_settings_of(&old_report), rollout_settings_of(&new_report))
-    else {
-        return (old_report, new_report);
-    };
-    let common_version = match (old_rollout.is_named, new_rollout.is_named) {
-        (true, true) => return (old_report, new_report),
-        (true, false) => old_rollout.release,
-        (false, true) => new_rollout.release,
-        (false, false) if Version::parse(&old_rollout.release) > Version::parse(&new_rollout.release) => {
-            old_rollout.release
+/// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named,
+/// or else the newer guess.
+fn align_chart_versions(files: [(&str, &mut ConfigReport); 2]) {
+    let [Some(old), Some(new)] = files.each_ref().map(|(_, report)| report.topology.as_ref()) else { return };
+    let common = std::cmp::max_by_key(&old.updates, &new.updates, |rollout| {
+        (rollout.is_named, Version::parse(&rollout.release))
+    });
+    let version = common.release.clone();
+    for (text, report) in files {
+        if report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
+            && let Ok(aligned) = examine_for_chart(text, Some(&version))
+        {
+            *report = aligned;
+            // The version is still assumed rather than named in the text.
+            if let Some(topology) = &mut report.topology {
+                topology.updates.is_named = false;
+            }
         }
-        (false, false) => new_rollout.release,
-    };
-    let reexamine = |text: &str, is_named, report: ConfigReport| {
-        if is_named {
-            report
-        } else {
-            mark_version_assumed(examine_for_chart(text, Some(&common_version)).unwrap_or(report))
-        }
-    };
-    (reexamine(old, old_rollout.is_named, old_report), reexamine(new, new_rollout.is_named, new_report))
-}
-
-/// Records that the chart version was assumed rather than named in the text.
-fn mark_version_assumed(mut report: ConfigReport) -> ConfigReport {
-    if let Some(topology) = &mut report.topology {
-        topology.updates.is_named = false;
     }
-    report
 }
 
-/// Analyzes `text` as values for the chart version in the plan setting `name`. The outer error means that the
-/// text itself names a different version; the inner one, that the text can't be parsed.
+/// Analyzes `text` as values for the chart version in the plan setting `name`, unless it names another.
 fn examine_with_settings(
     text: &str,
     name: &'static str,
     settings: &PlanSettings,
-) -> Result<Result<ConfigReport, ConfigError>, PlanError> {
-    let Some(version) = settings.chart_version(name) else { return Ok(examine_for_chart(text, None)) };
-    let report = examine_for_chart(text, Some(version));
-    let file_topology = report.as_ref().ok().and_then(|report| report.topology.as_ref());
-    match file_topology.map(|topology| &topology.updates.release) {
-        Some(named_version) if named_version != version => Err(PlanError::Value {
+    to_error: fn(ConfigError) -> PlanError,
+) -> Result<ConfigReport, PlanError> {
+    let version = settings.chart_version(name);
+    let report = examine_for_chart(text, version).map_err(to_error)?;
+    match (version, &report.topology) {
+        (Some(version), Some(topology)) if topology.updates.release != version => Err(PlanError::Value {
             name,
             value: version.to_owned(),
-            allowed: format!("{named_version}, as the file says"),
+            allowed: format!("{}, as the file says", topology.updates.release),
         }),
         _ => Ok(report),
     }

@@ -90,22 +90,16 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     let is_helpful =
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
     let mut fixes = Vec::new();
-    if let Some(period) = table::tolerated_pause_if_short(&comparison.new)
-        .and(comparison.new.effective_value(HEARTBEAT_PERIOD_KEY))
+    if table::tolerated_pause_if_short(&comparison.new).is_some()
+        && let Some(config::ConfigValue::Span(period)) = comparison.new.report.value(HEARTBEAT_PERIOD_KEY)
     {
-        let timeout_value = match period.value {
-            // Four periods allow a few heartbeats to be late.
-            config::ConfigValue::Span(period) => crate::base::go::duration::format(period * 4),
-            _ => String::new(),
-        };
+        // Four periods allow a few heartbeats to be late.
+        let timeout_value = crate::base::go::duration::format(*period * 4);
         let key = match comparison.new.effective_value(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
             Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
             _ => HEARTBEAT_TIMEOUT_KEY,
         };
-        fixes.extend(
-            config::build_setting_fix(&comparison.new.text, key, &timeout_value)
-                .filter(|_| !timeout_value.is_empty()),
-        );
+        fixes.extend(config::build_setting_fix(&comparison.new.text, key, &timeout_value));
     }
     let findings = comparison.new.report.findings.iter().filter(is_helpful);
     fixes.extend(findings.filter_map(|finding| finding.fix.clone()));

@@ -6,8 +6,7 @@ use std::collections::BTreeSet;
 use crate::base::prng::Prng;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{
-    Desc, HeartbeatHealth, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
-    token_distance,
+    Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens, token_distance,
 };
 use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
@@ -122,14 +121,10 @@ impl Rings {
         self.querier_ring.as_ref().unwrap_or(&self.ring)
     }
 
-    fn heartbeat_health(&self) -> HeartbeatHealth {
-        self.ring.health_at(NOW)
-    }
-
     /// How many ingesters (or zones, with zone awareness) may be lost before a push fails. `None` if pushes
     /// already fail.
     pub(super) fn push_tolerance(&self) -> Option<usize> {
-        let (health, mut buffer) = (self.heartbeat_health(), LookupBuffer::default());
+        let (health, mut buffer) = (self.ring.health_at(NOW), LookupBuffer::default());
         let mut max_errors = |key: &u32| {
             self.ring.get(*key, Operation::WRITE_NO_EXTEND, health, &mut buffer).map(|set| set.max_errors)
         };
@@ -144,7 +139,7 @@ impl Rings {
         let mut buffer = LookupBuffer::default();
         let set = self
             .read_ring()
-            .replication_set_for_operation(Operation::READ, self.heartbeat_health(), &mut buffer)
+            .replication_set_for_operation(Operation::READ, self.ring.health_at(NOW), &mut buffer)
             .ok()?;
         Some(if set.zone_awareness_enabled { set.max_unavailable_zones } else { set.max_errors })
     }
@@ -166,7 +161,7 @@ impl Rings {
         let mut buffer = LookupBuffer::default();
         let set = self.read_ring().replication_set_for_operation(
             Operation::READ,
-            self.heartbeat_health(),
+            self.ring.health_at(NOW),
             &mut buffer,
         );
         let queries_fail = set.map_or(true, |set| {

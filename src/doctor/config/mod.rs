@@ -188,6 +188,10 @@ impl ConfigReport {
         self.effective.iter().find(|value| value.key == key)
     }
 
+    pub(crate) fn value(&self, key: &str) -> Option<&ConfigValue> {
+        self.get(key).map(|effective| &effective.value)
+    }
+
     /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
     pub(crate) fn weigh(&self, finding: &ConfigFinding) -> (Finding, Certainty) {
         (finding.to_finding(FindingKind::Config), rules::certainty(finding, self.flavour))

@@ -40,7 +40,7 @@ impl ConfigValue {
         }
     }
 
-    pub(super) fn as_duration(&self) -> Option<Duration> {
+    pub(crate) fn as_duration(&self) -> Option<Duration> {
         match self {
             Self::Span(value) => Some(*value),
             _ => None,

@@ -2,7 +2,7 @@
 
 use super::find_concerns;
 use super::values_alone::{find_doubts, is_excerpt, touches_loki};
-use crate::doctor::config::{ChartValues, ConfigReport, Severity};
+use crate::doctor::config::ChartValues;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::deployment::{DeployedCluster, examine_for_chart};
@@ -31,7 +31,10 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
             DeployedCluster::new(&cluster.file_name, cluster.text.clone(), report, count).ok()
         };
         // The old values are deployed, so the chart isn't one that refuses them.
-        let Some(old) = deploy(old).filter(|old| !is_refused(&old.report)) else { continue };
+        let is_accepted = |old: &DeployedCluster| {
+            old.blocking_findings().all(|finding| !finding.rule.starts_with("CHART-"))
+        };
+        let Some(old) = deploy(old).filter(is_accepted) else { continue };
         let Some(new) = deploy(new) else { continue };
         let behaviour = behaviour(&old, &new, ValueEffects::between(&old, &new, &comparison.changes));
         if compared.contains(&behaviour) {
@@ -61,21 +64,13 @@ fn safety(comparison: &ClusterComparison) -> (bool, bool) {
     (concerns.iter().all(|concern| concern.scope == Scope::Restart), concerns.is_empty())
 }
 
-fn is_refused(report: &ConfigReport) -> bool {
-    report
-        .findings
-        .iter()
-        .any(|finding| finding.severity == Severity::Act && finding.rule.starts_with("CHART-"))
-}
-
 /// What a verdict depends on. Most chart versions agree on it, and comparing large rings takes time.
 fn behaviour(old: &DeployedCluster, new: &DeployedCluster, effects: ValueEffects) -> impl PartialEq + use<> {
     let sides = [old, new].map(|cluster| {
-        let blocking = cluster.report.findings.iter().filter(|finding| finding.severity == Severity::Act);
         (
             cluster.options.clone(),
             cluster.rollout_settings().map(|rollout| rollout.strategy.clone()),
-            blocking.map(|finding| finding.rule).collect::<Vec<_>>(),
+            cluster.blocking_findings().map(|finding| finding.rule).collect::<Vec<_>>(),
         )
     });
     (sides, effects)

@@ -15,9 +15,7 @@ pub(in crate::plan) const FLUSH_STEP: &str =
 
 /// Unflushed logs are lost, because the ingesters that hold them lose their volumes or are removed.
 pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
-    if matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
-        && comparison.loses_volumes()
-    {
+    if comparison.upgrade.restarts_pods() && comparison.loses_volumes() {
         let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
         let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
         let volumes_sentence =
@@ -58,8 +56,7 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     let grace =
         comparison.upgrade.leaving_grace.unwrap_or(current.options.deployment.termination_grace_period).0;
     let flush = Duration::from_secs(comparison.settings.count("flush")? as u64);
-    let restarts =
-        matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+    let restarts = comparison.upgrade.restarts_pods();
     let stops_for_good = restarts && comparison.loses_wal() || !comparison.removed_members.is_empty();
     if !(current.flushes_on_shutdown() && flush > grace && stops_for_good) {
         return None;

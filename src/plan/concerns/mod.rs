@@ -28,7 +28,7 @@ use super::rollout::RolloutStrategy;
 use super::step::Step;
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{CHART_KEY, ConfigChange, ConfigFinding, ConfigValue, Severity, compare};
+use crate::doctor::config::{CHART_KEY, ConfigChange, ConfigFinding, ConfigValue, compare};
 use crate::dskit::ring::DisplayedState;
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
@@ -92,21 +92,15 @@ fn manifest_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Conc
 /// The configuration findings that the change introduces, and that stop Helm or Loki or make every request
 /// fail.
 fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
-    let blocking_findings = |cluster: &DeployedCluster| {
-        let findings = cluster.report.findings.iter();
-        findings.filter(|finding| finding.severity == Severity::Act).cloned().collect::<Vec<_>>()
+    let is_new = |finding: &&ConfigFinding| {
+        comparison.old.iter().flat_map(DeployedCluster::blocking_findings).all(|old| old.rule != finding.rule)
     };
-    let existing_findings = comparison.old.as_ref().map(blocking_findings).unwrap_or_default();
-    let to_concern = |finding: ConfigFinding| {
+    let to_concern = |finding: &ConfigFinding| {
         let concern =
-            regression(finding.rule, finding.what, join_sentences([&*finding.why, &*finding.advice]));
+            regression(finding.rule, &*finding.what, join_sentences([&*finding.why, &*finding.advice]));
         Concern { is_summary_a_sentence: true, ..concern.without_simulation() }
     };
-    blocking_findings(&comparison.new)
-        .into_iter()
-        .filter(|candidate| existing_findings.iter().all(|old| old.rule != candidate.rule))
-        .map(to_concern)
-        .collect()
+    comparison.new.blocking_findings().filter(is_new).map(to_concern).collect()
 }
 
 /// A change to a StatefulSet field that Kubernetes treats as immutable.
@@ -142,12 +136,9 @@ fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
 /// Ingesters that are already unhealthy before the upgrade.
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
     let ring_response = comparison.ring_page.as_ref()?;
-    let ids = ring_response
-        .desc
-        .ingesters
-        .keys()
-        .filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE);
-    let inactive_ids: Vec<_> = ids.into_iter().collect();
+    let ids = ring_response.desc.ingesters.keys();
+    let inactive_ids: Vec<_> =
+        ids.filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE).collect();
     if inactive_ids.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
         return None;
     }
@@ -244,24 +235,13 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let loss = new.build_rings(&new.members()).impact_of_losing(|name, zone| {
         if new.is_zoned() { *zone == first_lost } else { *name == first_lost }
     });
-    let explanation = comparison
-        .tolerance_setting()
-        .map(|cause| super::deployment::describe_origin(cause).1)
-        .unwrap_or_default();
-    let explanation =
-        if explanation.is_empty() { explanation } else { format!("The reason is {explanation}.") };
-    Some(match describe_loss(loss) {
-        Some(_) => regression(
-            "less-tolerance",
-            format!("afterwards, losing 1 {unit} stops {}", describe_failing_requests(loss)),
-            explanation,
-        ),
-        None => regression(
-            "less-tolerance",
-            format!("afterwards, you may lose 1 {unit} instead of a whole zone"),
-            explanation,
-        ),
-    })
+    let cause = comparison.tolerance_setting().map(|cause| super::deployment::describe_origin(cause).1);
+    let explanation = cause.map_or_else(String::new, |cause| format!("The reason is {cause}."));
+    let summary = match describe_loss(loss) {
+        Some(_) => format!("afterwards, losing 1 {unit} stops {}", describe_failing_requests(loss)),
+        None => format!("afterwards, you may lose 1 {unit} instead of a whole zone"),
+    };
+    Some(regression("less-tolerance", summary, explanation))
 }
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.

@@ -27,11 +27,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
             };
             (failures_of(RequestKind::Queries), failures_of(RequestKind::Pushes))
         }
-        None if matches!(
-            comparison.upgrade.strategy,
-            RolloutStrategy::Rolling | RolloutStrategy::Operator
-        ) =>
-        {
+        None if comparison.upgrade.restarts_pods() => {
             let LossImpact { unwritable_share, queries_fail } = comparison.worst_impact_during_upgrade(new);
             ((f64::from(u8::from(queries_fail)), 0), (unwritable_share, 0))
         }
@@ -83,71 +79,38 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
 /// fraction and its duration in seconds.
 fn describe_interruption(
     comparison: &ClusterComparison,
-    query_failures: (f64, u64),
-    stream_failures: (f64, u64),
+    (query_share, query_secs): (f64, u64),
+    (stream_share, stream_secs): (f64, u64),
 ) -> (String, String) {
     let duration_phrase = |seconds: u64| match seconds {
         0 => " while it runs".to_owned(),
         seconds => format!(" for {}", DurationStyle::Words.format(Duration::from_secs(seconds))),
     };
-    let is_total_outage = query_failures.0 >= 0.99
-        && stream_failures.0 >= 0.99
-        && query_failures.1.abs_diff(stream_failures.1) <= 5;
+    let (query_time, stream_time) = (duration_phrase(query_secs), duration_phrase(stream_secs));
+    let queries = describe_share(query_share, "queries");
+    let push_impact = describe_push_impact(comparison, stream_share);
     // Queries are named first, unless pushes fail for more than twice as long.
-    if query_failures.0 > 0.0 && query_failures.1 * 2 >= stream_failures.1 {
-        if is_total_outage {
-            (
-                format!("all pushes and queries{}", duration_phrase(query_failures.1.max(stream_failures.1))),
-                String::new(),
-            )
-        } else if stream_failures.0 > 0.0 {
-            let extra_note = match stream_failures.0 {
-                0.99.. => format!(" No stream can be written{}.", duration_phrase(stream_failures.1)),
-                share => {
-                    let portion = capitalize(&describe_share(share, "streams"));
-                    let push_note = describe_push_impact(comparison, share)
-                        .map(|push_note| format!(", so {push_note}"))
-                        .unwrap_or_default();
-                    format!(" {portion} can’t be written{}{push_note}.", duration_phrase(stream_failures.1))
-                }
-            };
-            (
-                format!(
-                    "{}{}",
-                    describe_share(query_failures.0, "queries"),
-                    duration_phrase(query_failures.1)
-                ),
-                extra_note,
-            )
-        } else {
-            (
-                format!(
-                    "{}{}",
-                    describe_share(query_failures.0, "queries"),
-                    duration_phrase(query_failures.1)
-                ),
-                String::new(),
-            )
+    if query_share > 0.0 && query_secs * 2 >= stream_secs {
+        if query_share >= 0.99 && stream_share >= 0.99 && query_secs.abs_diff(stream_secs) <= 5 {
+            let time = duration_phrase(query_secs.max(stream_secs));
+            return (format!("all pushes and queries{time}"), String::new());
         }
-    } else {
-        let pushes_text = describe_failing_requests(LossImpact {
-            unwritable_share: stream_failures.0,
-            queries_fail: false,
-        });
-        let extra_note = if query_failures.0 > 0.0 {
-            format!(
-                " {} fail{}.",
-                capitalize(&describe_share(query_failures.0, "queries")),
-                duration_phrase(query_failures.1)
-            )
-        } else {
-            String::new()
+        let stream_note = match stream_share {
+            0.99.. => format!(" No stream can be written{stream_time}."),
+            share if share > 0.0 => {
+                let portion = capitalize(&describe_share(share, "streams"));
+                let push_note = push_impact.map_or_else(String::new, |impact| format!(", so {impact}"));
+                format!(" {portion} can’t be written{stream_time}{push_note}.")
+            }
+            _ => String::new(),
         };
-        let push_note = describe_push_impact(comparison, stream_failures.0)
-            .map(|push_note| format!(" {}.", capitalize(&push_note)))
-            .unwrap_or_default();
-        (format!("{pushes_text}{}", duration_phrase(stream_failures.1)), push_note + &extra_note)
+        return (format!("{queries}{query_time}"), stream_note);
     }
+    let pushes =
+        describe_failing_requests(LossImpact { unwritable_share: stream_share, queries_fail: false });
+    let push_note = push_impact.map(|impact| format!(" {}.", capitalize(&impact)));
+    let query_note = (query_share > 0.0).then(|| format!(" {} fail{query_time}.", capitalize(&queries)));
+    (format!("{pushes}{stream_time}"), push_note.into_iter().chain(query_note).collect())
 }
 
 /// Requests that fail before they reach the ring, because the pod that they need is restarting.

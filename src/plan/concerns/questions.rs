@@ -35,16 +35,11 @@ pub(super) fn apply_doubts(
     let mut questions = Vec::new();
     for doubt in doubts {
         match to_question(doubt) {
+            // A user who accepts the doubt gets the estimate.
+            Some(question) if is_accepted(question.key) => questions.push(question),
             Some(question) => {
-                // A user who accepts the doubt gets the estimate.
-                if !is_accepted(question.key) {
-                    concerns.retain(|concern| !doubt.undermines(concern.scope));
-                }
-                questions.push(if doubt.undermines(Scope::Restart) && !is_accepted(question.key) {
-                    question.without_simulation()
-                } else {
-                    question
-                });
+                concerns.retain(|concern| !doubt.undermines(concern.scope));
+                questions.push(Concern { can_simulate: !doubt.undermines(Scope::Restart), ..question });
             }
             None => concerns
                 .iter_mut()

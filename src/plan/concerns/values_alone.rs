@@ -111,7 +111,7 @@ fn recreate_job(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Opt
 
 /// A value that makes the ingesters restart in another way than the simulation has it.
 fn unread_setting(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Option<Doubt> {
-    if !matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator) {
+    if !comparison.upgrade.restarts_pods() {
         return None;
     }
     let (new, rollout) = (&comparison.new, comparison.new.rollout_settings()?);

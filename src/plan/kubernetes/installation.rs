@@ -205,13 +205,15 @@ impl Installation {
             .find(has_ingesters)
     }
 
-    /// Whether a boolean setting of `workload` is on, by its flag or else in the configuration.
-    pub(super) fn is_on(&self, workload: &Workload, flag: &str, path: &str) -> bool {
-        workload.flag(flag).or(self.config_at(path).text()).is_some_and(|value| value != "false")
+    /// Whether a boolean setting is on for some workload of a role, by its flag or else in the configuration.
+    pub(super) fn is_on(&self, has_role: fn(Target) -> bool, flag: &str, path: &str) -> bool {
+        let configured = self.config_at(path).text();
+        self.running(has_role)
+            .any(|pods| pods.flag(flag).or(configured).is_some_and(|value| value != "false"))
     }
 
     pub(super) fn setting_of(&self, workload: &Workload, key: &str) -> Option<&ConfigValue> {
-        Some(&self.ring_reports.get(&workload.id)?.get(key)?.value)
+        self.ring_reports.get(&workload.id)?.value(key)
     }
 
     /// Identifies the volume that keeps the workload's WAL when a pod is deleted; `None` if there is none.
@@ -274,8 +276,7 @@ impl Installation {
 }
 
 fn share_ring(first: (&Workload, &ConfigReport), second: (&Workload, &ConfigReport)) -> bool {
-    let agree =
-        |key: &str| first.1.get(key).map(|value| &value.value) == second.1.get(key).map(|value| &value.value);
+    let agree = |key: &str| first.1.value(key) == second.1.value(key);
     first.0.id.namespace == second.0.id.namespace
         && SHARED_KEYS.into_iter().all(agree)
         && (agree("memberlist.join_members") || !second.0.runs(Target::has_ingester))

@@ -305,9 +305,7 @@ impl<'a> Sides<'a> {
             return Some(Hazard::UnknownRing(UnknownRing::Settings(problem.clone())));
         }
         let is_unknown = |key: &&str| {
-            [self.old, self.new]
-                .iter()
-                .any(|side| side.report.get(key).is_some_and(|value| value.value == ConfigValue::Unknown))
+            [self.old, self.new].iter().any(|side| side.report.value(key) == Some(&ConfigValue::Unknown))
         };
         if let Some(key) = RING_KEYS.into_iter().find(is_unknown) {
             return Some(Hazard::UnknownRing(UnknownRing::Variable(key)));
@@ -325,25 +323,25 @@ impl<'a> Sides<'a> {
     }
 
     fn kafka_hazard(&self) -> Option<Hazard> {
-        let reads_kafka = |side: &Installation| {
-            side.ingesters().any(|set| {
-                side.is_on(set, "ingester.kafka-ingestion-enabled", "ingester.kafka_ingestion.enabled")
-            })
-        };
-        let writes_kafka = |side: &Installation| {
-            let mut distributors = side.running(Target::has_distributor);
-            distributors.any(|pods| {
-                side.is_on(pods, "distributor.kafka-writes-enabled", "distributor.kafka_writes_enabled")
-            })
-        };
-        let queries_partitions = |side: &Installation| {
-            let mut queriers = side.running(Target::has_querier);
-            queriers.any(|pods| {
-                side.is_on(pods, "querier.query-partition-ingesters", "querier.query_partition_ingesters")
-            })
-        };
-        let [before, after] = [self.old, self.new]
-            .map(|side| [reads_kafka(side), writes_kafka(side), queries_partitions(side)]);
+        let [before, after] = [self.old, self.new].map(|side| {
+            [
+                side.is_on(
+                    Target::has_ingester,
+                    "ingester.kafka-ingestion-enabled",
+                    "ingester.kafka_ingestion.enabled",
+                ),
+                side.is_on(
+                    Target::has_distributor,
+                    "distributor.kafka-writes-enabled",
+                    "distributor.kafka_writes_enabled",
+                ),
+                side.is_on(
+                    Target::has_querier,
+                    "querier.query-partition-ingesters",
+                    "querier.query_partition_ingesters",
+                ),
+            ]
+        });
         if before == after && !(after.contains(&true) && self.touches_ingesters()) {
             return None;
         }
@@ -490,12 +488,9 @@ impl<'a> Sides<'a> {
             self.changed.iter().find(|id| needed.contains(**id) && !self.new.objects.contains_key(id));
         let unread: Vec<_> =
             self.changed.iter().filter(|id| !self.is_understood(id)).map(|id| (*id).clone()).collect();
-        let unread = (!unread.is_empty()).then_some(Hazard::Open(Question::NotUnderstood(unread)));
-        still_used
-            .map(|id| Hazard::Open(Question::StillUsed((*id).clone())))
-            .into_iter()
-            .chain(unread)
-            .collect()
+        let still_used = still_used.map(|id| Question::StillUsed((*id).clone()));
+        let unread = (!unread.is_empty()).then_some(Question::NotUnderstood(unread));
+        still_used.into_iter().chain(unread).map(Hazard::Open).collect()
     }
 
     fn is_understood(&self, id: &ObjectId) -> bool {

@@ -126,8 +126,7 @@ impl Plan {
                     format_short_list(names, 3)
                 )
             });
-        let restarts_pods =
-            matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+        let restarts_pods = comparison.upgrade.restarts_pods();
         let simulation_failed =
             !is_preliminary && restarts_pods && can_simulate && comparison.simulation.is_none();
         let simulation_note =
@@ -401,7 +400,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         value: Some(value),
     };
     let mut assumptions = Vec::new();
-    if matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator) {
+    if comparison.upgrade.restarts_pods() {
         let seconds = |name, cluster| rollout::assumed_duration_secs(settings, name, cluster).to_string();
         assumptions.push(overridable("wal_replay", "seconds to replay the WAL", seconds("wal_replay", new)));
         assumptions.push(overridable(

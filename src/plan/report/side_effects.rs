@@ -5,7 +5,6 @@ use super::format::describe_share;
 use crate::base::text::{format_list, join_sentences};
 use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
-use crate::plan::rollout::RolloutStrategy;
 use crate::plan::rollout::service_gaps::{self, GapCause, ServiceGap};
 use crate::sim::experiment::rolling_update::RequestKind;
 
@@ -87,7 +86,5 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
 /// after their next download of the index (`resync_interval`, 5 minutes by default).
 fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
     let current = comparison.current();
-    matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
-        && current.flushes_on_shutdown()
-        && !current.is_persistent()
+    comparison.upgrade.restarts_pods() && current.flushes_on_shutdown() && !current.is_persistent()
 }

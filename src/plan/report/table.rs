@@ -9,7 +9,7 @@ use serde::Serialize;
 use super::format::describe_share;
 use super::side_effects::describe_gaps;
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{ConfigValue, EffectiveValue};
+use crate::doctor::config::EffectiveValue;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{
     DEFAULT_ORIGIN, DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
@@ -95,13 +95,11 @@ pub(crate) fn zone_loss_impact(rings: &Rings, cluster: &DeployedCluster) -> Opti
 
 /// Builds all rows of the table, in a fixed order.
 pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let groups = [
-        tolerance_rows(comparison),
-        rollout_rows(comparison),
-        load_rows(comparison),
-        vec![detection_time_row(comparison)],
-    ];
-    groups.into_iter().flatten().collect()
+    let mut rows = tolerance_rows(comparison);
+    rows.extend(rollout_rows(comparison));
+    rows.extend(load_rows(comparison));
+    rows.push(detection_time_row(comparison));
+    rows
 }
 
 fn new_row(
@@ -178,7 +176,7 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         ),
         PlanRow {
             is_worse,
-            watch: example_runs::zone_loss_link(new),
+            watch: new.is_zoned().then(|| example_runs::loss_link(new, 1)).flatten(),
             ..new_row("lose_zone", "What a lost zone breaks", values, cause)
         },
     ]
@@ -186,16 +184,6 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
 
 /// The value of the new file that decides how the ingesters restart.
 fn rollout_cause(comparison: &ClusterComparison) -> Option<&EffectiveValue> {
-    let rollout_settings = comparison.new.rollout_settings();
-    let cause = rollout_settings.map(|rollout| match comparison.upgrade.strategy {
-        RolloutStrategy::Rolling
-            if comparison.new.has_stateful_set_per_zone() && !rollout.operator.is_explicit() =>
-        {
-            &rollout.strategy
-        }
-        RolloutStrategy::Rolling if comparison.new.has_stateful_set_per_zone() => &rollout.operator,
-        _ => &rollout.strategy,
-    });
     match comparison.upgrade.strategy {
         RolloutStrategy::NoRestart
             if comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1 =>
@@ -204,7 +192,14 @@ fn rollout_cause(comparison: &ClusterComparison) -> Option<&EffectiveValue> {
         }
         RolloutStrategy::NoRestart => None,
         RolloutStrategy::Replaced => comparison.first_changed_value(&[ZONE_AWARENESS_KEY, "deploymentMode"]),
-        _ => cause.filter(|cause| !cause.key.is_empty()),
+        strategy => {
+            let rollout = comparison.new.rollout_settings()?;
+            let is_due_to_operator = strategy == RolloutStrategy::Rolling
+                && comparison.new.has_stateful_set_per_zone()
+                && rollout.operator.is_explicit();
+            let cause = if is_due_to_operator { &rollout.operator } else { &rollout.strategy };
+            (!cause.key.is_empty()).then_some(cause)
+        }
     }
 }
 
@@ -296,14 +291,9 @@ pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKi
 /// new ones.
 pub(crate) fn initial_loss_impact(comparison: &ClusterComparison) -> Option<LossImpact> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    let value_of = |cluster: &DeployedCluster, key| {
-        cluster.effective_value(key).map(|effective| effective.value.clone())
-    };
-    let is_changed = [REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY]
-        .into_iter()
-        .any(|key| value_of(old, key) != value_of(new, key));
-    let restarts_pods =
-        matches!(comparison.upgrade.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator);
+    let is_changed =
+        comparison.is_changed(REPLICATION_FACTOR_KEY) || comparison.is_changed(ZONE_AWARENESS_KEY);
+    let restarts_pods = comparison.upgrade.restarts_pods();
     let loss = Some(comparison.worst_impact_during_upgrade(old))
         .filter(|loss| restarts_pods && is_changed && describe_loss(*loss).is_some())?;
     describe_loss(comparison.worst_impact_during_upgrade(new)).is_none().then_some(loss)
@@ -355,10 +345,7 @@ pub(crate) fn tolerated_pause_if_short(cluster: &DeployedCluster) -> Option<Dura
 
 /// How long an ingester may hang before the others mark it as UNHEALTHY.
 pub(crate) fn tolerated_pause(cluster: &DeployedCluster) -> Option<Duration> {
-    let duration_of = |key| match cluster.effective_value(key)?.value {
-        ConfigValue::Span(duration) => Some(duration),
-        _ => None,
-    };
+    let duration_of = |key| cluster.report.value(key)?.as_duration();
     let (period, timeout) = (duration_of(HEARTBEAT_PERIOD_KEY)?, duration_of(HEARTBEAT_TIMEOUT_KEY)?);
     (!period.is_zero()).then(|| timeout.saturating_sub(period))
 }

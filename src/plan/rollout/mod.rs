@@ -46,9 +46,8 @@ pub(super) enum RolloutStrategy {
 impl RolloutStrategy {
     fn choose(new: &DeployedCluster, is_replaced: bool, restarts_pods: bool) -> Self {
         let settings = new.rollout_settings();
-        let is_on_delete = settings.is_some_and(
-            |rollout| matches!(&rollout.strategy.value, ConfigValue::Text(text) if text == "OnDelete"),
-        );
+        let is_on_delete =
+            settings.is_some_and(|rollout| rollout.strategy.value.as_text() == Some("OnDelete"));
         let has_operator = settings.is_some_and(|rollout| rollout.operator.value == ConfigValue::Bool(true));
         if is_replaced {
             Self::Replaced
@@ -118,6 +117,11 @@ impl Upgrade {
             leaving_grace: transition.leaving_grace_seconds.map(GoDuration::secs),
             idle_sets: names.filter(|name| !transition.updated_sets.contains(name)).collect(),
         }
+    }
+
+    /// Whether Kubernetes or the rollout operator restarts the ingesters.
+    pub(super) fn restarts_pods(&self) -> bool {
+        matches!(self.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
     }
 
     fn restarting_sets<'a>(&self, cluster: &'a DeployedCluster) -> Vec<&'a PodGroup> {
