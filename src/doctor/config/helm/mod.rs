@@ -257,9 +257,7 @@ pub(super) fn insertion_path(values: Subtree<'_>, key: &str) -> String {
 
 /// Whether `loki.memberlistConfig` replaces the chart's own memberlist settings.
 pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
-    values
-        .entry_at("loki.memberlistConfig")
-        .is_some_and(|entry| !values.tree.node(entry.value.node).entries().is_empty())
+    get_scalar(values, "loki.memberlistConfig").is_some_and(|node| !node.entries().is_empty())
 }
 
 /// Whether `loki.config` replaces the configuration that the chart would write.

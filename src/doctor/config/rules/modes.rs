@@ -4,7 +4,6 @@
 use super::{RuleContext, TemplateArgs, build_finding, validate};
 use crate::doctor::config::Severity::{Act, Look, Note};
 use crate::doctor::config::helm::versions;
-use crate::doctor::config::syntax::yaml::NodeId;
 use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 
@@ -76,27 +75,24 @@ fn suggest_mode<'m>(name: &str, modes: &[&'m str]) -> Option<&'m str> {
 fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let tree = &context.file.tree;
     let objects = context.file.entry_at("extraObjects")?.value.node;
-    let policies = tree.node(objects).items().iter().map(|item| item.node).filter(|object| {
-        let kind = tree.own_entry(*object, "kind").and_then(|entry| tree.node(entry.value.node).text());
-        kind == Some("NetworkPolicy")
-    });
+    let objects = tree.node(objects).items().iter().map(|item| item.node);
+    let policies = objects.filter(|object| tree.own_text(*object, "kind") == Some("NetworkPolicy"));
     let mut ports = Vec::new();
     for policy in policies {
-        for direction in ["ingress", "egress"] {
-            let Some(rules) = tree.find(policy, &["spec", direction]) else { continue };
+        for path in ["spec.ingress", "spec.egress"] {
+            let Some(rules) = tree.find(policy, path) else { continue };
             for rule in tree.node(rules.value.node).items() {
                 let Some(list) = tree.own_entry(rule.node, "ports") else { continue };
                 ports.extend(tree.node(list.value.node).items().iter().map(|item| item.node));
             }
         }
     }
-    let port_field = |port: NodeId, key: &str| {
-        tree.own_entry(port, key).and_then(|entry| tree.node(entry.value.node).text())
-    };
     let gossip_ports: Vec<_> =
-        ports.into_iter().filter(|port| port_field(*port, "port") == Some("7946")).collect();
-    let udp_port = gossip_ports.iter().copied().find(|port| port_field(*port, "protocol") == Some("UDP"))?;
-    let has_tcp = gossip_ports.iter().any(|port| matches!(port_field(*port, "protocol"), None | Some("TCP")));
+        ports.into_iter().filter(|port| tree.own_text(*port, "port") == Some("7946")).collect();
+    let udp_port =
+        gossip_ports.iter().copied().find(|port| tree.own_text(*port, "protocol") == Some("UDP"))?;
+    let has_tcp =
+        gossip_ports.iter().any(|port| matches!(tree.own_text(*port, "protocol"), None | Some("TCP")));
     if has_tcp {
         return None;
     }

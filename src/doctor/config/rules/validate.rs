@@ -78,12 +78,7 @@ fn chart_bool(context: &RuleContext<'_>, path: &str, default: bool) -> Option<bo
 }
 
 fn has_non_empty_value(context: &RuleContext<'_>, path: &str) -> bool {
-    let node = context.file.entry_at(path).map(|entry| context.file.tree.node(entry.value.node));
-    node.is_some_and(|node| {
-        !node.entries().is_empty()
-            || !node.items().is_empty()
-            || node.text().is_some_and(|text| !text.is_empty())
-    })
+    helm::get_scalar(context.file.values(), path).is_some_and(|node| node.is_filled())
 }
 
 /// Whether the text looks like a complete values file, so that a value missing here is probably also missing
@@ -248,9 +243,7 @@ fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_aws_bucket = ["s3", "bucketnames"]
         .iter()
         .any(|key| has_non_empty_value(context, &format!("loki.storage_config.aws.{key}")));
-    let is_ruler_local = file
-        .entry_at("loki.rulerConfig.storage.type")
-        .is_some_and(|entry| file.tree.node(entry.value.node).text() == Some("local"));
+    let is_ruler_local = file.tree.text_at(file.root, "loki.rulerConfig.storage.type") == Some("local");
     let is_ruler_off = chart_bool(context, "ruler.enabled", true) != Some(true);
     let buckets = [("chunks", has_aws_bucket), ("ruler", is_ruler_local || is_ruler_off)];
     let missing =

@@ -88,7 +88,7 @@ impl<'a> ChartValues<'a> {
 
     /// Whether there is a value at `path` that Helm's `if` takes for true.
     pub(crate) fn is_truthy(&self, path: &str) -> bool {
-        helm::get_scalar(self.0.values(), path).is_some_and(is_filled)
+        helm::get_scalar(self.0.values(), path).is_some_and(Node::is_filled)
             && helm::get_bool(self.0.values(), path, false) != Some(false)
             && self.text_at(path) != Some("0")
     }
@@ -192,18 +192,13 @@ impl<'a> ChartValues<'a> {
         let node = tree.node(layer.value.node);
         // Flux can fill in single values. Credentials and bucket names don't shape the cluster.
         let is_credential = |item: usize| {
-            let path =
-                tree.own_entry(item, "targetPath").and_then(|entry| tree.node(entry.value.node).text());
+            let path = tree.own_text(item, "targetPath");
             path.is_some_and(|path| {
                 may_be_secret(path) || path.contains(".storage") && !path.ends_with(".type")
             })
         };
         let has_only_credentials =
             !node.items().is_empty() && node.items().iter().all(|item| is_credential(item.node));
-        is_filled(node) && !has_only_credentials && self.0.applied_parameters != Some(layer.value.node)
+        node.is_filled() && !has_only_credentials && self.0.applied_parameters != Some(layer.value.node)
     }
-}
-
-fn is_filled(node: &Node) -> bool {
-    !node.entries().is_empty() || !node.items().is_empty() || node.text().is_some_and(|text| !text.is_empty())
 }

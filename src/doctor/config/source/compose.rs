@@ -22,23 +22,19 @@ pub(crate) fn health_check_findings(text: &str) -> Vec<ConfigFinding> {
     findings
 }
 
-fn text_at<'t>(tree: &'t YamlTree, map: NodeId, path: &[&str]) -> Option<&'t str> {
-    tree.node(tree.find(map, path)?.value.node).text()
-}
-
 /// Returns the command of a service's health check and its line. `None` unless the service runs a Loki image.
 fn find_health_check(tree: &YamlTree, service: NodeId) -> Option<(String, usize)> {
-    let test = tree.find(service, &["healthcheck", "test"])?;
+    let test = tree.find(service, "healthcheck.test")?;
     let node = tree.node(test.value.node);
     let items = node.items().iter().filter_map(|item| tree.node(item.node).text());
     let command = node.text().into_iter().chain(items).collect::<Vec<_>>().join(" ");
-    text_at(tree, service, &["image"])?.contains("loki").then_some((command, test.line))
+    tree.text_at(service, "image")?.contains("loki").then_some((command, test.line))
 }
 
 /// Reports a `/ready` health check on a service with several replicas.
 fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Option<ConfigFinding> {
     let (command, line) = find_health_check(tree, service)?;
-    let replicas = text_at(tree, service, &["deploy", "replicas"])?.parse::<u32>().ok()?;
+    let replicas = tree.text_at(service, "deploy.replicas")?.parse::<u32>().ok()?;
     (command.contains("/ready") && replicas > 1)
         .then(|| build_finding("HEALTH-HIDES", Some(line), &[("name", &name)]))
 }
@@ -46,7 +42,7 @@ fn find_readiness_deadlock(tree: &YamlTree, service: NodeId, name: &str) -> Opti
 /// Reports a health check that uses `wget` or `curl` on an image that has neither.
 fn find_missing_tool(tree: &YamlTree, service: NodeId) -> Option<ConfigFinding> {
     let (command, line) = find_health_check(tree, service)?;
-    let (_, tag) = text_at(tree, service, &["image"])?.rsplit_once(':')?;
+    let (_, tag) = tree.text_at(service, "image")?.rsplit_once(':')?;
     let version = Version::from_image_tag(tag)?;
     let tool = ["wget", "curl"].into_iter().find(|tool| command.contains(tool))?;
     (version >= FIRST_DISTROLESS_VERSION)

@@ -97,11 +97,7 @@ impl<'a> ConfigFile<'a> {
         lines_before: usize,
     ) -> Result<Self, ConfigError> {
         let mut tree = YamlTree::parse(clean_text, range.clone(), lines_before)?;
-        let non_empty_documents = |tree: &YamlTree| {
-            let is_non_null = |root: &NodeId| !tree.node(*root).is_null();
-            tree.documents.iter().copied().filter(is_non_null).collect::<Vec<_>>()
-        };
-        let Some(&first_document) = non_empty_documents(&tree).first() else {
+        let Some(&first_document) = tree.non_empty_documents().first() else {
             return Err(ConfigError::Empty);
         };
         let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
@@ -109,12 +105,7 @@ impl<'a> ConfigFile<'a> {
         let location = wrapper::find_config(&tree).or_else(|| {
             excerpt_section = recognise::detect_excerpt_section(&tree, first_document);
             let root = tree.wrap_in_path(first_document, excerpt_section?);
-            Some(ConfigLocation {
-                root,
-                flavour: ConfigFlavour::Loki,
-                path: String::new(),
-                chart: ChartRef::default(),
-            })
+            Some(ConfigLocation::unwrapped(root, ConfigFlavour::Loki))
         });
         let Some(ConfigLocation { mut root, mut flavour, path, mut chart }) = location else {
             return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first_document)));
@@ -152,7 +143,7 @@ impl<'a> ConfigFile<'a> {
             let config = config_in_legacy_values(&tree, root);
             (root, flavour) = (config.ok_or(ConfigError::OldChart { name })?, ConfigFlavour::Loki);
         }
-        let other_document_count = non_empty_documents(&tree).len() - 1;
+        let other_document_count = tree.non_empty_documents().len() - 1;
         let mut file = Self {
             text,
             tree,
@@ -271,14 +262,14 @@ fn is_charts_own_template(source: &str) -> bool {
 
 fn config_in_legacy_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
     let paths = ["loki.config", "config", "loki.structuredConfig"];
-    let entries = paths.iter().filter_map(|path| Subtree { tree, root }.entry_at(path));
+    let entries = paths.iter().filter_map(|path| tree.find(root, path));
     entries.map(|entry| entry.value.node).find(|node| recognise::detect_flavour(tree, *node).is_some())
 }
 
 fn unrecognised_error(tree: &YamlTree, root: NodeId) -> ConfigError {
     const MAX_LISTED_KEYS: usize = 5;
     let node = tree.node(root);
-    let kind = tree.own_entry(root, "kind").and_then(|entry| tree.node(entry.value.node).text());
+    let kind = tree.own_text(root, "kind");
     if let (Some(kind), Some(_)) = (kind, tree.own_entry(root, "apiVersion")) {
         return ConfigError::Wrapped { kind: redact(kind).chars().take(40).collect() };
     }

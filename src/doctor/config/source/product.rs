@@ -24,7 +24,7 @@ impl Product {
 
 /// Detects which other database a mapping configures. `None` if it may be Loki's configuration.
 pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
-    let has_path = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
+    let has_path = |path: &str| tree.find(root, path).is_some();
     if has_loki_only_key(tree, root) {
         return None;
     }
@@ -47,7 +47,7 @@ pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
 
 /// Whether a name in `join_members` contains "mimir", as it does with Mimir's chart.
 fn join_members_mention_mimir(tree: &YamlTree, root: NodeId) -> bool {
-    let members = tree.find(root, &["memberlist", "join_members"]).map(|entry| tree.node(entry.value.node));
+    let members = tree.find(root, "memberlist.join_members").map(|entry| tree.node(entry.value.node));
     let items =
         members.into_iter().flat_map(|members| members.items().iter().map(|item| tree.node(item.node)));
     members.into_iter().chain(items).any(|member| member.text().is_some_and(|name| name.contains("mimir")))
@@ -87,7 +87,7 @@ pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
 
 /// Detects values for a legacy chart by keys that only that chart has.
 pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
-    let has_path = |path: &str| tree.find(root, &path.split('.').collect::<Vec<_>>()).is_some();
+    let has_path = |path: &str| tree.find(root, path).is_some();
     if has_path("deploymentMode") {
         // Only the `loki` chart has `deploymentMode`. Check it first, because recent versions share keys with
         // `loki-distributed`, such as `compactor.enabled`.

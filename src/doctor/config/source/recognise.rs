@@ -14,14 +14,14 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
     let count_keys =
         |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
     let chart_paths = [
-        ["memberlist", "service"],
-        ["ingester", "replicas"],
-        ["distributor", "replicas"],
-        ["querier", "replicas"],
-        ["compactor", "replicas"],
-        ["ingester", "zoneAwareReplication"],
+        "memberlist.service",
+        "ingester.replicas",
+        "distributor.replicas",
+        "querier.replicas",
+        "compactor.replicas",
+        "ingester.zoneAwareReplication",
     ];
-    let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, *path).is_some()).count();
+    let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, path).is_some()).count();
     let (loki_score, chart_score, shared_score) = (
         count_keys(&KEY_LISTS.only_loki),
         count_keys(&KEY_LISTS.only_chart) + 2 * nested_chart_key_count,

@@ -45,17 +45,13 @@ fn all_entries<'a>(file: &'a ConfigFile<'_>) -> impl Iterator<Item = &'a MapEntr
     (0..file.tree.len()).flat_map(|node| file.tree.node(node).entries())
 }
 
-fn non_empty_documents(file: &ConfigFile<'_>) -> Vec<NodeId> {
-    file.tree.documents.iter().copied().filter(|root| !file.tree.node(*root).is_null()).collect()
-}
-
 /// Finds a difference in the other documents, or in the wrapper around the examined mapping.
 fn find_change_outside_root(
     old: &ConfigFile<'_>,
     new: &ConfigFile<'_>,
     chart_versions: Option<(Version, Version)>,
 ) -> Option<String> {
-    let (mut before, mut after) = (non_empty_documents(old), non_empty_documents(new));
+    let (mut before, mut after) = (old.tree.non_empty_documents(), new.tree.non_empty_documents());
     let has_several_documents = before.len().max(after.len()) > 1;
     let mut differ = YamlDiffer::new(old, new);
     // For an excerpt of one section, `root` is synthetic and belongs to no document, so the document's own
@@ -73,8 +69,8 @@ fn find_change_outside_root(
         let equal_index = before.iter().position(|old| differ.is_equivalent(*old, *new, 0));
         equal_index.map(|index| before.remove(index)).is_none()
     });
-    let number_in = |file, root: &NodeId| {
-        non_empty_documents(file).iter().position(|other| other == root).unwrap_or(0) + 1
+    let number_in = |file: &ConfigFile<'_>, root: &NodeId| {
+        file.tree.non_empty_documents().iter().position(|other| other == root).unwrap_or(0) + 1
     };
     if before.len() != after.len() {
         let added = after.first().map(|root| format!("document {}", number_in(new, root)));
@@ -113,8 +109,7 @@ fn is_flux_bookkeeping(file: &ConfigFile<'_>, document: NodeId, key: &str) -> bo
         "spec.upgrade.crds",
         "spec.upgrade.remediation",
     ];
-    let api_version =
-        file.tree.own_entry(document, "apiVersion").and_then(|entry| file.tree.node(entry.value.node).text());
+    let api_version = file.tree.own_text(document, "apiVersion");
     api_version.is_some_and(|version| version.contains(".toolkit.fluxcd.io/"))
         && FIELDS
             .iter()

@@ -27,6 +27,13 @@ pub(crate) struct ConfigLocation {
     pub(crate) chart: ChartRef,
 }
 
+impl ConfigLocation {
+    /// A configuration that has no wrapper around it.
+    pub(crate) fn unwrapped(root: NodeId, flavour: ConfigFlavour) -> Self {
+        Self { root, flavour, path: String::new(), chart: ChartRef::default() }
+    }
+}
+
 /// A reference to a Helm chart, as in an Argo CD Application or a Flux HelmRelease.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ChartRef {
@@ -86,8 +93,7 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
     let mut best: Option<((bool, usize), ConfigLocation)> = None;
     for document in tree.documents.iter().copied() {
         if let Some((product, root)) = product::find_in_chart_values(tree, document) {
-            let (flavour, path) = (ConfigFlavour::Sibling(product), String::new());
-            return Some(ConfigLocation { root, flavour, path, chart: ChartRef::default() });
+            return Some(ConfigLocation::unwrapped(root, ConfigFlavour::Sibling(product)));
         }
         let wrapper_keys = ["apiVersion", "kind", "services", "helmCharts"];
         let is_wrapper = wrapper_keys.iter().any(|key| tree.own_entry(document, key).is_some());
@@ -95,12 +101,7 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
             let other_product =
                 product::detect_in_documents(tree, document).filter(|_| flavour == ConfigFlavour::Loki);
             let flavour = other_product.map_or(flavour, ConfigFlavour::Sibling);
-            return Some(ConfigLocation {
-                root: document,
-                flavour,
-                path: String::new(),
-                chart: ChartRef::default(),
-            });
+            return Some(ConfigLocation::unwrapped(document, flavour));
         }
         let mut stack = vec![(document, Vec::new(), ChartRef::default())];
         let mut visited_count = 0;
@@ -148,13 +149,12 @@ fn path_segment(key: &str) -> String {
 
 /// Returns the chart that a mapping names, in the formats of Argo, Flux, Kustomize and K3s.
 fn chart_in_mapping(tree: &YamlTree, map: NodeId) -> Option<ChartRef> {
-    let text_at = |path: &[&str]| tree.find(map, path).and_then(|entry| tree.node(entry.value.node).text());
-    let name = text_at(&["chart", "spec", "chart"])
-        .or_else(|| text_at(&["chart"]))
-        .or_else(|| text_at(&["name"]).filter(|_| tree.own_entry(map, "valuesInline").is_some()))?;
-    let version = text_at(&["chart", "spec", "version"])
-        .or_else(|| text_at(&["targetRevision"]))
-        .or_else(|| text_at(&["version"]));
+    let text_at = |path: &str| tree.text_at(map, path);
+    let name = text_at("chart.spec.chart")
+        .or_else(|| text_at("chart"))
+        .or_else(|| text_at("name").filter(|_| tree.own_entry(map, "valuesInline").is_some()))?;
+    let version =
+        text_at("chart.spec.version").or_else(|| text_at("targetRevision")).or_else(|| text_at("version"));
     let name = name.rsplit('/').next().unwrap_or(name);
     // Only use the version of the `loki` chart itself, because a parent chart has its own version numbers.
     let version = version.filter(|_| name == "loki").and_then(Version::parse);
@@ -165,10 +165,9 @@ impl ChartRef {
     /// Finds Loki's chart in an `OCIRepository`, which has the version for a Flux release with a `chartRef`.
     pub(crate) fn from_oci_repository(tree: &YamlTree) -> Option<Self> {
         tree.documents.iter().find_map(|document| {
-            let text_at = |path: &[&str]| tree.node(tree.find(*document, path)?.value.node).text();
-            let is_loki =
-                text_at(&["kind"])? == "OCIRepository" && text_at(&["spec", "url"])?.ends_with("/loki");
-            let version = text_at(&["spec", "ref", "tag"]).filter(|_| is_loki).and_then(Version::parse)?;
+            let text_at = |path: &str| tree.text_at(*document, path);
+            let is_loki = text_at("kind")? == "OCIRepository" && text_at("spec.url")?.ends_with("/loki");
+            let version = text_at("spec.ref.tag").filter(|_| is_loki).and_then(Version::parse)?;
             Some(Self { name: Some("loki".to_owned()), version: Some(version) })
         })
     }

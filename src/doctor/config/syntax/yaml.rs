@@ -91,6 +91,13 @@ impl Node {
         }
     }
 
+    /// Whether this is a collection or a text that isn't empty.
+    pub(crate) fn is_filled(&self) -> bool {
+        !self.entries().is_empty()
+            || !self.items().is_empty()
+            || self.text().is_some_and(|text| !text.is_empty())
+    }
+
     pub(crate) fn is_map(&self) -> bool {
         matches!(self.kind, NodeKind::Map { .. })
     }
@@ -110,13 +117,7 @@ pub(crate) struct Subtree<'a> {
 impl<'a> Subtree<'a> {
     /// The entry at a path such as `memberlist.join_members`.
     pub(crate) fn entry_at(self, path: &str) -> Option<&'a MapEntry> {
-        match path.split_once('.') {
-            Some((first, rest)) => {
-                let root = self.tree.get(self.root, first)?.value.node;
-                Subtree { root, ..self }.entry_at(rest)
-            }
-            None => self.tree.get(self.root, path),
-        }
+        self.tree.find(self.root, path)
     }
 }
 
@@ -270,14 +271,26 @@ impl YamlTree {
         None
     }
 
-    /// Looks up the entry at a path of keys below `root`.
-    pub(crate) fn find(&self, root: NodeId, path: &[&str]) -> Option<&MapEntry> {
-        let (first, rest) = path.split_first()?;
-        let entry = self.get(root, first)?;
-        match rest {
-            [] => Some(entry),
-            rest => self.find(entry.value.node, rest),
+    /// Looks up the entry at a dotted path below `root`.
+    pub(crate) fn find(&self, root: NodeId, path: &str) -> Option<&MapEntry> {
+        match path.split_once('.') {
+            Some((first, rest)) => self.find(self.get(root, first)?.value.node, rest),
+            None => self.get(root, path),
         }
+    }
+
+    /// The scalar at a dotted path below `root`.
+    pub(crate) fn text_at(&self, root: NodeId, path: &str) -> Option<&str> {
+        self.node(self.find(root, path)?.value.node).text()
+    }
+
+    /// The scalar of a key in the mapping itself, ignoring merges.
+    pub(crate) fn own_text(&self, map: NodeId, key: &str) -> Option<&str> {
+        self.node(self.own_entry(map, key)?.value.node).text()
+    }
+
+    pub(crate) fn non_empty_documents(&self) -> Vec<NodeId> {
+        self.documents.iter().copied().filter(|root| !self.node(*root).is_null()).collect()
     }
 
     /// Returns the byte offset at which a node and all of its children end.
@@ -327,46 +340,35 @@ impl TreeBuilder<'_> {
                 }
                 let kind =
                     NodeKind::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
-                self.add_node(kind, span, line, anchor).map(|_| ())
+                self.add_node(kind, span, line, anchor)?;
             }
             Event::SequenceStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
-                self.open_collection(NodeKind::Seq { items: Vec::new(), is_flow }, span, line, anchor)
+                self.open_collection(NodeKind::Seq { items: Vec::new(), is_flow }, span, line, anchor)?;
             }
             Event::MappingStart(style, anchor, _) => {
                 let is_flow = style == StructureStyle::Flow;
-                self.open_collection(NodeKind::Map { entries: Vec::new(), is_flow }, span, line, anchor)
+                self.open_collection(NodeKind::Map { entries: Vec::new(), is_flow }, span, line, anchor)?;
             }
             Event::SequenceEnd | Event::MappingEnd => {
                 if let Some(open) = self.stack.pop() {
                     let node = &mut self.tree.nodes[open.node];
                     node.span.end = span.end.max(node.span.end);
                 }
-                Ok(())
             }
             Event::Alias(anchor) => {
-                let Some(&node) = self.anchors.get(&anchor) else {
-                    return Err(ConfigError::Syntax {
-                        line,
-                        column: 1,
-                        message: "an alias (*) without an anchor (&)".into(),
-                    });
-                };
+                let error = |message: &str| ConfigError::Syntax { line, column: 1, message: message.into() };
+                let node =
+                    *self.anchors.get(&anchor).ok_or_else(|| error("an alias (*) without an anchor (&)"))?;
                 if self.stack.iter().any(|open| open.node == node) {
-                    return Err(ConfigError::Syntax {
-                        line,
-                        column: 1,
-                        message: "an alias (*) inside its own anchor (&), which would never end".into(),
-                    });
+                    return Err(error("an alias (*) inside its own anchor (&), which would never end"));
                 }
-                self.attach(NodeRef { node, is_alias: true }, span, line)
+                self.attach(NodeRef { node, is_alias: true }, span, line);
             }
-            Event::DocumentStart(..) => {
-                self.anchors.clear();
-                Ok(())
-            }
-            _ => Ok(()),
+            Event::DocumentStart(..) => self.anchors.clear(),
+            _ => {}
         }
+        Ok(())
     }
 
     fn open_collection(
@@ -400,34 +402,29 @@ impl TreeBuilder<'_> {
         if anchor != 0 {
             self.anchors.insert(anchor, node);
         }
-        self.attach(NodeRef { node, is_alias: false }, span, line)?;
+        self.attach(NodeRef { node, is_alias: false }, span, line);
         Ok(node)
     }
 
     /// Attaches a node to its parent: as the value of a pending key, as a list item, or as a key.
-    fn attach(&mut self, item: NodeRef, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
+    fn attach(&mut self, item: NodeRef, span: Range<usize>, line: usize) {
         let Some(open) = self.stack.last_mut() else {
             self.tree.documents.push(item.node);
-            return Ok(());
+            return;
         };
-        let key_text = || match &self.tree.nodes[item.node].kind {
-            NodeKind::Scalar { text, .. } => text.clone(),
-            _ => String::new(),
-        };
-        if matches!(self.tree.nodes[open.node].kind, NodeKind::Map { .. }) && open.pending_key.is_none() {
-            let is_template = self.tree.nodes[item.node].is_template
-                || !matches!(self.tree.nodes[item.node].kind, NodeKind::Scalar { .. });
-            open.pending_key = Some((key_text(), span, line, is_template));
-            return Ok(());
-        }
         match (&mut self.tree.nodes[open.node].kind, open.pending_key.take()) {
             (NodeKind::Map { entries, .. }, Some((key, span, line, is_template))) => {
                 entries.push(MapEntry { key, span, line, is_template, value: item });
             }
             (NodeKind::Seq { items, .. }, _) => items.push(item),
-            _ => {}
+            _ => {
+                let key = &self.tree.nodes[item.node];
+                open.pending_key = Some(match &key.kind {
+                    NodeKind::Scalar { text, .. } => (text.clone(), span, line, key.is_template),
+                    _ => (String::new(), span, line, true),
+                });
+            }
         }
-        Ok(())
     }
 }
 
@@ -442,9 +439,9 @@ fn to_config_error(error: &ScanError, text: &str, lines_before: usize) -> Config
             ConfigError::Tab { line, spaces: indent::expected_indent(text, line_in_range) }
         }
         ErrorKind::RecursionLimitExceeded => ConfigError::TooDeep { line },
-        _ if indent::find_missing_colon(text, line_in_range).is_some() => ConfigError::Colon {
-            line: lines_before + indent::find_missing_colon(text, line_in_range).unwrap_or(line_in_range),
-        },
+        _ if let Some(line) = indent::find_missing_colon(text, line_in_range) => {
+            ConfigError::Colon { line: lines_before + line }
+        }
         _ => match indent::find_indent_error(text, line_in_range) {
             Some(indent_error) => ConfigError::Indent {
                 line: lines_before + indent_error.line,
