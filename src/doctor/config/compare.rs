@@ -51,7 +51,7 @@ pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
 type NamedReport<'a> = (&'a str, &'a ConfigReport);
 
 fn known_value<'a>(report: &'a ConfigReport, key: &str) -> Option<&'a ConfigValue> {
-    report.get(key).map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
+    report.value(key).filter(|value| **value != ConfigValue::Unknown)
 }
 
 /// Reports the first file whose value for the rule's key differs from that of the files before it.
@@ -84,13 +84,9 @@ fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
         // Processes on one machine share its address, but not their ports.
         let ports = ["memberlist.bind_port", "server.grpc_listen_port"].map(|key| known_value(report, key));
         for (key, description, is_address) in UNIQUE_SETTINGS {
-            let explicit =
-                report.get(key).filter(|setting| setting.is_explicit() && !setting.value.is_empty());
-            let Some(value) =
-                explicit.map(|setting| &setting.value).filter(|value| **value != ConfigValue::Unknown)
-            else {
-                continue;
-            };
+            let is_set =
+                report.get(key).is_some_and(|setting| setting.is_explicit() && !setting.value.is_empty());
+            let Some(value) = known_value(report, key).filter(|_| is_set) else { continue };
             let ports_key = if is_address { format!("{ports:?}") } else { String::new() };
             let Some(first_name) = file_by_identity.insert((key, format!("{value:?}"), ports_key), name)
             else {

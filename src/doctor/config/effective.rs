@@ -35,12 +35,7 @@ pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
 
 /// Returns all effective values in display order, and the values that Loki would reject.
 pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
-    let mut resolver = ValueResolver {
-        file,
-        values: Vec::new(),
-        invalid_values: Vec::new(),
-        is_config_external: file.has_config_template,
-    };
+    let mut resolver = ValueResolver { file, values: Vec::new(), invalid_values: Vec::new() };
     resolver.resolve_chart();
     resolver.resolve_common();
     resolver.resolve_memberlist();
@@ -82,8 +77,6 @@ struct ValueResolver<'a, 'b> {
     file: &'a ConfigFile<'b>,
     values: Vec<EffectiveValue>,
     invalid_values: Vec<InvalidValue>,
-    /// Whether Loki's configuration is stored elsewhere, so that all of its values are unknown.
-    is_config_external: bool,
 }
 
 impl ValueResolver<'_, '_> {
@@ -99,7 +92,7 @@ impl ValueResolver<'_, '_> {
     /// such as by a flag. An invalid value is also `Unknown`, and is recorded in `invalid_values`.
     fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
         let flags = &self.file.flags;
-        if self.is_config_external || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
+        if self.file.has_config_template || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
             return Some((ConfigValue::Unknown, ValueOrigin::Default));
         }
         let Some(entry) = self.file.explicit_entry(key) else {

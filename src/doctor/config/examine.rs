@@ -198,12 +198,11 @@ fn verify_fixes(text: &str, report: &mut ConfigReport) {
 /// Checks the settings on a command line. Any setting that isn't a flag may be in a configuration file, if
 /// the command names one.
 fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
-    let CommandLine { yaml, config_file: config_file_ref, .. } = command;
-    if let (true, Some((path, line))) = (yaml.is_empty(), config_file_ref) {
-        return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line: *line });
+    let config_file_ref = command.config_file.as_ref().map(|(path, line)| (path.as_str(), *line));
+    if let Some((path, line)) = config_file_ref.filter(|_| command.yaml.is_empty()) {
+        return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line });
     }
     let mut report = examine_generated_yaml(command, ChartRef::default(), config_file_ref.is_some())?;
-    let config_file_ref = config_file_ref.as_ref().map(|(path, line)| (path.as_str(), *line));
     report.findings.push(rules::flags_only_finding(config_file_ref));
     Ok(report)
 }

@@ -91,7 +91,7 @@ struct ScenarioBuilder<'a> {
 
 impl<'a> ScenarioBuilder<'a> {
     fn value(&self, key: &str) -> &'a ConfigValue {
-        self.report.get(key).map_or(&ConfigValue::Unknown, |effective| &effective.value)
+        self.report.value(key).unwrap_or(&ConfigValue::Unknown)
     }
 
     fn is_true(&self, key: &str) -> bool {
@@ -101,7 +101,7 @@ impl<'a> ScenarioBuilder<'a> {
     fn build_groups(&mut self) -> Vec<PodGroup> {
         match &self.report.topology {
             Some(topology) => self.groups_from_topology(topology),
-            None => self.guess_groups().into_iter().map(new_group).collect(),
+            None => self.guess_groups(),
         }
     }
 
@@ -109,7 +109,7 @@ impl<'a> ScenarioBuilder<'a> {
         if topology.pods.is_empty() {
             self.assumptions
                 .push("3 single binaries: the values deploy no pods, or do not say which.".into());
-            return vec![new_group(("loki".into(), Target::All, 3))];
+            return vec![new_group("loki", Target::All, 3)];
         }
         let prefix = &topology.updates.prefix;
         let mut groups = Vec::new();
@@ -127,22 +127,21 @@ impl<'a> ScenarioBuilder<'a> {
             if topology.has_zones && pods.target == Target::Ingester {
                 groups.extend(ZONES.map(|zone| PodGroup {
                     zones: vec![zone.to_owned()],
-                    ..new_group((format!("{name}-{zone}"), pods.target, count.div_ceil(ZONES.len())))
+                    ..new_group(format!("{name}-{zone}"), pods.target, count.div_ceil(ZONES.len()))
                 }));
                 groups.extend(topology.updates.migration.map(|migration| PodGroup {
                     zones: vec!["zone-default".to_owned()],
-                    ..new_group((name, pods.target, migration.old.unwrap_or(count)))
+                    ..new_group(name, pods.target, migration.old.unwrap_or(count))
                 }));
             } else {
-                groups.push(new_group((name, pods.target, count)));
+                groups.push(new_group(name, pods.target, count));
             }
         }
         groups
     }
 
-    /// Guesses the pod groups, as `(name, target, count)`, for a plain configuration, which doesn't say how
-    /// many pods run.
-    fn guess_groups(&mut self) -> Vec<(String, Target, usize)> {
+    /// Guesses the pod groups for a plain configuration, which doesn't say how many pods run.
+    fn guess_groups(&mut self) -> Vec<PodGroup> {
         let replication_factor = match self.value("ingester.lifecycler.ring.replication_factor") {
             ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(1).clamp(1, 100),
             _ => 3,
@@ -163,12 +162,12 @@ impl<'a> ScenarioBuilder<'a> {
                     "{} with target all, because no number is given.",
                     if count == 1 { "1 process".to_owned() } else { format!("{count} processes") }
                 ));
-                vec![("loki".into(), Target::All, count)]
+                vec![new_group("loki", Target::All, count)]
             }
             "read" | "write" | "backend" => {
                 self.assumptions.push("3 pods each of write, read and backend, of which this is one.".into());
                 [("write", Target::Write), ("read", Target::Read), ("backend", Target::Backend)]
-                    .map(|(name, target)| (name.into(), target, 3))
+                    .map(|(name, target)| new_group(name, target, 3))
                     .into()
             }
             _ => {
@@ -183,7 +182,7 @@ impl<'a> ScenarioBuilder<'a> {
                     ("query-scheduler", Target::QueryScheduler, 1),
                     ("compactor", Target::Compactor, 1),
                 ]
-                .map(|(name, target, count)| (name.into(), target, count))
+                .map(|(name, target, count)| new_group(name, target, count))
                 .into()
             }
         }
@@ -257,8 +256,7 @@ impl<'a> ScenarioBuilder<'a> {
         }
         let mut names = Vec::new();
         for member in members.iter().take(16) {
-            let (dns_prefix, address) =
-                member.split_once('+').map_or(("", member.as_str()), |(lookup, rest)| (lookup, rest));
+            let (dns_prefix, address) = member.split_once('+').unwrap_or(("", member.as_str()));
             if dns_prefix.starts_with("dnssrv") {
                 self.omissions.push(format!(
                     "{}: SRV records aren’t modelled, so the addresses of the name are used.",
@@ -420,8 +418,8 @@ impl<'a> ScenarioBuilder<'a> {
     }
 }
 
-fn new_group((name, target, count): (String, Target, usize)) -> PodGroup {
-    PodGroup { name, target, count, ..PodGroup::default() }
+fn new_group(name: impl Into<String>, target: Target, count: usize) -> PodGroup {
+    PodGroup { name: name.into(), target, count, ..PodGroup::default() }
 }
 
 /// Returns the IP address in an item of `join_members`, if it has one.

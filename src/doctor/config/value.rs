@@ -7,6 +7,7 @@ use super::syntax::paste;
 use super::syntax::yaml::{Node, YamlTree};
 use crate::base::go::duration;
 use crate::base::redact::redact;
+use crate::base::text::ellipsize;
 use crate::dskit::settings::{Setting, ValueKind};
 
 /// Values in messages are truncated to this many characters.
@@ -112,15 +113,7 @@ impl ConfigValue {
 
     fn from_text(kind: ValueKind, text: &str) -> Result<Self, &'static str> {
         let value = match kind {
-            ValueKind::Bool => match text {
-                "true" | "True" | "TRUE" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "y" | "Y" => {
-                    Some(Self::Bool(true))
-                }
-                "false" | "False" | "FALSE" | "no" | "No" | "NO" | "off" | "Off" | "OFF" | "n" | "N" => {
-                    Some(Self::Bool(false))
-                }
-                _ => None,
-            },
+            ValueKind::Bool => parse_bool(text).map(Self::Bool),
             ValueKind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
             ValueKind::Span { .. } => duration::parse(text).ok().map(Self::Span),
             ValueKind::Text | ValueKind::Store | ValueKind::List => {
@@ -133,7 +126,11 @@ impl ConfigValue {
 
 /// Parses an unquoted YAML 1.1 boolean, such as `true`, `True` or `yes`.
 pub(super) fn parse_bool(text: &str) -> Option<bool> {
-    ConfigValue::from_text(ValueKind::Bool, text).ok()?.as_bool()
+    match text {
+        "true" | "True" | "TRUE" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" | "y" | "Y" => Some(true),
+        "false" | "False" | "FALSE" | "no" | "No" | "NO" | "off" | "Off" | "OFF" | "n" | "N" => Some(false),
+        _ => None,
+    }
 }
 
 /// Whether the node's value is hidden by a template or a redaction.
@@ -163,7 +160,7 @@ impl fmt::Display for ConfigValue {
             Self::Text(text) => f.write_str(&display_value(text)),
             Self::List(items) => {
                 let items: Vec<_> = items.iter().map(|item| without_password(item)).collect();
-                write!(f, "[{}]", truncate(&items.join(", ")))
+                write!(f, "[{}]", ellipsize(&items.join(", "), MAX_DISPLAY_CHARS))
             }
         }
     }
@@ -177,14 +174,7 @@ fn strip_credentials_on_parse(text: &str) -> String {
 
 /// Prepares a value for a message: removes credentials from addresses, and truncates it.
 pub(super) fn display_value(text: &str) -> String {
-    truncate(&without_password(text))
-}
-
-fn truncate(text: &str) -> String {
-    match text.chars().count() {
-        0..=MAX_DISPLAY_CHARS => text.to_owned(),
-        _ => text.chars().take(MAX_DISPLAY_CHARS).chain(['…']).collect(),
-    }
+    ellipsize(&without_password(text), MAX_DISPLAY_CHARS)
 }
 
 /// Removes the user name and password from an address, which may lack a scheme.

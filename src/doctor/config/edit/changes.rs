@@ -125,28 +125,15 @@ impl<'a> YamlDiffer<'a> {
         if old.zip(new).is_some_and(|(old, new)| self.is_equivalent(old, new, depth)) {
             return;
         }
-        let is_map_or_unset = |tree: &YamlTree, node: Option<NodeId>| {
-            node.is_none_or(|node| tree.node(node).is_map() || tree.node(node).is_null())
-        };
-        let is_section = [old.map(|old| self.old.node(old)), new.map(|new| self.new.node(new))]
-            .into_iter()
-            .flatten()
-            .any(|node| !node.entries().is_empty());
-        if is_section
-            && !has_secret_keys(&path)
-            && is_map_or_unset(self.old, old)
-            && is_map_or_unset(self.new, new)
-            && depth < MAX_KEY_DEPTH
-        {
+        let nodes = [old.map(|old| self.old.node(old)), new.map(|new| self.new.node(new))];
+        let is_section = nodes.iter().flatten().any(|node| !node.entries().is_empty())
+            && nodes.iter().flatten().all(|node| node.is_map() || node.is_null());
+        if is_section && !has_secret_keys(&path) && depth < MAX_KEY_DEPTH {
             self.diff_maps(&path, old, new, line, depth);
             return;
         }
-        let format_node =
-            |tree: &YamlTree, node: Option<NodeId>| node.map(|node| format_value(&path, tree.node(node)));
-        let (old_value, new_value) = (format_node(self.old, old), format_node(self.new, new));
-        let is_template =
-            |tree: &YamlTree, node: Option<NodeId>| node.is_some_and(|node| tree.node(node).is_template);
-        if is_template(self.old, old) || is_template(self.new, new) {
+        let [old_value, new_value] = nodes.map(|node| node.map(|node| format_value(&path, node)));
+        if nodes.iter().flatten().any(|node| node.is_template) {
             self.template_keys.push(path.clone());
         }
         self.changes.push(ConfigChange { key: path, was: old_value, is: new_value, line });

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use super::Edit;
@@ -88,16 +89,19 @@ impl Fix {
 
     /// Applies the fix to `text`, which must be the text that the fix was created for.
     pub fn apply(&self, text: &str) -> String {
-        let mut changed = String::with_capacity(text.len() + 80);
-        let mut cursor = 0;
-        for edit in &self.edits {
-            changed.push_str(text.get(cursor..edit.range.start).unwrap_or_default());
-            changed.push_str(&edit.replacement);
-            cursor = edit.range.end;
-        }
-        changed.push_str(text.get(cursor..).unwrap_or_default());
-        changed
+        apply_edits(text, 0..text.len(), &self.edits)
     }
+}
+
+/// A range of `text`, with the sorted `edits` in it applied.
+fn apply_edits<'a>(text: &str, range: Range<usize>, edits: impl IntoIterator<Item = &'a Edit>) -> String {
+    let (mut changed, mut cursor) = (String::with_capacity(range.len() + 80), range.start);
+    for edit in edits {
+        changed.push_str(text.get(cursor..edit.range.start).unwrap_or_default());
+        changed.push_str(&edit.replacement);
+        cursor = edit.range.end;
+    }
+    changed + text.get(cursor..range.end).unwrap_or_default()
 }
 
 /// Expands edits to whole lines, and merges those that share a line. `None` if edits overlap.
@@ -132,14 +136,7 @@ fn line_changes(text: &str, lines: &[&str], edits: &[Edit]) -> Option<Vec<LineCh
         }
     }
     let expanded = changes.into_iter().map(|(from, to, edits)| {
-        let mut replacement = String::new();
-        let mut cursor = line_starts[from];
-        for edit in edits {
-            replacement.push_str(&text[cursor..edit.range.start]);
-            replacement.push_str(&edit.replacement);
-            cursor = edit.range.end;
-        }
-        replacement.push_str(&text[cursor..line_starts[to].max(cursor)]);
+        let replacement = apply_edits(text, line_starts[from]..line_starts[to], edits);
         LineChange { from, to, replacement }
     });
     Some(expanded.collect())

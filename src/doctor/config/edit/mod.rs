@@ -68,12 +68,7 @@ impl YamlEditor<'_> {
         if !indent.trim().is_empty() || entry.is_template || entry.value.is_alias {
             return None;
         }
-        let node = self.tree.node(entry.value.node);
-        let end = if node.is_null() {
-            entry.span.end
-        } else {
-            self.tree.end_offset(entry.value.node).max(entry.span.end)
-        };
+        let end = self.entry_end(entry);
         let extra_indent = "  ".repeat(parents.len());
         let mut edits = Vec::new();
         let mut parent_lines = String::new();
@@ -101,11 +96,7 @@ impl YamlEditor<'_> {
         if !self.text.get(start..entry.span.start)?.trim().is_empty() || entry.value.is_alias {
             return None;
         }
-        let end = if self.tree.node(entry.value.node).is_null() {
-            entry.span.end
-        } else {
-            self.tree.end_offset(entry.value.node).max(entry.span.end)
-        };
+        let end = self.entry_end(entry);
         let end = self.next_line_start(end.max(1) - usize::from(self.text.get(..end)?.ends_with('\n')));
         Some(Edit { range: start..end, replacement: String::new() })
     }
@@ -180,6 +171,11 @@ impl YamlEditor<'_> {
         })
     }
 
+    fn entry_end(self, entry: &MapEntry) -> usize {
+        let (value, key_end) = (entry.value.node, entry.span.end);
+        if self.tree.node(value).is_null() { key_end } else { self.tree.end_offset(value).max(key_end) }
+    }
+
     fn is_one_line(self, node: &Node) -> bool {
         self.text.get(node.span.clone()).is_some_and(|text| !text.contains('\n'))
     }
@@ -203,15 +199,8 @@ impl YamlEditor<'_> {
 fn format_block(path: &[&str], value: &str, indent: &str, newline: &str) -> String {
     let mut text = String::new();
     for (depth, key) in path.iter().enumerate() {
-        text.push_str(indent);
-        text.push_str(&"  ".repeat(depth));
-        text.push_str(key);
-        text.push(':');
-        if depth + 1 == path.len() {
-            text.push(' ');
-            text.push_str(value);
-        }
-        text.push_str(newline);
+        let value = if depth + 1 == path.len() { format!(" {value}") } else { String::new() };
+        text += &format!("{indent}{}{key}:{value}{newline}", "  ".repeat(depth));
     }
     text
 }

@@ -32,16 +32,12 @@ pub(super) fn check_memberlist(context: &RuleContext<'_>, findings: &mut Vec<Con
 
 /// Returns the keys that explicitly set the ring setting `field` (an address or interface names) to a value
 /// for which `is_wrong` holds. It looks at `common`, `common.ring` and every ring.
-fn offending_keys(
-    context: &RuleContext<'_>,
-    field: &str,
-    is_wrong: impl Fn(&RuleContext<'_>, &str) -> bool,
-) -> Vec<String> {
+fn offending_keys(context: &RuleContext<'_>, field: &str, is_wrong: impl Fn(&str) -> bool) -> Vec<String> {
     let rings = RINGS.iter().map(|ring| ring.key_path(field));
     let common = [format!("common.{field}"), format!("common.ring.{field}")];
     let keys =
         common.into_iter().chain(rings).chain((field == "instance_addr").then(|| ADVERTISE_KEY.to_owned()));
-    keys.filter(|key| context.is_explicit(key) && is_wrong(context, key)).collect()
+    keys.filter(|key| context.is_explicit(key) && is_wrong(key)).collect()
 }
 
 /// Builds one finding for all keys with the same problem. It names the first key, and its fix removes all of
@@ -58,7 +54,7 @@ fn combined_finding(context: &RuleContext<'_>, rule: &str, keys: &[String]) -> O
 }
 
 fn check_unspecified_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let is_wildcard = |context: &RuleContext<'_>, key: &str| {
+    let is_wildcard = |key: &str| {
         let address = context.text(key).and_then(|text| text.parse::<IpAddr>().ok());
         address.is_some_and(|address| address.is_unspecified())
     };
@@ -69,7 +65,7 @@ fn check_unspecified_address(context: &RuleContext<'_>) -> Option<ConfigFinding>
 
 fn check_loopback_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_ring_shared = context.uses_memberlist() && context.is_multi_host() || has_remote_store(context);
-    let is_loopback = |context: &RuleContext<'_>, key: &str| {
+    let is_loopback = |key: &str| {
         is_ring_shared && context.text(key).is_some_and(|text| MemberAddress::parse(text).is_loopback())
     };
     combined_finding(context, "ADDRESS-LOOPBACK", &offending_keys(context, "instance_addr", is_loopback))
@@ -121,7 +117,7 @@ fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> 
         return None;
     }
     let is_ring_shared = context.uses_memberlist() && context.is_multi_host();
-    let is_loopback = |context: &RuleContext<'_>, key: &str| {
+    let is_loopback = |key: &str| {
         let names = context.list(key).unwrap_or_default();
         let is_loopback_name = |name: &String| matches!(name.as_str(), "lo" | "lo0" | "loopback");
         is_ring_shared && !names.is_empty() && names.iter().all(is_loopback_name)
@@ -135,15 +131,14 @@ fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> 
 
 /// Reports an IPv6 address in brackets. Only an address with a port needs them.
 fn check_bracketed_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let unbracketed = |context: &RuleContext<'_>, key: &str| {
+    let unbracketed = |key: &str| {
         let inner = context.text(key)?.strip_prefix('[')?.strip_suffix(']')?;
         inner.parse::<IpAddr>().is_ok().then(|| inner.to_owned())
     };
-    let keys = offending_keys(context, "instance_addr", |context, key| unbracketed(context, key).is_some());
+    let keys = offending_keys(context, "instance_addr", |key| unbracketed(key).is_some());
     let first_key = keys.first()?;
-    let edits = keys.iter().map(|key| context.edit_to_set(key, &format!("{:?}", unbracketed(context, key)?)));
-    let finding =
-        context.finding_for("ADDRESS-BRACKETS", first_key, &[("bare", &unbracketed(context, first_key)?)]);
+    let edits = keys.iter().map(|key| context.edit_to_set(key, &format!("{:?}", unbracketed(key)?)));
+    let finding = context.finding_for("ADDRESS-BRACKETS", first_key, &[("bare", &unbracketed(first_key)?)]);
     Some(finding.with_fix(context.build_fix(edits)))
 }
 

@@ -10,24 +10,14 @@ use crate::doctor::config::syntax::paste;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, value};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(check_other_product(context));
-    findings.extend(check_legacy_chart(context));
-    findings.extend(check_excerpt(context));
+    let file = context.file;
+    if let ConfigFlavour::Sibling(product) = file.flavour {
+        findings.push(build_finding("OTHER-PRODUCT", None, &[("name", &product.name())]));
+    }
+    findings.extend(file.legacy_chart.map(|name| build_finding("CHART-OLD", None, &[("name", &name)])));
+    findings
+        .extend(file.excerpt_section.map(|name| build_finding("CONFIG-PART", None, &[("section", &name)])));
     findings.extend(check_redacted_lines(context));
-}
-
-/// Reports that the text configures Mimir, Tempo or Cortex.
-fn check_other_product(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let ConfigFlavour::Sibling(product) = context.file.flavour else { return None };
-    Some(build_finding("OTHER-PRODUCT", None, &[("name", &product.name())]))
-}
-
-fn check_legacy_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    Some(build_finding("CHART-OLD", None, &[("name", &context.file.legacy_chart?)]))
-}
-
-fn check_excerpt(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    Some(build_finding("CONFIG-PART", None, &[("section", &context.file.excerpt_section?)]))
 }
 
 /// Reports lines that were replaced with a note such as `<redacted>`.
