@@ -102,6 +102,13 @@ impl DeployedCluster {
         })
     }
 
+    /// The cluster with another text or chart version, and the same assumed number of ingesters.
+    pub(super) fn redeploy(&self, text: &str, chart_version: Option<&str>) -> Option<Self> {
+        let report = examine_for_chart(text, chart_version).ok()?;
+        let assumed_ingesters = (!self.has_replica_count).then(|| self.ingester_count());
+        Self::new(&self.file_name, text.to_owned(), report, assumed_ingesters).ok()
+    }
+
     /// The StatefulSets with ingesters that `other` doesn't have.
     pub(super) fn sets_missing_from<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a PodGroup> {
         self.stateful_sets().filter(|set| other.stateful_sets().all(|other| other.name != set.name))

@@ -325,10 +325,7 @@ impl ClusterComparison {
     /// Repeats the comparison with a different new file; `None` if that file can't be parsed.
     fn with_new_file(&self, text: &str) -> Option<Self> {
         let chart_version = self.new.rollout_settings().map(|rollout| rollout.release.as_str());
-        let report = examine_for_chart(text, chart_version).ok()?;
-        let assumed_ingesters = Some(self.new.ingester_count()).filter(|_| !self.new.has_replica_count);
-        let new =
-            DeployedCluster::new(&self.new.file_name, text.to_owned(), report, assumed_ingesters).ok()?;
+        let new = self.new.redeploy(text, chart_version)?;
         let comparison =
             Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()?;
         Some(Self { doubts: find_doubts(&comparison), ..comparison })

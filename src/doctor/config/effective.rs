@@ -192,7 +192,7 @@ impl ValueResolver<'_, '_> {
             return;
         };
         let (value, line) = (source.value.clone(), source.line());
-        self.override_default(key, value, ValueOrigin::Derived { from: from.to_owned(), line });
+        self.override_default(key, value, ValueOrigin::derived(from, line));
     }
 
     /// Replaces the value of `key`, unless it is set explicitly or unknown.
@@ -219,16 +219,12 @@ impl ValueResolver<'_, '_> {
             "frontend_worker.frontend_address",
         ];
         let values = address_keys.map(|key| self.get(key).map(|entry| entry.value.clone()));
-        let origin =
-            ValueOrigin::Derived { from: "no frontend or scheduler address is set".into(), line: None };
+        let origin = ValueOrigin::derived("no frontend or scheduler address is set", None);
+        let key = "query_scheduler.use_scheduler_ring";
         if values.contains(&Some(ConfigValue::Unknown)) {
-            self.override_default(
-                "query_scheduler.use_scheduler_ring",
-                ConfigValue::Unknown,
-                ValueOrigin::Default,
-            );
+            self.override_default(key, ConfigValue::Unknown, ValueOrigin::Default);
         } else if values.iter().flatten().all(ConfigValue::is_empty) {
-            self.override_default("query_scheduler.use_scheduler_ring", ConfigValue::Bool(true), origin);
+            self.override_default(key, ConfigValue::Bool(true), origin);
         }
     }
 
@@ -249,14 +245,12 @@ impl ValueResolver<'_, '_> {
         // Store-specific settings aren't modelled here, but they make `common.ring` apply like any other
         // setting in it.
         let store_keys = ["consul", "etcd", "multi"].map(|store| format!("common.ring.kvstore.{store}"));
-        let line_if_configured = |key: &String| {
-            let entry = self.file.explicit_entry(key)?;
-            (!self.file.tree.node(entry.value.node).entries().is_empty()).then_some(entry.line)
-        };
-        if let Some((from, line)) =
-            store_keys.into_iter().find_map(|key| line_if_configured(&key).map(|line| (key, line)))
-        {
-            return RingSettingsSource::Common { from, line: Some(line) };
+        for from in store_keys {
+            if let Some(entry) = self.file.explicit_entry(&from)
+                && !self.file.tree.node(entry.value.node).entries().is_empty()
+            {
+                return RingSettingsSource::Common { from, line: Some(entry.line) };
+            }
         }
         match self.get("memberlist.join_members") {
             Some(members) if !members.value.is_empty() => {
@@ -286,21 +280,20 @@ impl ValueResolver<'_, '_> {
         match source {
             RingSettingsSource::Common { from, line } => {
                 for field in RING.iter().map(|setting| setting.name).filter(|field| is_inherited(field)) {
-                    let derived_origin = || ValueOrigin::Derived { from: from.clone(), line: *line };
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
                     let (value, common_origin) = (common.value.clone(), common.origin.clone());
                     let origin = match common_origin {
                         ValueOrigin::Given { line } => {
-                            ValueOrigin::Derived { from: format!("common.ring.{field}"), line: Some(line) }
+                            ValueOrigin::derived(format!("common.ring.{field}"), Some(line))
                         }
                         ValueOrigin::Derived { .. } => common_origin,
-                        ValueOrigin::Default => derived_origin(),
+                        ValueOrigin::Default => ValueOrigin::derived(from, *line),
                     };
                     self.override_default(&ring.key_path(field), value, origin);
                 }
             }
             RingSettingsSource::Memberlist { line } => {
-                let origin = ValueOrigin::Derived { from: "memberlist.join_members".into(), line: *line };
+                let origin = ValueOrigin::derived("memberlist.join_members", *line);
                 self.override_default(
                     &ring.key_path("kvstore.store"),
                     ConfigValue::Text("memberlist".into()),
@@ -314,11 +307,7 @@ impl ValueResolver<'_, '_> {
                     let Some(entry) = self.get(&from) else { continue };
                     let (value, line) = (entry.value.clone(), entry.line());
                     if entry.is_explicit() || field == "heartbeat_period" {
-                        self.override_default(
-                            &ring.key_path(field),
-                            value,
-                            ValueOrigin::Derived { from, line },
-                        );
+                        self.override_default(&ring.key_path(field), value, ValueOrigin::derived(from, line));
                     }
                 }
             }
@@ -334,7 +323,7 @@ impl ValueResolver<'_, '_> {
             let (value, line) = (common.value.clone(), common.line());
             let origin = match common.origin {
                 ValueOrigin::Default => ValueOrigin::Default,
-                _ => ValueOrigin::Derived { from: "common.replication_factor".into(), line },
+                _ => ValueOrigin::derived("common.replication_factor", line),
             };
             self.override_default(key, value, origin);
         }
@@ -357,11 +346,7 @@ impl ValueResolver<'_, '_> {
             let value = prefix
                 .as_text()
                 .map_or(ConfigValue::Unknown, |prefix| ConfigValue::Text(format!("{prefix}/{file}")));
-            self.override_default(
-                key,
-                value,
-                ValueOrigin::Derived { from: "common.persist_tokens".into(), line },
-            );
+            self.override_default(key, value, ValueOrigin::derived("common.persist_tokens", line));
         }
     }
 
@@ -384,7 +369,7 @@ impl ValueResolver<'_, '_> {
         ];
         for (name, value) in flags {
             let key = format!("ingester.lifecycler.{name}");
-            let origin = ValueOrigin::Derived { from: "ingester.zoneAwareReplication.enabled".into(), line };
+            let origin = ValueOrigin::derived("ingester.zoneAwareReplication.enabled", line);
             if let Some(entry) = self.values.iter_mut().find(|entry| entry.key == key) {
                 (entry.value, entry.origin) = (value, origin);
             }

@@ -95,7 +95,11 @@ pub enum ValueOrigin {
 impl ValueOrigin {
     /// The origin of a value that the Helm chart writes into Loki's configuration.
     pub(crate) fn chart() -> Self {
-        Self::Derived { from: "the chart".into(), line: None }
+        Self::derived("the chart", None)
+    }
+
+    pub(crate) fn derived(from: impl Into<String>, line: Option<usize>) -> Self {
+        Self::Derived { from: from.into(), line }
     }
 }
 

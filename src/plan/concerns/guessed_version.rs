@@ -5,7 +5,7 @@ use super::values_alone::{find_doubts, is_excerpt, touches_loki};
 use crate::doctor::config::ChartValues;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
-use crate::plan::deployment::{DeployedCluster, examine_for_chart};
+use crate::plan::deployment::DeployedCluster;
 use crate::plan::gate::Scope;
 use crate::plan::values::ValueEffects;
 
@@ -25,11 +25,7 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
     let mut compared = vec![behaviour(old, new, comparison.effects.clone())];
     let versions = ChartValues::parse(&old.text)?.possible_chart_versions();
     for version in comparison.effects.versions_to_compare(new, &versions) {
-        let deploy = |cluster: &DeployedCluster| {
-            let report = examine_for_chart(&cluster.text, Some(&version.to_string())).ok()?;
-            let count = Some(cluster.ingester_count()).filter(|_| !cluster.has_replica_count);
-            DeployedCluster::new(&cluster.file_name, cluster.text.clone(), report, count).ok()
-        };
+        let deploy = |cluster: &DeployedCluster| cluster.redeploy(&cluster.text, Some(&version.to_string()));
         // The old values are deployed, so the chart isn't one that refuses them.
         let is_accepted = |old: &DeployedCluster| {
             old.blocking_findings().all(|finding| !finding.rule.starts_with("CHART-"))

@@ -45,7 +45,7 @@ impl Installation {
             own_awareness.zip(awareness).filter(|(own, awareness)| own.value != **awareness)
         {
             own.value = awareness.clone();
-            own.origin = ValueOrigin::Derived { from: "a flag of the distributors".into(), line: None };
+            own.origin = ValueOrigin::derived("a flag of the distributors", None);
         }
         let first = self.ingesters().next();
         let replicas =

@@ -206,7 +206,7 @@ impl Installation {
     }
 
     /// Whether a boolean setting is on for some workload of a role, by its flag or else in the configuration.
-    pub(super) fn is_on(&self, has_role: fn(Target) -> bool, flag: &str, path: &str) -> bool {
+    pub(super) fn is_on(&self, has_role: fn(Target) -> bool, (flag, path): (&str, &str)) -> bool {
         let configured = self.config_at(path).text();
         self.running(has_role)
             .any(|pods| pods.flag(flag).or(configured).is_some_and(|value| value != "false"))

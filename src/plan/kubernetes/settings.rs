@@ -103,8 +103,7 @@ pub(super) fn apply_flags(mut report: ConfigReport, workload: &Workload) -> Conf
             if from.starts_with("common.") && !value.is_explicit() && !flag.is_default());
         if flag.is_explicit() || is_from_common_flag {
             value.value = flag.value.clone();
-            value.origin =
-                ValueOrigin::Derived { from: format!("a flag of {}", workload.id.safe_name()), line: None };
+            value.origin = ValueOrigin::derived(format!("a flag of {}", workload.id.safe_name()), None);
         }
     }
     report

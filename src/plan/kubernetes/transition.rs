@@ -323,23 +323,14 @@ impl<'a> Sides<'a> {
     }
 
     fn kafka_hazard(&self) -> Option<Hazard> {
+        let reads = ("ingester.kafka-ingestion-enabled", "ingester.kafka_ingestion.enabled");
+        let writes = ("distributor.kafka-writes-enabled", "distributor.kafka_writes_enabled");
+        let queries = ("querier.query-partition-ingesters", "querier.query_partition_ingesters");
         let [before, after] = [self.old, self.new].map(|side| {
             [
-                side.is_on(
-                    Target::has_ingester,
-                    "ingester.kafka-ingestion-enabled",
-                    "ingester.kafka_ingestion.enabled",
-                ),
-                side.is_on(
-                    Target::has_distributor,
-                    "distributor.kafka-writes-enabled",
-                    "distributor.kafka_writes_enabled",
-                ),
-                side.is_on(
-                    Target::has_querier,
-                    "querier.query-partition-ingesters",
-                    "querier.query_partition_ingesters",
-                ),
+                side.is_on(Target::has_ingester, reads),
+                side.is_on(Target::has_distributor, writes),
+                side.is_on(Target::has_querier, queries),
             ]
         });
         if before == after && !(after.contains(&true) && self.touches_ingesters()) {

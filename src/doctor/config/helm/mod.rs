@@ -224,7 +224,7 @@ pub(super) fn get_bool(values: Subtree<'_>, path: &str, default: bool) -> Option
 
 /// Returns the paths in the values that can set a key of Loki's configuration, highest precedence first.
 pub(super) fn candidate_paths(values: Subtree<'_>, key: &str) -> Vec<String> {
-    let (section, rest) = key.split_once('.').map_or((key, ""), |(section, rest)| (section, rest));
+    let (section, rest) = key.split_once('.').unwrap_or((key, ""));
     let path_under = |parent: &str| match rest {
         "" => format!("loki.{parent}"),
         rest => format!("loki.{parent}.{rest}"),

@@ -11,8 +11,12 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_simple_scalable(context));
     findings.extend(check_deploys_nothing(context));
     findings.extend(check_udp_only_policy(context));
-    findings.extend(check_config_template(context));
-    findings.extend(check_multiple_documents(context));
+    if context.file.has_config_template {
+        findings.push(context.finding_for("CONFIG-TEXT", "loki.config", &[]));
+    }
+    if let other_count @ 1.. = context.file.other_document_count {
+        findings.push(build_finding("DOCUMENTS", None, &[("count", &(other_count + 1))]));
+    }
 }
 
 fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
@@ -101,13 +105,4 @@ fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         context.editor().replace_value(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP")
     });
     Some(build_finding("POLICY-UDP", Some(entry.line), &[]).with_fix(context.build_fix(edits)))
-}
-
-fn check_config_template(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    context.file.has_config_template.then(|| context.finding_for("CONFIG-TEXT", "loki.config", &[]))
-}
-
-fn check_multiple_documents(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let other_count = context.file.other_document_count;
-    (other_count > 0).then(|| build_finding("DOCUMENTS", None, &[("count", &(other_count + 1))]))
 }

@@ -24,16 +24,17 @@ fn key_to_report<'a>(context: &RuleContext<'a>) -> &'a str {
         .key_with_line("common.replication_factor", context.key_with_line(INGESTER_RING_RF_KEY, replicas_key))
 }
 
+fn deployed_mode(context: &RuleContext<'_>) -> Option<&'static versions::ModeSpec> {
+    let chart_version = context.file.chart_version;
+    versions::find_mode(chart_version, helm::mode_name(context.file.values(), chart_version)?)
+}
+
 fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (topology, values) = (context.topology()?, context.file.values());
     // With an unknown mode, or without an object store, the chart deploys nothing at all, which another rule
     // reports.
     let has_no_ingesters = topology.ingesters == Some(0)
-        && versions::find_mode(
-            context.file.chart_version,
-            helm::mode_name(values, context.file.chart_version)?,
-        )
-        .is_some()
+        && deployed_mode(context).is_some()
         && helm::has_object_store(values) != Some(false);
     has_no_ingesters.then(|| {
         let replicas_key = topology.ingesters_key;
@@ -58,10 +59,7 @@ fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports a component other than the ingester that Loki needs but that has no pods.
 fn check_missing_component(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let topology = context.topology().filter(|topology| topology.ingesters != Some(0))?;
-    let mode = versions::find_mode(
-        context.file.chart_version,
-        helm::mode_name(context.file.values(), context.file.chart_version)?,
-    )?;
+    let mode = deployed_mode(context)?;
     let is_missing = |component: &&versions::ComponentSpec| {
         // `without` describes what breaks without the component; it is empty for optional components.
         !component.without.is_empty() && topology.pods.iter().all(|pods| pods.name != component.name)

@@ -141,6 +141,7 @@ pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
     let mut offset = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
         let trimmed = line.trim();
+        let open_here = || Some((block_terminators(trimmed)?, offset + line.len(), index + 1));
         match &open_block {
             Some((terminators, start, lines_before)) if terminators.contains(&trimmed) => {
                 blocks.push((*start..offset, *lines_before));
@@ -150,14 +151,10 @@ pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
             Some((_, start, lines_before)) if trimmed == "----" => {
                 let end = text[..offset].trim_end().rfind('\n').unwrap_or(0).max(*start);
                 blocks.push((*start..end, *lines_before));
-                open_block = block_terminators(trimmed)
-                    .map(|terminators| (terminators, offset + line.len(), index + 1));
+                open_block = open_here();
             }
             Some(_) => {}
-            None => {
-                open_block = block_terminators(trimmed)
-                    .map(|terminators| (terminators, offset + line.len(), index + 1))
-            }
+            None => open_block = open_here(),
         }
         offset += line.len();
         if blocks.len() >= MAX_BLOCKS {
