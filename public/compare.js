@@ -61,6 +61,7 @@ const show = ({ html, link, share }) => {
   for (const [id, content] of Object.entries(html)) if (element(id).innerHTML !== content) element(id).innerHTML = content;
   if (link) element("watch").setAttribute("href", `../#/simulate?${link}`);
   else element("watch").removeAttribute("href");
+  element("watch").ariaDisabled = String(!link);
   offerSnippets(share);
 };
 

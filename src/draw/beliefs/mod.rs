@@ -29,7 +29,7 @@ const MAX_CELL_HEIGHT: f64 = 72.0;
 const MARGIN: f64 = 6.0;
 /// The room for the headline above the matrix, and the lowest canvas that has one.
 const HEADLINE_HEIGHT: f64 = 48.0;
-const MIN_HEIGHT_FOR_HEADLINE: f64 = 320.0;
+const MIN_HEIGHT_FOR_HEADLINE: f64 = 250.0;
 /// More nodes than this have cells without words, which say nothing while they are all alike.
 const MAX_NODES_IF_ALL_AGREE: usize = 16;
 /// The space for an axis title, above and to the left of the node names.

@@ -86,10 +86,7 @@ impl<'a> StreamPainter<'a> {
             // Beside one of many discs, a badge could belong to its neighbour, so it gets a line.
             let (angles, gaps): (_, &[f64]) = match layout.scale {
                 DetailLevel::Few => ([PI, 0.0, outwards + PI, outwards], &[3.0]),
-                _ => (
-                    [0.0, -0.4, 0.4, 0.8].map(|turn| outwards + PI + turn),
-                    &[9.0, 20.0, 35.0, 50.0, 70.0, 90.0, 115.0, 140.0],
-                ),
+                _ => ([0.0, -0.4, 0.4, 0.8].map(|turn| outwards + PI + turn), &[9.0, 20.0, 35.0]),
             };
             let beside =
                 |gap: f64| angles.map(|angle| Rect::beside(disc, angle, layout.rim_radius() + gap, size));
