@@ -37,11 +37,10 @@ pub(super) fn add_log_findings(
     evidence: &ClusterEvidence<'_>,
     findings: &mut Vec<Finding>,
 ) {
-    let (past, current): (Vec<_>, Vec<_>) = report
-        .incidents
-        .iter()
-        .cloned()
-        .partition(|incident| !incident.routine && is_over(incident, evidence, findings));
+    let (past, current): (Vec<_>, Vec<_>) =
+        report.incidents.iter().cloned().partition(|incident| {
+            incident.verdict().needs_attention() && is_over(incident, evidence, findings)
+        });
     if past.is_empty() {
         return add_current(report, evidence, findings);
     }
@@ -56,8 +55,7 @@ pub(super) fn add_log_findings(
             && incident.consequence.is_empty()
             && evidence.background.census.is_snapshot()
     };
-    if let Some(mut incident) = past.into_iter().find(|it| it.verdict().needs_attention() && !is_refuted(it))
-    {
+    if let Some(mut incident) = past.into_iter().find(|it| !is_refuted(it)) {
         // Requests that failed long after it belong to another outage.
         let end = incident.last.map(|last| last.plus_secs(MAX_LOG_AGE_SECS));
         if report.failing.iter().any(|failure| failure.last > end) {
@@ -66,7 +64,10 @@ pub(super) fn add_log_findings(
         let LogHeadline { summary, brief, quote, .. } =
             LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
         let headline = Headline { short_summary: brief, quote, ..summary.into() };
-        findings.push(Finding::new(FindingKind::Log, Verdict::Healthy, headline, "", NextStep::default()));
+        let has_unknown_errors = report.unknown.iter().any(|line| line.level == "error");
+        let why =
+            if has_unknown_errors { "The logs also have errors that Ringside doesn’t know." } else { "" };
+        findings.push(Finding::new(FindingKind::Log, Verdict::Healthy, headline, why, NextStep::default()));
     }
 }
 
