@@ -5,7 +5,6 @@ use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::format_short_list;
 use crate::doctor::finding::Verdict;
 use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
 use crate::doctor::logs::parse::fields::LogFields;
