@@ -7,8 +7,8 @@ pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::StoredRing;
-use crate::dskit::ring::Ring;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
+use crate::dskit::ring::{LookupBuffer, Ring};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
@@ -35,6 +35,11 @@ pub fn capitalize_ascii(text: &str) -> String {
 /// See [`trace::trace_position`].
 pub fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
     trace::trace_position(ring, key, now)
+}
+
+/// See [`Ring::push_replicas`].
+pub fn push_replicas<'b>(ring: &Ring, key: u32, buffer: &'b mut LookupBuffer) -> &'b [u32] {
+    ring.push_replicas(key, buffer)
 }
 
 /// See [`StoredRing::shares_entries`].

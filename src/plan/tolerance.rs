@@ -3,6 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::internal::push_replicas;
+
 use crate::base::prng::Prng;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{
@@ -190,8 +192,7 @@ impl Rings {
     pub(crate) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (boundary_keys(&self.ring), LookupBuffer::default());
         let ranges_only_on_selected = key_shares(&sample_keys).filter(|(key, _)| {
-            let replicas = self.ring.trace(*key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-            replicas.into_iter().all(|index| is_selected(self.ring.id(index)))
+            push_replicas(&self.ring, *key, &mut buffer).iter().all(|index| is_selected(self.ring.id(*index)))
         });
         ranges_only_on_selected.fold(0.0, |sum, (_, share)| sum + share)
     }
@@ -219,13 +220,15 @@ impl Rings {
         keys.sort();
         keys.dedup();
         let mut loads = rings.each_ref().map(|ring| vec![0.0; ring.instances().len()]);
-        let (mut moved_streams, mut moved_copies, mut buffer) = (0.0, 0.0, LookupBuffer::default());
+        let (mut moved_streams, mut moved_copies) = (0.0, 0.0);
+        let (mut old_buffer, mut new_buffer) = (LookupBuffer::default(), LookupBuffer::default());
+        let old_indices: Vec<_> = rings[1].instances().iter().map(|(id, _)| rings[0].index_of(id)).collect();
         for (key, share) in key_shares(&keys) {
-            let [old, new] =
-                rings.each_ref().map(|ring| ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken);
+            let old = push_replicas(&rings[0], key, &mut old_buffer);
+            let new = push_replicas(&rings[1], key, &mut new_buffer);
             old.iter().for_each(|index| loads[0][*index as usize] += share);
             new.iter().for_each(|index| loads[1][*index as usize] += share);
-            let is_new = |index: &&u32| old.iter().all(|old| rings[0].id(*old) != rings[1].id(**index));
+            let is_new = |index: &&u32| old_indices[**index as usize].is_none_or(|it| !old.contains(&it));
             let added_count = new.iter().filter(is_new).count();
             moved_streams += if added_count > 0 || old.len() != new.len() { share } else { 0.0 };
             moved_copies += share * added_count as f64 / new.len().max(1) as f64;

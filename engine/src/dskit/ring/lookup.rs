@@ -219,6 +219,15 @@ impl Ring {
         WalkTrace { steps, taken: buffer.picked.clone() }
     }
 
+    /// The instances that a push of `key` picks, healthy or not. Unlike [`Self::trace`], this doesn't allocate.
+    pub(crate) fn push_replicas<'b>(&self, key: u32, buffer: &'b mut LookupBuffer) -> &'b [u32] {
+        buffer.picked.clear();
+        if !self.topology.tokens().is_empty() {
+            self.walk(key, Operation::WRITE_NO_EXTEND, self.config.replication_factor, buffer, |_| {});
+        }
+        &buffer.picked
+    }
+
     /// Fills `buffer.picked` with the distinct instances for `key`, healthy or not (`findInstancesForKey`). The ring
     /// must have tokens.
     #[inline]
