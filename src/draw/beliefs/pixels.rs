@@ -149,8 +149,11 @@ mod tests {
         BeliefMatrix::new().paint(&snapshot, &Interaction::default(), size, &mut scene);
         let highlighted_count =
             scene.current_image().unwrap().texels.iter().filter(|&&texel| is_highlighted(texel)).count();
-        let marker_count =
-            scene.layers().filter(|layer| layer.role == Role::Warn).map(|layer| layer.starts.len()).sum();
+        let marker_count = scene
+            .layers()
+            .filter(|layer| layer.role == Role::LineStrong)
+            .map(|layer| layer.starts.len())
+            .sum();
         (highlighted_count, marker_count)
     }
 

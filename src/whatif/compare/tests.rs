@@ -209,14 +209,14 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
             json!([4, 0, 3]),
             "Assumed: replication factor 3",
         ),
-        ("loki:\n  commonConfig:\n    replication_factor: 1", json!([null, 0, 1]), "how many ingesters"),
+        ("loki:\n  commonConfig:\n    replication_factor: 1", json!([null, 0, 1]), "number of ingesters"),
         ("ingester:\n  zoneAwareReplication:\n    enabled: true", json!([null, 3, 3]), "Distributed"),
         (
             "loki:\n  loki:\n    auth_enabled: false\n  write:\n    replicas: 5\n  singleBinary:\n    replicas: 0",
             json!([5, 0, 3]),
             "SimpleScalable",
         ),
-        ("common:\n  replication_factor: 2", json!([null, 0, 2]), "how many ingesters"),
+        ("common:\n  replication_factor: 2", json!([null, 0, 2]), "number of ingesters"),
         (
             include_str!("../../../public/samples/thirty-in-three-zones.json"),
             json!([30, 3, null]),

@@ -21,7 +21,7 @@ use super::band;
 use super::colours::Shade;
 use super::layout::{DetailLevel, RingLayout, angle_at, polar};
 use super::occupancy::{Occupancy, SAMPLE_STEP};
-use super::view::{RingView, TracedStream};
+use super::view::{IngesterView, RingView, TracedStream};
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Scene, Style};
@@ -72,7 +72,9 @@ impl<'a> StreamPainter<'a> {
 
     fn badge(&self, copy: usize) -> CopyBadge {
         let mut badge = CopyBadge::new(copy + 1, self.stream.copies.len(), !self.stream.copies[copy].1);
-        if self.explains_itself && self.stream.copies.len() > 1 {
+        // The label of an ingester with a problem needs the room.
+        let has_room = !self.view.ingesters.iter().any(IngesterView::has_problem);
+        if self.explains_itself && has_room && self.stream.copies.len() > 1 {
             badge.text.push_str(" copy");
         }
         badge
@@ -95,7 +97,8 @@ impl<'a> StreamPainter<'a> {
                 beside(if layout.scale == DetailLevel::Dots { gaps[0] } else { -layout.rim_margin() });
             let bounds = free.or_else(|| cramped.into_iter().find(|bounds| occupancy.is_off_texts(bounds)));
             self.badges.push(bounds.unwrap_or(cramped[0]));
-            occupancy.text_bounds.push(self.badges[copy].grown(4.0));
+            let margin = if layout.scale == DetailLevel::Few { 0.0 } else { 4.0 };
+            occupancy.text_bounds.push(self.badges[copy].grown(margin));
         }
     }
 
