@@ -8,7 +8,7 @@ use crate::base::text::format_count;
 
 /// What a live check saw. It has no labels of the metrics, and so no names of tenants.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Traffic {
+pub struct TrafficSample {
     /// The key also identifies the file in an archive.
     #[serde(rename = "ringside_traffic_seconds")]
     pub seconds: u64,
@@ -91,7 +91,7 @@ impl RequestCounts {
     }
 }
 
-impl Traffic {
+impl TrafficSample {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         text.get(..64)?.contains("\"ringside_traffic_seconds\"").then(|| serde_json::from_str(text).ok())?
     }
@@ -152,10 +152,10 @@ mod tests {
         };
         let (before, after) = (read("5e+09", 2), read("5.000000042e+09", 3));
         let counts = [0, 1].map(|kind| after[kind].since(before[kind]));
-        let traffic = Traffic { seconds: 3, processes: [("loki-0".into(), counts)].into() };
+        let traffic = TrafficSample { seconds: 3, processes: [("loki-0".into(), counts)].into() };
         assert_eq!(traffic.describe(), "In 3 s: 42 pushes, none failed; 2 queries, 2 unanswered");
         assert!(counts[0].works() && counts[1].is_stalled());
-        assert_eq!(Traffic::parse(&serde_json::to_string(&traffic).unwrap()), Some(traffic));
+        assert_eq!(TrafficSample::parse(&serde_json::to_string(&traffic).unwrap()), Some(traffic));
         assert_eq!(RequestCounts::parse("loki_ring_members{} 3"), None);
     }
 }

@@ -68,7 +68,7 @@ fn explain_by_config_finding(
 ) -> Option<ConfigExplanation> {
     let (name, finding) = responsible_finding(incident, configs)?;
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
-    // That is the answer of a pod's `/config`, which nobody can edit.
+    // That is the answer of a pod's `/config`, which can't be edited.
     let check = if name.ends_with("/config") {
         "Open Loki’s configuration, or your Helm values.".to_owned()
     } else {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use ringside::internal::{RequestCounts, Traffic};
+use ringside::internal::{RequestCounts, TrafficSample};
 
 use super::{Failure, Response};
 
@@ -22,7 +22,7 @@ pub(crate) async fn watch_traffic<'a, P: Copy>(
         Some((name.to_owned(), [0, 1].map(|kind| after[kind].since(before[kind]))))
     }));
     let traffic =
-        Traffic { seconds: WINDOW.as_secs(), processes: counts.await.into_iter().flatten().collect() };
+        TrafficSample { seconds: WINDOW.as_secs(), processes: counts.await.into_iter().flatten().collect() };
     let text = serde_json::to_string(&traffic).ok()?;
     (!traffic.processes.is_empty()).then(|| ("traffic.json".to_owned(), text))
 }

@@ -8,7 +8,7 @@ use crate::cluster::command::Environment;
 use crate::cluster::endpoints::response::{self, SavedResponse};
 use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
-use crate::cluster::traffic::{RequestCounts, Traffic};
+use crate::cluster::traffic::{RequestCounts, TrafficSample};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 
 /// The command that printed a paste is looked for in this many lines at its top.
@@ -54,13 +54,13 @@ pub(crate) struct PodCensus {
     environment: Environment,
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
-    pub(crate) traffic: Option<Traffic>,
+    pub(crate) traffic: Option<TrafficSample>,
 }
 
 impl PodCensus {
     /// Adds the pods in a paste of responses and pod lists.
     pub(crate) fn add(&mut self, text: &str) {
-        self.traffic = Traffic::parse(text).or(self.traffic.take());
+        self.traffic = TrafficSample::parse(text).or(self.traffic.take());
         let text = redact(text);
         let first_lines = text.trim_start().lines().take(MAX_PROMPT_LINES);
         let mut prompts = first_lines.take_while(|line| !line.starts_with('{'));
@@ -115,7 +115,7 @@ impl PodCensus {
 
     /// The pushes and the queries that a live check saw.
     pub(crate) fn request_counts(&self) -> [RequestCounts; 2] {
-        self.traffic.as_ref().map(Traffic::totals).unwrap_or_default()
+        self.traffic.as_ref().map(TrafficSample::totals).unwrap_or_default()
     }
 
     pub(crate) fn has_list(&self) -> bool {

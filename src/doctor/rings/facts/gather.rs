@@ -17,7 +17,7 @@ use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::platform::neutralize_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording::{self, RecordingError};
-use crate::cluster::traffic::Traffic;
+use crate::cluster::traffic::TrafficSample;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 use crate::doctor::rings::heartbeats::history;
@@ -30,7 +30,7 @@ const MAX_PAGES_PER_PASTE: usize = 500;
 /// of one or more responses.
 pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file_name: &str, text: &str) -> bool {
     // It is about no single process, so `PodCensus` keeps it.
-    if Traffic::parse(text).is_some() {
+    if TrafficSample::parse(text).is_some() {
         return true;
     }
     let text = redact(text);
