@@ -76,7 +76,7 @@ fn bench_time_travel(page: &Page) {
 /// and of recording the run's history.
 fn bench_fast_forward(page: &Page) {
     let now_secs = || page.eval("return Date.now() / 1000", &[]).as_f64().unwrap();
-    for (node_count, seconds) in [(100, 590), (300, 300), (1000, 60)] {
+    for (node_count, seconds) in [(100, 3590), (300, 590), (1000, 180)] {
         let [short_run_secs, long_run_secs] = [1, 1 + seconds].map(|second| {
             let start = now_secs();
             open_cluster_with_target(page, node_count, "ingester", "cluster", second);
@@ -105,7 +105,7 @@ fn open_cluster(page: &Page, node_count: u32, diagram: &str, second: u64) {
 /// client workload, because that needs distributors and queriers.
 fn open_cluster_with_target(page: &Page, node_count: u32, target: &str, diagram: &str, second: u64) {
     let scenario = json!({
-        "name": format!("bench-{node_count}"), "title": "A cluster to measure", "until": "10m",
+        "name": format!("bench-{node_count}"), "title": "A cluster to measure", "until": format!("{}s", (second + 1).max(600)),
         "options": { "settled": true, "groups": [{ "name": "loki", "count": node_count, "target": target }] },
         "steps": [{ "at": "30s", "do": { "workload": { "pushes_per_second": 20, "queries_per_second": 2 } } }],
     });
