@@ -247,13 +247,7 @@ impl Figure {
         let is_running = |index: &u32| view.ingesters[*index as usize].process == ProcessState::Up;
         let replicas = view.stream.iter().flat_map(|stream| &stream.copies).map(|replica| replica.0);
         let all_ingesters = 0..view.ingesters.len() as u32;
-        let index = replicas
-            .into_iter()
-            .collect::<Vec<_>>()
-            .into_iter()
-            .rev()
-            .chain(all_ingesters)
-            .find(is_running)?;
+        let index = replicas.rev().chain(all_ingesters).find(is_running)?;
         Some(Arc::clone(&view.ingesters[index as usize].name))
     }
 

@@ -68,12 +68,14 @@ impl WhatIfQuery {
         Ok(parsed_query)
     }
 
+    fn settings_json(&self) -> Map<String, Value> {
+        self.settings().map(|(knob, value)| (knob.name.to_owned(), number_or_string(value))).collect()
+    }
+
     fn to_json(&self) -> Value {
-        let settings =
-            self.settings().map(|(parameter, value)| (parameter.name.to_owned(), number_or_string(value)));
         let mut json = json!({
             "name": self.question.name,
-            "settings": Map::from_iter(settings),
+            "settings": self.settings_json(),
             "runs": self.runs,
             "seed": self.seed,
         });
@@ -88,12 +90,8 @@ impl WhatIfAnswer {
     /// Serializes the answer and its query as `{"experiment", "headline", "detail", "method", "points":
     /// [{"at": {…}, "metrics": {name: {"value", "low", "high", "runs"}}}]}`.
     pub fn to_json(&self, query: &WhatIfQuery) -> Value {
-        let settings: Vec<_> = query
-            .settings()
-            .map(|(parameter, value)| (parameter.name.to_owned(), number_or_string(value)))
-            .collect();
         let point = |(point, row): (&super::DataPoint, Option<&str>)| {
-            let mut coordinates = Map::from_iter(settings.iter().cloned());
+            let mut coordinates = query.settings_json();
             coordinates.insert(self.axis.to_owned(), number_or_string(&point.at));
             coordinates.extend(row.map(|row| (format!("{}_too", self.axis), number_or_string(row))));
             let metric_json = |(name, estimate): &(&str, Estimate)| {

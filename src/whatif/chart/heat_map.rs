@@ -1,6 +1,7 @@
 //! Draws a what-if answer that varies two settings as a heat map. Each cell shows its value, and higher
 //! values are darker.
 
+use super::add_text;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
@@ -50,34 +51,15 @@ impl HeatMap<'_> {
                 ];
                 scene.add_layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
             }
-            let label = scene.add_label(
-                centre,
-                Role::Ink,
-                Anchor::Middle,
-                format_args!("{}", answer.unit.format(value)),
-            );
+            let label = add_text(scene, centre, Role::Ink, Anchor::Middle, &answer.unit.format(value));
             (label.size, label.strong) = (14.0, index == answer.marked);
             if row == 0 {
                 let column_label_position = Point::new(centre.x, size.height - BOTTOM_MARGIN + 16.0);
-                scene
-                    .add_label(
-                        column_label_position,
-                        Role::InkSoft,
-                        Anchor::Middle,
-                        format_args!("{}", point.at),
-                    )
-                    .size = 13.0;
+                add_text(scene, column_label_position, Role::InkSoft, Anchor::Middle, &point.at);
             }
             if column == 0 {
                 let row_label_position = Point::new(LEFT_MARGIN - 10.0, centre.y);
-                scene
-                    .add_label(
-                        row_label_position,
-                        Role::InkSoft,
-                        Anchor::End,
-                        format_args!("{}", row_axis.rows[row]),
-                    )
-                    .size = 13.0;
+                add_text(scene, row_label_position, Role::InkSoft, Anchor::End, &row_axis.rows[row]);
             }
         }
         self.paint_titles(size, scene);
@@ -87,26 +69,10 @@ impl HeatMap<'_> {
         let Self(answer, row_axis) = self;
         let axis_title_position =
             Point::new(LEFT_MARGIN + (size.width - LEFT_MARGIN) / 2.0, size.height - BOTTOM_MARGIN + 36.0);
-        scene
-            .add_label(
-                axis_title_position,
-                Role::InkSoft,
-                Anchor::Middle,
-                format_args!("{}", answer.axis_words),
-            )
-            .size = 13.0;
+        add_text(scene, axis_title_position, Role::InkSoft, Anchor::Middle, answer.axis_words);
         let title = answer.charted.iter().map(|(_, title)| *title).collect::<Vec<_>>().join(" and ");
         let mean_suffix = if answer.charted.len() > 1 { ", the mean of both" } else { "" };
-        scene
-            .add_label(Point::new(0.0, 10.0), Role::Ink, Anchor::Start, format_args!("{title}{mean_suffix}"))
-            .size = 13.0;
-        scene
-            .add_label(
-                Point::new(0.0, 38.0),
-                Role::InkSoft,
-                Anchor::Start,
-                format_args!("{}", row_axis.axis_words),
-            )
-            .size = 13.0;
+        add_text(scene, Point::new(0.0, 10.0), Role::Ink, Anchor::Start, &format!("{title}{mean_suffix}"));
+        add_text(scene, Point::new(0.0, 38.0), Role::InkSoft, Anchor::Start, &row_axis.axis_words);
     }
 }

@@ -9,7 +9,7 @@ use scale::AxisScale;
 use super::{DataPoint as Group, Estimate, WhatIfAnswer};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::scene::{Anchor, Label, Scene, Style};
 
 /// A bar chart of a single answer.
 #[derive(Debug)]
@@ -70,6 +70,13 @@ pub(super) fn text_width(text: &str, font_size: f64) -> f64 {
     text.chars().count() as f64 * font_size * 0.58
 }
 
+/// Adds a label in the charts' usual font size, and returns it for further styling.
+fn add_text<'s>(scene: &'s mut Scene, at: Point, role: Role, anchor: Anchor, text: &str) -> &'s mut Label {
+    let label = scene.add_label(at, role, anchor, format_args!("{text}"));
+    label.size = 13.0;
+    label
+}
+
 impl BarChart<'_> {
     /// The text that is shown while the pointer is over `group`.
     pub(super) fn tooltip(&self, group: &Group) -> String {
@@ -114,16 +121,13 @@ impl BarChart<'_> {
                 let is_marked = index == answer.marked;
                 let role = if is_marked { Role::Ink } else { Role::InkSoft };
                 let position = Point::new(group_centre(index), plot.bottom + 16.0);
-                let label = scene.add_label(position, role, Anchor::Middle, format_args!("{}", group.at));
-                (label.size, label.strong) = (13.0, is_marked);
+                add_text(scene, position, role, Anchor::Middle, &group.at).strong = is_marked;
             }
         }
         let half_width = text_width(answer.axis_words, 13.0) / 2.0;
         let position =
             Point::new(f64::midpoint(plot.left, plot.right).min(size.width - half_width), plot.bottom + 36.0);
-        scene
-            .add_label(position, Role::InkSoft, Anchor::Middle, format_args!("{}", answer.axis_words))
-            .size = 13.0;
+        add_text(scene, position, Role::InkSoft, Anchor::Middle, answer.axis_words);
         self.paint_legend(size, &plot, scene);
         // The web UI uses these invisible rectangles to find and tint the group under the pointer.
         for index in 0..answer.points.len() {
@@ -179,26 +183,14 @@ impl BarChart<'_> {
             // On a log scale, the lowest tick also stands for all smaller values.
             let prefix = if plot.scale.is_log && index == 0 { "≤" } else { "" };
             let position = Point::new(plot.left - 8.0, y);
-            scene
-                .add_label(
-                    position,
-                    Role::InkSoft,
-                    Anchor::End,
-                    format_args!("{prefix}{}", unit.format(*tick)),
-                )
-                .size = 12.0;
+            let text = format!("{prefix}{}", unit.format(*tick));
+            add_text(scene, position, Role::InkSoft, Anchor::End, &text).size = 12.0;
         }
         let log_suffix = if plot.scale.is_log { ", log scale" } else { "" };
         let position = Point::new(0.0, plot.top - 24.0 - LINE_HEIGHT / 2.0);
         if !unit.axis_caption().is_empty() {
-            scene
-                .add_label(
-                    position,
-                    Role::InkSoft,
-                    Anchor::Start,
-                    format_args!("{}{log_suffix}", unit.axis_caption()),
-                )
-                .size = 12.0;
+            let text = format!("{}{log_suffix}", unit.axis_caption());
+            add_text(scene, position, Role::InkSoft, Anchor::Start, &text).size = 12.0;
         }
     }
 
@@ -254,24 +246,14 @@ impl BarChart<'_> {
             return;
         }
         // At the edges of the plot, all labels shift inwards together.
-        let overhang = |distance: f64| distance.max(0.0);
-        let left_overhang = value_labels
-            .iter()
-            .map(|(x, half_width, ..)| overhang(plot.left - (x - half_width)))
-            .fold(0.0, f64::max);
-        let right_overhang = value_labels
-            .iter()
-            .map(|(x, half_width, ..)| overhang(x + half_width - plot.right))
-            .fold(0.0, f64::max);
+        let left_overhang =
+            value_labels.iter().map(|(x, half_width, ..)| plot.left - (x - half_width)).fold(0.0, f64::max);
+        let right_overhang =
+            value_labels.iter().map(|(x, half_width, ..)| x + half_width - plot.right).fold(0.0, f64::max);
         for (metric_index, (x, _, y, text)) in value_labels.iter().enumerate() {
             let position = Point::new(x + left_overhang - right_overhang, *y);
-            let label = scene.add_label(
-                position,
-                metric_colour(self.0, metric_index),
-                Anchor::Middle,
-                format_args!("{text}"),
-            );
-            (label.size, label.strong, label.halo) = (13.0, true, true);
+            let label = add_text(scene, position, metric_colour(self.0, metric_index), Anchor::Middle, text);
+            (label.strong, label.halo) = (true, true);
         }
     }
 
@@ -299,13 +281,7 @@ impl BarChart<'_> {
             };
             next_free_y = position.y + LINE_HEIGHT;
             x += text_width(name, BOLD_EQUIVALENT_SIZE) + 12.0;
-            let label = scene.add_label(
-                position,
-                metric_colour(self.0, metric_index),
-                Anchor::Start,
-                format_args!("{name}"),
-            );
-            (label.size, label.strong) = (13.0, true);
+            add_text(scene, position, metric_colour(self.0, metric_index), Anchor::Start, name).strong = true;
         }
     }
 }

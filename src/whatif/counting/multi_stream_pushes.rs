@@ -11,6 +11,11 @@ pub(crate) const STREAMS_PER_PUSH: Parameter =
 /// report on pushes of this size.
 pub(crate) const TYPICAL_STREAM_COUNT: usize = 20;
 
+/// The share of pushes that fail if the share `unwritable` of all streams can't be written.
+pub(crate) fn push_failure_share(stream_count: usize, unwritable: f64) -> f64 {
+    if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) }
+}
+
 /// A sentence about how many pushes with `TYPICAL_STREAM_COUNT` streams fail. It is empty if none of them
 /// fail, or if all single-stream pushes already do.
 pub(crate) fn typical_push_note(typical_failure_rate: f64, single_stream_failure_rate: f64) -> String {

@@ -10,7 +10,7 @@ use crate::loki::odds::failed_fraction_with_replicas;
 use crate::whatif::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
-    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, typical_push_note,
+    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, push_failure_share, typical_push_note,
 };
 use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
@@ -291,14 +291,10 @@ impl LossModel {
         let Self { ingester_count, replication_factor, is_generic_loss, ref replica_map, .. } = *self;
         if is_generic_loss {
             // The mean over all losses is the same for every ring, so no sampling is needed.
-            let without_replicas =
-                share_without_replicas(ingester_count, lost_count, replica_map.replicas_per_stream());
-            let unwritable = failed_fraction_with_replicas(
-                ingester_count,
-                lost_count,
-                replica_map.replicas_per_stream(),
-                replication_factor,
-            );
+            let replica_count = replica_map.replicas_per_stream();
+            let without_replicas = share_without_replicas(ingester_count, lost_count, replica_count);
+            let unwritable =
+                failed_fraction_with_replicas(ingester_count, lost_count, replica_count, replication_factor);
             (Estimate::exact(unwritable), Estimate::exact(without_replicas))
         } else {
             let unwritable = estimate_mean(is_exhaustive, impacts.iter().map(|(unwritable, _)| *unwritable));
@@ -444,10 +440,6 @@ fn zone_awareness_note(selected_outcome: &LossOutcome, stream_count: usize) -> S
 fn estimate_mean(is_exhaustive: bool, samples: impl Iterator<Item = f64>) -> Estimate {
     let mean = Estimate::mean(&samples.collect::<Vec<_>>());
     if is_exhaustive { Estimate::exact(mean.value) } else { mean }
-}
-
-fn push_failure_share(stream_count: usize, unwritable: f64) -> f64 {
-    if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) }
 }
 
 fn format_names(names: &[String], indices: &[usize]) -> String {

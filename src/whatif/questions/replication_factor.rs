@@ -41,17 +41,12 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let (selected_point, model) = (&points[replication_factor - 1], model_for(replication_factor));
     let is_too_small = model.push_tolerance().is_none();
     let tolerated = model.query_tolerance().min(model.push_tolerance()).unwrap_or(0);
+    let too_few = |count: usize, noun: &'static str| {
+        format!("{} {} too few", plural_without_separators(count, noun), is_or_are(count))
+    };
     let tolerance_clause = match (tolerated, zone_sizes.len()) {
-        (_, 0) if is_too_small => {
-            format!(
-                "{} {} too few",
-                plural_without_separators(ingester_count, "ingester"),
-                is_or_are(ingester_count)
-            )
-        }
-        (_, zone_count) if is_too_small => {
-            format!("{} {} too few", plural_without_separators(zone_count, "zone"), is_or_are(zone_count))
-        }
+        (_, 0) if is_too_small => too_few(ingester_count, "ingester"),
+        (_, zone_count) if is_too_small => too_few(zone_count, "zone"),
         (0, _) => "you can’t lose any ingester".to_owned(),
         (tolerated, 0) => {
             format!("you can lose {}", plural_without_separators(tolerated, "ingester"))
@@ -82,7 +77,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
             _ => format!("zone:zone-{index}"),
         }
     });
-    let lost_targets: Vec<_> = lost_targets.into_iter().collect();
+    let lost_targets: Vec<_> = lost_targets.collect();
     WhatIfAnswer {
         headline: format!(
             "With replication factor {replication_factor}, {tolerance_clause}. Pushes {push_time}."

@@ -6,7 +6,7 @@ use crate::loki::odds::failed_push_fraction;
 use crate::whatif::counting::combinations::{loss_combinations, to_bit_set};
 use crate::whatif::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
 use crate::whatif::counting::multi_stream_pushes::{
-    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, typical_push_note,
+    STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, push_failure_share, typical_push_note,
 };
 use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::whatif::counting::zone_sizes;
@@ -134,12 +134,9 @@ fn evaluate_loss(
         .map(|lost| (lost | lost_zone, replica_map.unwritable_share(lost | lost_zone)))
         .collect();
     let cases_for = |stream_count: usize| {
-        let push_failure_share = |unwritable| {
-            if stream_count == 1 { unwritable } else { probability_of_any(stream_count, unwritable) }
-        };
         group_into_cases(
             replica_map,
-            losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(*unwritable))),
+            losses.iter().map(|(lost, unwritable)| (*lost, push_failure_share(stream_count, *unwritable))),
         )
     };
     let mean = |measure: &dyn Fn(u128, f64) -> f64| {
