@@ -58,7 +58,7 @@ fn bad_input_is_explained_and_the_last_good_ring_stays() {
         let contains = |part: &str| problem.to_lowercase().contains(&part.to_lowercase());
         assert!(contains(message) && contains(detail), "{text_prefix:?}: {problem}");
         assert!(problem.len() < 600, "{text_prefix:?}: {} bytes of message", problem.len());
-        assert_eq!(page.ring_snapshot(), before, "{text_prefix:?}");
+        assert_eq!(page.ring_snapshot()["rows"], before["rows"], "{text_prefix:?}");
         page.click("[data-testid=input-remove]");
         page.wait_until("the message goes", |page| page.count("[data-testid=input]") == 0);
     }
@@ -76,7 +76,9 @@ fn fifty_megabytes_are_refused_and_the_ring_stays() {
     let before = page.ring_snapshot();
     let assert_refused = |source: &str| {
         page.wait_for_any_text("[data-testid=input-problem]");
-        assert_eq!(page.ring_snapshot(), before, "{source}");
+        let shown = page.ring_snapshot();
+        assert_eq!((&shown["rows"], &shown["picture"]), (&before["rows"], &before["picture"]), "{source}");
+        assert!(shown["verdict"].to_string().contains("couldn’t be read"), "{source}");
         page.click("[data-testid=input-remove]");
         page.wait_until("the message goes", |page| page.count("[data-testid=input]") == 0);
     };

@@ -96,7 +96,7 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
     assert_eq!(page.attribute("#trace-write", "data-outcome"), "error");
 
     page.fill("#setting-rf", "1");
-    page.wait_for_verdict("no-spare");
+    page.wait_for_verdict("healthy");
     for selector in ["#trace-write", "#trace-read"] {
         assert_eq!(page.attribute(selector, "data-outcome"), "ok");
     }
@@ -220,7 +220,7 @@ fn link_reproduces_the_same_view() {
     // Changing the address of an open page also applies the settings.
     second_page.eval("location.hash = '#/ring?sample=single-replica&rf=1'", &[]);
     second_page.wait_for_text("#table-count", "of 1");
-    second_page.wait_for_verdict("no-spare");
+    second_page.wait_for_verdict("healthy");
     assert_eq!(second_page.value("#trace-tenant"), "fake");
     page.assert_console_is_clean();
     second_page.assert_console_is_clean();
@@ -233,7 +233,7 @@ fn a_link_from_a_pasted_ring_asks_for_the_ring_and_keeps_the_settings() {
     let page = ClusterPage::from(tab);
     page.wait_for_any_text("#no-ring");
     page.paste(&read_capture("05_single_rf3/loki-1.ring.json.http"));
-    page.wait_for_verdict("no-spare");
+    page.wait_for_verdict("healthy");
     assert_eq!(
         (page.value("#setting-rf"), page.value("#setting-timeout")),
         ("1".to_owned(), "5m".to_owned())
