@@ -43,8 +43,10 @@ pub(super) fn paint(
         let (status, role) = (ingester.status_text(), status_role(ingester));
         let full = [TextLine::bold(&ingester.name, 13.0, Role::Ink), TextLine::plain(&status, 12.0, role)];
         let status_alone = [TextLine::bold(&status, if layout.radius > 180.0 { 14.0 } else { 12.0 }, role)];
+        let down = [TextLine::bold("down", 14.0, role)];
         let is_named_by_disc = font_size_in_disc(&ingester.name[prefix_len..], layout.disc).is_some();
         let wordings: &[&[TextLine<'_>]] = match (is_named_by_disc, selected == Some(index as u32)) {
+            (true, false) if ingester.process == ProcessState::Down => &[&status_alone, &down],
             (true, false) => &[&status_alone],
             (true, true) => &[&full, &status_alone],
             (false, _) => &[&full, &full[..1]],

@@ -161,7 +161,7 @@ fn only_a_failure_is_red_and_its_ranges_are_explained() {
         let (_, scene) = paint_busy(&test_view(6, 1, 1, seed), STAGES[0]);
         assert!(scene.labels().any(|(_, text)| text == "Still assigned to ingester-0"), "{seed}");
         assert!(
-            scene.labels().any(|(label, text)| label.role == Role::Bad && text == "down, still ACTIVE"),
+            scene.labels().any(|(label, text)| label.role == Role::Bad && text.starts_with("down")),
             "{seed}"
         );
     }
