@@ -12,7 +12,7 @@ fn a_preset_starts_at_once_and_undo_takes_it_back() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
     page.click("[data-testid=own-preset-12]");
-    page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
+    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
     assert_eq!(page.text(CLUSTER_BUTTON), "12 in 3 zones · RF 3");
     page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
     assert_eq!(page.count("[data-testid=own-cluster]"), 0);
@@ -42,7 +42,7 @@ fn what_if_takes_the_cluster_unless_its_address_has_settings() {
     page.fill("[data-testid=own-zones]", "3");
     page.click("[data-testid=own-zone-aware]");
     page.click("[data-testid=own-start]");
-    page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
+    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
     page.navigate("whatif/lose-a-zone.html");
     page.wait_for_text("#carried", "from Simulate: 12 ingesters, 3 zones without zone awareness");
     page.wait_for_text("#headline", "without zone awareness");
@@ -79,5 +79,5 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     page.click("#nav-simulate");
     page.wait_for_text("[data-testid=own-carried]", "from What if");
     assert_eq!(field_value(&page, "[data-testid=own-ingesters]"), "15");
-    page.wait_for_text(CLUSTER_BUTTON, "12 ingesters");
+    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
 }
