@@ -75,7 +75,10 @@ impl ClusterEvidence<'_> {
         })?;
         let empty_set =
             census.replicas.iter().find(|(set, replicas)| **replicas == 0 && component.may_run_in(set));
-        Some(InstallationProblem::Missing { component, empty_set: empty_set.map(|(set, _)| set.as_str()) })
+        // A selector for the ingesters leaves out all other pods.
+        let has_others = census.listed().any(|pod| !role::may_run(&pod.name, &["ingester", "write"]));
+        let empty_set = empty_set.map(|(set, _)| set.as_str());
+        (has_others || empty_set.is_some()).then_some(InstallationProblem::Missing { component, empty_set })
     }
 
     fn check_stalled(&self) -> Option<InstallationProblem<'_>> {

@@ -87,7 +87,7 @@ pub(crate) fn zones() -> Situation {
     let ingesters = |zone: &str| json!({ "name": format!("loki-ingester-{zone}"), "count": 2, "target": "ingester", "zones": [zone] });
     let others = |target: &str| json!({ "name": format!("loki-{target}"), "count": 1, "target": target });
     let groups = ["zone-a", "zone-b", "zone-c"].map(ingesters).into_iter();
-    let groups = groups.chain(["distributor", "querier", "query-frontend"].map(others));
+    let groups = groups.chain(["distributor", "querier", "query-frontend", "query-scheduler"].map(others));
     let mut situation = simulate(groups.collect(), &[]);
     situation.scenario.options.zone_awareness_enabled = true;
     situation
