@@ -59,7 +59,7 @@ fn referee(cluster: &Cluster, situation: &str) -> (Value, bool) {
         answer["verdict"],
         answer["headline"]
     );
-    writeln!(std::io::stderr(), "{summary}").unwrap();
+    let _ = writeln!(std::io::stderr(), "{summary}");
     assert!(
         if failed_count == 0 { answer["verdict"] != "act" } else { !output.status.success() },
         "{summary}"
