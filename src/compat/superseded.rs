@@ -7,8 +7,10 @@ use crate::doctor::case::diagnosis::check_all;
 use crate::doctor::case::report::{InputsReport, link_to_configs};
 use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::logs::LogReport;
+use crate::doctor::rings::conclusion::conclude;
 use crate::doctor::rings::facts::background::{Background, PodCensus};
-use crate::doctor::rings::{ClusterDiagnosis, DiagnosisBuilder, ProcessEvidence, RingAssumptions, Verdict};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 use crate::dskit::ring::{DisplayedState, Ring};
 use crate::loki::trace::trace_stream;
 use crate::loki::{Labels, service};
@@ -73,10 +75,10 @@ pub fn diagnose_all(
 ) -> ClusterDiagnosis {
     let config_findings =
         configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
-    let config_findings = config_findings.filter(|(finding, _)| finding.verdict == Verdict::Act);
+    let config_findings = config_findings.filter(|finding| finding.verdict == Verdict::Act);
     let background = Background::new(PodCensus::default(), configs);
-    DiagnosisBuilder::new(processes, assumptions, log_report, background)
-        .conclude(configs.len(), config_findings)
+    let evidence = ClusterEvidence::new(processes, assumptions, log_report).with_background(background);
+    conclude(&evidence, configs.len(), config_findings).0
 }
 
 /// Cross-checks one config, ring and log. Returns the most severe findings first.
@@ -105,7 +107,7 @@ impl InputsReport {
         let assumptions =
             RingAssumptions::from_evidence(configs.iter().map(|config| &config.examined), processes);
         let CheckResult { together: contradictions, .. } =
-            check_all(processes, &assumptions, log.as_ref(), &configs, PodCensus::default(), now);
+            check_all(processes, &assumptions, log.as_ref(), &configs, PodCensus::default(), &[], now);
         Self { log, configs, together: contradictions }
     }
 }

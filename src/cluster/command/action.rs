@@ -66,6 +66,8 @@ pub(crate) enum Action {
 
     /// Fetches the ring of every pod. The output can be pasted into Ringside unchanged.
     AllRings,
+    /// The same, because the rings that were given are out of date.
+    AllRingsAgain,
     AllClusterLabels,
     AllZones,
 

@@ -87,7 +87,7 @@ impl Renderer<'_> {
             Action::Stores => config("grep -B2 -A2 store:"),
             Action::Forget => Some(self.forget()),
 
-            Action::AllRings => {
+            Action::AllRings | Action::AllRingsAgain => {
                 Some(self.for_all_pods("ring", ACCEPT_JSON, |fetch| {
                     format!("echo \"==> $pod <==\"; {fetch}; echo")
                 }))

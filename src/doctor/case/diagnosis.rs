@@ -4,14 +4,18 @@ use std::collections::BTreeSet;
 
 use super::cross_check::{LogFacts, RingObservation};
 use super::{config_causes, cross_check};
+use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
+use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config;
 use crate::doctor::config::NamedConfigReport;
-use crate::doctor::finding::{Certainty, FindingKind, Verdict};
+use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
 use crate::doctor::logs::{LogReport, strip_random_suffix};
+use crate::doctor::rings::conclusion::conclude;
 use crate::doctor::rings::facts::background::{Background, PodCensus};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
-use crate::doctor::rings::{ClusterDiagnosis, DiagnosisBuilder, Finding, ProcessEvidence, RingAssumptions};
+use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
@@ -30,18 +34,16 @@ pub(crate) fn check_all(
     log: Option<&LogReport>,
     configs: &[NamedConfigReport],
     census: PodCensus,
+    unread: &[String],
     now: WallTime,
 ) -> CheckResult {
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
     let is_live = census.is_snapshot() || census.traffic.is_some();
     let background = Background::new(census, &config_reports);
-    let ring_diagnosis = DiagnosisBuilder::new(processes, assumptions, log, background);
-    let (is_all_clear, mut log_facts, comparable_configs) = (
-        ring_diagnosis.is_all_clear(),
-        log.map(LogFacts::from_report),
-        cross_check::comparable_configs(configs),
-    );
+    let evidence = ClusterEvidence::new(processes, assumptions, log).with_background(background);
+    let mut log_facts = log.map(LogFacts::from_report);
+    let comparable_configs = cross_check::comparable_configs(configs);
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions
     // between a config and a ring or a log don't: the ring's findings already take the configs into account,
@@ -61,14 +63,14 @@ pub(crate) fn check_all(
             .filter(|finding| told_by_log.is_none_or(|told| !std::ptr::eq(told, *finding)));
         untold.map(|finding| report.weigh(finding))
     });
-    let own_findings = own_findings.filter(|(finding, _)| {
+    let own_findings = own_findings.filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
     });
     let differences =
-        contradictions.iter().map(|finding| finding.to_finding(FindingKind::Rule(finding.rule)));
+        contradictions.iter().map(|finding| finding.to_diagnostic(FindingKind::Rule(finding.rule)));
     let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
-    let verdict_findings = own_findings.chain(differences.map(|finding| (finding, Certainty::Sure)));
-    let diagnosis = ring_diagnosis.conclude(configs.len(), verdict_findings);
+    let from_files = own_findings.chain(differences).chain(unread_files(unread));
+    let (diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
     // If the configurations have different labels, so do the logs.
     let do_labels_differ = contradictions.iter().any(|finding| finding.rule == "FILES-LABEL");
     contradictions.extend(
@@ -111,4 +113,15 @@ pub(crate) fn check_all(
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     contradictions.sort_by_key(|finding| Verdict::from(finding.severity));
     CheckResult { situation: diagnosis, together: contradictions }
+}
+
+/// Keeps the other inputs from making the cluster count as healthy.
+fn unread_files(names: &[String]) -> Option<Diagnostic<'_>> {
+    let step = Step::in_words("Check that file alone to see why, or leave it out if it doesn’t matter");
+    (!names.is_empty()).then_some(Diagnostic::new(FindingKind::Unread, Verdict::CantTell, step).describe(
+        |text| {
+            text.state(format!("{} couldn’t be read.", neutralize_commands(&format_short_list(names, 3))));
+            text.explain("A file that is damaged, too large or in an unknown format may show a problem.");
+        },
+    ))
 }

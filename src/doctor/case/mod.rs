@@ -197,15 +197,15 @@ impl<'a> ClusterInputs<'a> {
         }
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let assumptions = self.assumptions();
-        let mut result = diagnosis::check_all(
+        let result = diagnosis::check_all(
             &self.witnesses,
             &assumptions,
             log.as_ref(),
             &self.configs,
             self.census,
+            &self.unread,
             now,
         );
-        result.situation.add_unread(&self.unread);
         let report = report::InputsReport {
             log,
             configs: self.configs.into_owned(),
@@ -219,10 +219,7 @@ impl<'a> ClusterInputs<'a> {
     pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
         let new_log_report = self.finish_logs();
         let log = new_log_report.as_ref().or(self.log_report);
-        let mut result =
-            diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, now);
-        result.situation.add_unread(&self.unread);
-        result
+        diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, &self.unread, now)
     }
 
     /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.

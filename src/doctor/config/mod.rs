@@ -48,7 +48,7 @@ pub(crate) use syntax::json::yaml_to_json;
 pub use value::{ConfigValue, without_password};
 
 pub use super::finding::Severity;
-use super::finding::{Certainty, Finding, FindingKind, NextStep, scenarios};
+use super::finding::{Diagnostic, FindingKind, Step, scenarios};
 use crate::dskit::settings;
 
 /// The kind of configuration that a text holds.
@@ -157,12 +157,12 @@ pub struct ConfigFinding {
 
 impl ConfigFinding {
     /// Converts this for the cluster's diagnosis.
-    pub(super) fn to_finding(&self, kind: FindingKind) -> Finding {
-        let next_step = NextStep { what: self.advice.clone(), command: None };
-        Finding {
-            scenario: self.scenario(),
-            ..Finding::new(kind, self.severity.into(), &*self.what, &*self.why, next_step)
-        }
+    pub(super) fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
+        Diagnostic::new(kind, self.severity.into(), Step::in_words(&self.advice)).describe(|text| {
+            text.state(&self.what);
+            text.explain(&self.why);
+            text.scenario = self.scenario();
+        })
     }
 
     /// Returns the name of the built-in scenario that demonstrates this finding's consequences.
@@ -197,8 +197,10 @@ impl ConfigReport {
     }
 
     /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
-    pub(crate) fn weigh(&self, finding: &ConfigFinding) -> (Finding, Certainty) {
-        (finding.to_finding(FindingKind::Config), rules::certainty(finding, self.flavour))
+    pub(crate) fn weigh<'a>(&self, finding: &'a ConfigFinding) -> Diagnostic<'a> {
+        let mut diagnostic = finding.to_diagnostic(FindingKind::Config);
+        diagnostic.basis = rules::basis(finding, self.flavour);
+        diagnostic
     }
 
     pub fn max_severity(&self) -> Option<Severity> {

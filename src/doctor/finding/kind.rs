@@ -1,14 +1,33 @@
-//! The kinds of findings, and their keys in JSON.
+//! The kinds of findings: their keys in JSON, their order, and which explains which.
 
 use crate::dskit::lifecycle::RingKind;
 
-/// Declares each kind together with its key, so that both conversions cover all kinds.
+/// The place of a finding among those that are as urgent, from cause to effect.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    /// A log shows why the rings look as they do.
+    RootCause,
+    Entries,
+    /// Requests fail because ingesters are lost, which a skewed clock may only coincide with.
+    Outage,
+    Cause,
+    Requests,
+    Effect,
+    OtherRing,
+    Note,
+    Installation,
+    Files,
+    /// Another ring, while requests fail.
+    Aside,
+}
+
+/// Declares each kind together with its stage and its key, so that all conversions cover all kinds.
 macro_rules! finding_kinds {
-    ($($(#[$doc:meta])* $kind:ident = $key:literal,)*) => {
+    ($($stage:ident { $($(#[$doc:meta])* $kind:ident = $key:literal,)* })*) => {
         /// What a finding is about.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         pub(crate) enum FindingKind {
-            $($(#[$doc])* $kind,)*
+            $($($(#[$doc])* $kind,)*)*
             /// The state of a ring that holds no streams.
             AuxiliaryRing(RingKind),
             /// A rule that compares inputs, such as two configs. Holds the rule's ID.
@@ -19,15 +38,23 @@ macro_rules! finding_kinds {
             /// The identifier in JSON and in `Finding::key`.
             pub(crate) fn key(self) -> &'static str {
                 match self {
-                    $(Self::$kind => $key,)*
+                    $($(Self::$kind => $key,)*)*
                     Self::AuxiliaryRing(ring) => ring.name(),
                     Self::Rule(id) => id,
                 }
             }
 
+            pub(crate) const fn stage(self) -> Stage {
+                match self {
+                    $($(Self::$kind)|* => Stage::$stage,)*
+                    Self::AuxiliaryRing(_) => Stage::OtherRing,
+                    Self::Rule(_) => Stage::Files,
+                }
+            }
+
             pub(super) fn from_key(key: &'static str) -> Self {
                 match key {
-                    $($key => Self::$kind,)*
+                    $($($key => Self::$kind,)*)*
                     _ => {
                         let ring = RingKind::ALL.into_iter().find(|ring| ring.name() == key);
                         ring.map_or(Self::Rule(key), Self::AuxiliaryRing)
@@ -39,99 +66,122 @@ macro_rules! finding_kinds {
 }
 
 finding_kinds! {
-    /// Whether pushes and queries work.
-    Requests = "service",
-    /// Instances weren't queried, so they may have died since their last heartbeat.
-    Unverified = "unasked",
-    /// There is one ingester, and the replication factor is unknown.
-    SingleIngester = "only-one",
-    ZoneAwarenessUnknown = "zones-or-not",
-    GrpcPortClosed = "unreached",
-    /// Requests would work without the entries of dead ingesters.
-    Forgettable = "forget",
-    PartitionPending = "partition-pending",
-    PartitionUnknown = "partition-unknown",
-    ClockSkew = "clock",
-    /// A process's clock differs from this machine's.
-    LocalClockSkew = "clock-here",
-    Isolated = "alone",
-    ShortTimeout = "time-out",
-    MissingHeartbeats = "unheard",
-    Hung = "hanging",
-    FrozenResponse = "frozen",
-    Flapping = "flapping",
-    StuckPending = "long-pending",
-    StuckJoining = "long-joining",
-    StuckLeaving = "long-leaving",
-    /// Instances are joining or leaving.
-    Transient = "passing",
-    NoneReady = "nobody-ready",
-    ReadinessBlocked = "held-up",
-    Split = "split",
-    DuplicateId = "duplicate-id",
-    DuplicateMember = "duplicate-name",
-    FactorMismatch = "factors",
-    WrongAddress = "address",
-    SharedAddress = "shared-address",
-    ForeignInstances = "foreign",
-    RunningWithoutEntry = "unlisted",
-    DownWithoutEntry = "absent",
-    EmptyRing = "empty-ring",
-    StaleCopy = "old-copy",
-    MissingTokens = "without-tokens",
-    ContestedTokens = "contested-tokens",
-    MissingZones = "zones",
-    UnevenZones = "uneven-zones",
-    UnevenOwnership = "uneven",
-    ReadOnly = "read-only",
-    UnusedRing = "unused",
-    /// An auxiliary ring whose response doesn't say which ring it is.
-    UnknownRing = "other-ring",
-    /// No process responded.
-    Unresponsive = "silence",
-    /// Something on the way to the processes, such as a login, kept their rings from being read. Or a file
-    /// couldn't be read.
-    Unread = "unread",
-    MemberlistOnly = "no-ring",
-    TooFewInMetrics = "counted",
-    NoMemberlist = "no-memberlist",
-    NoRingEndpoint = "no-ring-page",
-    PodsDown = "not-running",
-    PodsRunning = "listed",
-/// A list shows pods as down that have responded.
-PodsContradict = "pods-contradict",
-/// No pod runs a component that requests pass through.
-MissingComponent = "missing-component",
-/// Requests arrive, and none succeeds.
-Stalled = "stalled",
-JustStarted = "just-started",
-    /// The most urgent incident in the logs.
-    Log = "log",
-    /// A mistake in one config.
-    Config = "config",
+    Entries {
+        EmptyRing = "empty-ring",
+        StaleCopy = "old-copy",
+        FrozenResponse = "frozen",
+        Flapping = "flapping",
+        StuckPending = "long-pending",
+        StuckJoining = "long-joining",
+        StuckLeaving = "long-leaving",
+        ForeignInstances = "foreign",
+        SharedAddress = "shared-address",
+        MissingTokens = "without-tokens",
+        ContestedTokens = "contested-tokens",
+        MissingZones = "zones",
+    }
+    Cause {
+        ClockSkew = "clock",
+        Isolated = "alone",
+        DuplicateId = "duplicate-id",
+        DuplicateMember = "duplicate-name",
+        Split = "split",
+        GrpcPortClosed = "unreached",
+        ShortTimeout = "time-out",
+        FactorMismatch = "factors",
+        MissingHeartbeats = "unheard",
+        WrongAddress = "address",
+        Hung = "hanging",
+    }
+    Requests {
+        /// Whether pushes and queries work.
+        Requests = "service",
+        /// Instances weren't queried, so they may have died since their last heartbeat.
+        Unverified = "unasked",
+        /// There is one ingester, and the replication factor is unknown.
+        SingleIngester = "only-one",
+        ZoneAwarenessUnknown = "zones-or-not",
+        NoneReady = "nobody-ready",
+        /// No process responded.
+        Unresponsive = "silence",
+        MemberlistOnly = "no-ring",
+        TooFewInMetrics = "counted",
+        NoMemberlist = "no-memberlist",
+        NoRingEndpoint = "no-ring-page",
+    }
+    Effect {
+        /// Requests would work without the entries of dead ingesters.
+        Forgettable = "forget",
+        ReadinessBlocked = "held-up",
+        RunningWithoutEntry = "unlisted",
+        /// Instances are joining or leaving.
+        Transient = "passing",
+        DownWithoutEntry = "absent",
+        JustStarted = "just-started",
+    }
+    OtherRing {
+        UnusedRing = "unused",
+        /// An auxiliary ring whose response doesn't say which ring it is.
+        UnknownRing = "other-ring",
+        PartitionPending = "partition-pending",
+        PartitionUnknown = "partition-unknown",
+    }
+    Note {
+        /// A process's clock differs from this machine's.
+        LocalClockSkew = "clock-here",
+        UnevenZones = "uneven-zones",
+        UnevenOwnership = "uneven",
+        ReadOnly = "read-only",
+    }
+    Installation {
+        PodsDown = "not-running",
+        PodsRunning = "listed",
+        /// A list shows pods as down that have responded.
+        PodsContradict = "pods-contradict",
+        /// No pod runs a component that requests pass through.
+        MissingComponent = "missing-component",
+        /// Requests arrive, and none succeeds.
+        Stalled = "stalled",
+    }
+    Files {
+        /// The most urgent incident in the logs.
+        Log = "log",
+        /// A mistake in one config.
+        Config = "config",
+        /// Something on the way to the processes, such as a login, kept their rings from being read. Or a file
+        /// couldn't be read.
+        Unread = "unread",
+    }
 }
 
 impl FindingKind {
-    pub(crate) const fn is_about_auxiliary_ring(self) -> bool {
-        matches!(self, Self::AuxiliaryRing(_) | Self::UnknownRing)
-    }
+    /// Whether `other` follows from this kind, or proves nothing beside it, and so isn't shown.
+    pub(super) const fn explains(self, other: Self) -> bool {
+        use FindingKind::*;
 
-    pub(crate) const fn is_usual_at_start(self) -> bool {
-        matches!(
+        // While processes disagree about the ingesters, what one of them lacks proves nothing.
+        let is_disagreement = matches!(
             self,
-            Self::Requests
-                | Self::Split
-                | Self::NoneReady
-                | Self::Transient
-                | Self::Stalled
-                | Self::Log
-                | Self::AuxiliaryRing(_)
-        )
-    }
-
-    /// Whether a state that normally ends by itself has lasted too long.
-    pub(crate) const fn is_stuck_state(self) -> bool {
-        matches!(self, Self::StuckPending | Self::StuckJoining | Self::StuckLeaving)
+            ClockSkew
+                | Isolated
+                | DuplicateId
+                | DuplicateMember
+                | Split
+                | GrpcPortClosed
+                | ShortTimeout
+                | FactorMismatch
+        );
+        match other {
+            MissingHeartbeats | WrongAddress => is_disagreement,
+            Forgettable => is_disagreement || matches!(self, MissingHeartbeats | WrongAddress),
+            LocalClockSkew => matches!(self, ClockSkew),
+            RunningWithoutEntry => matches!(self, DuplicateId),
+            MissingZones => matches!(self, Split),
+            Transient => matches!(self, StuckPending | StuckJoining | StuckLeaving | JustStarted),
+            Requests | Split | NoneReady | Log | AuxiliaryRing(_) => matches!(self, JustStarted),
+            Stalled => matches!(self, MissingComponent | JustStarted),
+            _ => false,
+        }
     }
 }
 

@@ -1,28 +1,30 @@
 //! Adds the findings from logs to those from endpoint responses. A problem in a log is treated as being in
 //! the past, unless it lasted until shortly before the responses.
 
-use super::facts::instances::InstanceEvidence;
-use super::facts::names::PodNames;
-use super::facts::overview::ClusterEvidence;
-use super::facts::recent_logs::{MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, unix_secs};
-use super::facts::view::is_same_host;
-use super::wording::fetch_all_rings_step;
-use super::{Finding, FindingKind, IncidentSection, NextStep, Verdict};
-use crate::base::text::join_sentences;
-use crate::base::time::WallTime;
+use std::borrow::Cow;
+
+use super::installation;
 use crate::cluster::command::Action;
-use crate::doctor::finding::Headline;
+use crate::doctor::finding::{
+    Basis, Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict,
+};
 use crate::doctor::logs::catalogue::placeholders::Tense;
 use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::doctor::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::names::PodNames;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::recent_logs::{MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, unix_secs};
+use crate::doctor::rings::facts::view::is_same_host;
+use crate::doctor::rings::wording::fetch_all_rings_step;
 
-/// Whether the log's most urgent incident is one that rings don't show, and that makes running ingesters look
-/// dead.
-pub(super) fn makes_ingesters_look_dead(report: &LogReport) -> bool {
-    matches!(
-        report.incidents.first().and_then(CauseKind::of),
-        Some(CauseKind::ClusterLabel | CauseKind::Store)
-    )
+/// Whether the log shows what makes running ingesters look dead, or leaves them alone in their rings.
+fn explains_rings(report: &LogReport, evidence: &ClusterEvidence<'_>) -> bool {
+    let cause = report.incidents.first().and_then(CauseKind::of);
+    matches!(cause, Some(CauseKind::ClusterLabel | CauseKind::Store))
+        || !evidence.unjoined_pods().is_empty()
+        || !evidence.log_failures.unjoined_pods.is_empty()
+            && !evidence.instances.iter().any(InstanceEvidence::is_down)
 }
 
 /// Whether a process finished starting, and none gave up.
@@ -32,19 +34,19 @@ pub(super) fn shows_successful_start(report: &LogReport) -> bool {
 }
 
 /// Adds a finding for what the logs show about now, and one line for what is over.
-pub(super) fn add_log_findings(
-    report: &LogReport,
-    evidence: &ClusterEvidence<'_>,
-    findings: &mut Vec<Finding>,
+pub(super) fn add_log_findings<'a>(
+    report: &'a LogReport,
+    evidence: &'a ClusterEvidence<'a>,
+    findings: &mut Vec<Diagnostic<'a>>,
 ) {
     let (past, current): (Vec<_>, Vec<_>) =
         report.incidents.iter().cloned().partition(|incident| {
             incident.verdict().needs_attention() && is_over(incident, evidence, findings)
         });
     if past.is_empty() {
-        return add_current(report, evidence, findings);
+        return add_current(Cow::Borrowed(report), evidence, findings);
     }
-    add_current(&report.with_incidents(current), evidence, findings);
+    add_current(Cow::Owned(report.with_incidents(current)), evidence, findings);
     // During an outage, the past only distracts.
     if findings.iter().any(|finding| finding.verdict == Verdict::Act) {
         return;
@@ -61,29 +63,34 @@ pub(super) fn add_log_findings(
         if report.failing.iter().any(|failure| failure.last > end) {
             incident.consequence.clear();
         }
-        let LogHeadline { summary, brief, quote, .. } =
-            LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
-        let headline = Headline { short_summary: brief, quote, ..summary.into() };
-        let has_unknown_errors = report.unknown.iter().any(|line| line.level == "error");
-        let why =
-            if has_unknown_errors { "The logs also have errors that Ringside doesn’t know." } else { "" };
-        findings.push(Finding::new(FindingKind::Log, Verdict::Healthy, headline, why, NextStep::default()));
+        findings.push(Diagnostic::new(Kind::Log, Verdict::Healthy, Step::default()).describe(|text| {
+            let headline = LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
+            text.state(headline.summary);
+            (text.brief, text.quote) = (headline.brief, headline.quote);
+            if report.unknown.iter().any(|line| line.level == "error") {
+                text.explain("The logs also have errors that Ringside doesn’t know.");
+            }
+        }));
     }
 }
 
 /// Adds a finding for the most urgent incident, unless the findings from the rings already cover it.
-fn add_current(report: &LogReport, evidence: &ClusterEvidence<'_>, findings: &mut Vec<Finding>) {
+fn add_current<'a>(
+    report: Cow<'a, LogReport>,
+    evidence: &'a ClusterEvidence<'a>,
+    findings: &mut Vec<Diagnostic<'a>>,
+) {
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
     if report.has_no_problem() && !evidence.processes.is_empty() {
         return;
     }
-    let verdict = if is_harmless(report) { Verdict::Harmless } else { report.verdict() };
+    let verdict = if is_harmless(&report) { Verdict::Harmless } else { report.verdict() };
     let top_incident = report.incidents.first();
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
     }
-    if let Some(problem) = top_incident.and_then(|incident| evidence.check_scaled_away(incident)) {
-        return findings.push(problem.into());
+    if let Some(problem) = top_incident.and_then(|incident| installation::scaled_away(evidence, incident)) {
+        return findings.push(problem);
     }
     let incident_needing_rings =
         top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
@@ -106,32 +113,21 @@ fn add_current(report: &LogReport, evidence: &ClusterEvidence<'_>, findings: &mu
     } else {
         verdict
     };
-    let (explanation, warning, mut included_sections) = match incident_awaiting_rings {
-        Some(incident) => (incident.why.as_str(), None, vec![IncidentSection::Why]),
-        None => (report.why.as_str(), report.avoid.as_ref(), sections_in_explanation(report)),
+    let awaits_rings = incident_awaiting_rings.is_some();
+    let step = if evidence.processes.is_empty() && is_one_uneventful_log(&report) {
+        readiness_step()
+    } else if awaits_rings {
+        fetch_all_rings_step()
+    } else {
+        Step::in_words(top_incident.map_or("", |incident| &incident.check))
     };
-    let headline = log_headline(report, evidence, verdict);
-    let next_step = match incident_awaiting_rings {
-        _ if evidence.processes.is_empty() && is_one_uneventful_log(report) => readiness_step(),
-        Some(_) => fetch_all_rings_step(),
-
-        None => NextStep {
-            what: top_incident.map(|top_incident| top_incident.check.clone()).unwrap_or_default(),
-            command: None,
-        },
-    };
-    if incident_awaiting_rings.is_none() && verdict.needs_attention() {
-        included_sections.push(IncidentSection::Check);
+    let since = top_incident.and_then(|incident| incident.first).map(unix_secs);
+    let mut diagnostic = Diagnostic::new(Kind::Log, verdict, step).since(since);
+    diagnostic.basis = Basis::Inferred;
+    if verdict.needs_attention() && explains_rings(&report, evidence) {
+        diagnostic.stage = Stage::RootCause;
     }
-    let since = top_incident.and_then(|top_incident| top_incident.first);
-    findings.push(Finding {
-        avoid: warning.into_iter().cloned().collect(),
-        repeats: included_sections,
-        since: since.map(|first_seen| WallTime::from_unix_secs(unix_secs(first_seen))),
-        fix: report.fix().to_owned(),
-        scenario: top_incident.and_then(|top_incident| top_incident.scenario.clone()),
-        ..Finding::new(FindingKind::Log, verdict, headline, explanation, next_step)
-    });
+    findings.push(diagnostic.describe(move |text| describe(text, &report, evidence, awaits_rings)));
 }
 
 /// Whether the log is of one process and shows nothing wrong, so that nothing points to the rings of others.
@@ -140,8 +136,8 @@ fn is_one_uneventful_log(report: &LogReport) -> bool {
     is_routine && report.totals.unknown == 0 && report.totals.pods.len() <= 1
 }
 
-fn readiness_step() -> NextStep {
-    NextStep::with_command(
+fn readiness_step() -> Step {
+    Step::new(
         "See whether this process is ready. If it isn’t, paste its log from the start. If it is, paste the \
          error of whatever fails, or its /ring",
         Action::Ready,
@@ -158,18 +154,18 @@ fn is_settled_by_own_ring(incident: &Incident) -> bool {
 }
 
 /// Whether all ingesters respond and are in one ring, and no requests fail.
-fn is_ring_whole(evidence: &ClusterEvidence<'_>, findings: &[Finding]) -> bool {
-    let is_whole = |finding: &Finding| {
+fn is_ring_whole(evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) -> bool {
+    let is_whole = |finding: &Diagnostic<'_>| {
         let has_recovered = evidence.log_failures.earlier.is_some()
             && !finding.verdict.is_more_urgent_than(Verdict::Wait)
-            && finding.about.is_empty();
-        finding.kind() == FindingKind::Requests && (finding.verdict == Verdict::Healthy || has_recovered)
+            && finding.subjects.is_empty();
+        finding.kind == Kind::Requests && (finding.verdict == Verdict::Healthy || has_recovered)
     };
     findings.iter().any(is_whole)
 }
 
 /// Whether the present state of the cluster shows that an incident is over.
-fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Finding]) -> bool {
+fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) -> bool {
     let (failures, census) = (&evidence.log_failures, &evidence.background.census);
     let now = if census.is_snapshot() { failures.now } else { failures.newest_response_at };
     let age_secs = now.zip(incident.last).map_or(0, |(now, last)| now - unix_secs(last));
@@ -177,7 +173,7 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Find
         // An old line may hold the cause of failures that nothing else explains.
         let is_explained = evidence.instances.iter().any(InstanceEvidence::is_down)
             || !failures.unjoined_pods.is_empty()
-            || findings.iter().any(|finding| finding.kind() == FindingKind::MissingComponent);
+            || findings.iter().any(|finding| finding.kind == Kind::MissingComponent);
         return is_explained && age_secs > MAX_LOG_AGE_SECS;
     }
     let is_back = |peer: &PeerCount| {
@@ -209,24 +205,28 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Find
         }
 }
 
-fn log_headline(report: &LogReport, evidence: &ClusterEvidence<'_>, verdict: Verdict) -> Headline {
-    // Logs refer to instances by address, and rings by name.
-    let peers = report
-        .incidents
-        .first()
-        .into_iter()
-        .flat_map(|top_incident| &top_incident.peers)
-        .map(|peer| peer.name.as_str());
-    let address_note = PodNames::new(evidence).explain_addresses(peers);
+fn describe(text: &mut Finding, report: &LogReport, evidence: &ClusterEvidence<'_>, awaits_rings: bool) {
     let LogHeadline { summary, note, brief, quote } = LogHeadline::of(report, Tense::Present);
     // The Harmless verdict already says that no problem persists.
-    let is_reassurance = verdict == Verdict::Harmless && report.has_no_problem();
-    let headline = if is_reassurance && !note.is_empty() {
-        Headline::new(note, &address_note)
-    } else {
-        Headline::new(summary, &join_sentences([&*note, &*address_note]))
-    };
-    Headline { short_summary: brief, quote, ..headline }
+    if text.verdict != Verdict::Harmless || !report.has_no_problem() || note.is_empty() {
+        text.state(summary);
+    }
+    text.state(note);
+    (text.brief, text.quote, text.fix) = (brief, quote, report.fix().to_owned());
+    if let Some(top) = report.incidents.first() {
+        // Logs refer to instances by address, and rings by name.
+        text.state(PodNames::new(evidence).explain_addresses(top.peers.iter().map(|peer| &*peer.name)));
+        text.scenario.clone_from(&top.scenario);
+        if awaits_rings {
+            text.repeats.push(IncidentSection::Why);
+            return text.explain(&top.why);
+        }
+    }
+    text.explain(&report.why);
+    text.avoid.extend(report.avoid.clone());
+    text.repeats.extend((!report.has_no_problem()).then_some(IncidentSection::Why));
+    text.repeats.extend((report.verdict() == Verdict::Act).then_some(IncidentSection::Fix));
+    text.repeats.extend(text.verdict.needs_attention().then_some(IncidentSection::Check));
 }
 
 /// Whether a log has only known messages, and the most urgent one looks worse than it is.
@@ -236,26 +236,17 @@ fn is_harmless(report: &LogReport) -> bool {
         && report.incidents.first().is_some_and(|top_incident| !top_incident.routine)
 }
 
-/// The sections of the most urgent incident that the log report's explanation already includes.
-fn sections_in_explanation(report: &LogReport) -> Vec<IncidentSection> {
-    match report.verdict() {
-        _ if report.has_no_problem() => Vec::new(),
-        Verdict::Act => vec![IncidentSection::Why, IncidentSection::Fix],
-        _ => vec![IncidentSection::Why],
-    }
-}
-
 /// Whether the findings from the rings already report this incident for the same instances. If so, details
 /// that only the log has are added to that finding.
 fn merge_if_covered(
     top_incident: &Incident,
     evidence: &ClusterEvidence<'_>,
-    findings: &mut [Finding],
+    findings: &mut [Diagnostic<'_>],
 ) -> bool {
     let cause = CauseKind::of(top_incident);
     // Each side of a split declares the other dead, although all of its processes respond.
     let is_responding = |peer: &PeerCount| find_instance(evidence, peer).is_some_and(|it| it.has_served_ring);
-    if findings.iter().any(|finding| finding.kind() == FindingKind::Split)
+    if findings.iter().any(|finding| finding.kind == Kind::Split)
         && (cause == Some(CauseKind::Lost) || declares_member_dead(top_incident))
         && !top_incident.peers.is_empty()
         && top_incident.peers.iter().all(is_responding)
@@ -267,8 +258,7 @@ fn merge_if_covered(
         return false;
     }
     // A closed gossip port is the cause of the split that the rings show.
-    let is_split =
-        |finding: &Finding| matches!(finding.kind(), FindingKind::Split | FindingKind::MissingHeartbeats);
+    let is_split = |finding: &Diagnostic<'_>| matches!(finding.kind, Kind::Split | Kind::MissingHeartbeats);
     if is_request_failure(top_incident)
         && findings.iter().any(is_split)
         && evidence.blocked_gossip_port().is_some()
@@ -279,11 +269,9 @@ fn merge_if_covered(
         .peers
         .iter()
         .all(|peer| find_instance(evidence, peer).is_some_and(InstanceEvidence::may_be_unreachable));
-    let is_loss = |finding: &&mut Finding| {
-        let is_about_ingesters = matches!(
-            finding.kind(),
-            FindingKind::Requests | FindingKind::GrpcPortClosed | FindingKind::ZoneAwarenessUnknown
-        );
+    let is_loss = |finding: &&mut Diagnostic<'_>| {
+        let is_about_ingesters =
+            matches!(finding.kind, Kind::Requests | Kind::GrpcPortClosed | Kind::ZoneAwarenessUnknown);
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
     let Some(loss_finding) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else {
@@ -301,11 +289,14 @@ fn merge_if_covered(
     // A log takes a hung pod for a killed one.
     let is_running = |name: &String| evidence.background.census.is_running(name);
     if cause == Some(CauseKind::Lost)
-        && !loss_finding.about.iter().any(is_running)
+        && !loss_finding.subjects.iter().any(is_running)
         && top_incident.peers.iter().all(|peer| names.pod_at(&peer.name).is_none())
     {
-        loss_finding.why = format!("{} {}", top_incident.why, loss_finding.why);
-        loss_finding.repeats.push(IncidentSection::Why);
+        let why = top_incident.why.clone();
+        loss_finding.add_detail(|text| {
+            text.explain(why);
+            text.repeats.push(IncidentSection::Why);
+        });
     }
     true
 }

@@ -1,193 +1,289 @@
-//! Diagnoses the auxiliary rings, which hold no streams: those of compactors, query schedulers, index
-//! gateways, rulers and others. Each has its own rules, and its own consequences when members are lost.
+//! Checks the auxiliary rings, which hold no streams: those of compactors, query schedulers, index gateways,
+//! rulers and others. Each has its own rules, and its own consequences when members are lost.
 
-use super::facts::overview::ClusterEvidence;
-use super::facts::view::instance_id_of;
-use super::membership::read_only;
-use super::problem::other_rings::{AuxiliaryRing, AuxiliaryState, Impairment};
-use super::problem::text::other_rings::may_be_unused;
-use super::{Finding, FindingKind, ProcessEvidence};
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ring::RingPage;
+use std::collections::BTreeSet;
+use std::sync::{Arc, LazyLock};
+
+use serde::Deserialize;
+
+use super::membership::structure::check_read_only;
+use super::requests::partitions;
+use crate::base::text::{format_short_percent, is_or_are, plural_without_separators};
+use crate::base::time::{DurationStyle, WallTime, format_age};
+use crate::cluster::command::Action;
 use crate::cluster::ring_kind::OtherRing;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+use crate::doctor::rings::RingAssumptions;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::view::instance_id_of;
+use crate::doctor::rings::wording::{agree, all_instances_subject, format_names, staleness_caveat};
 use crate::dskit::lifecycle::{LifecyclerKind, RingKind};
 use crate::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
 use crate::loki::tally::RingStats;
 
-/// One finding for each auxiliary ring.
-pub(super) fn findings_by_ring(evidence: &ClusterEvidence<'_>) -> Vec<Finding> {
-    let mut findings = Vec::<(FindingKind, Finding)>::new();
+const RINGS_JSON: &str = include_str!("rings.json");
+
+/// Describes what a ring is for. The texts are in `rings.json`, so that they can be edited without touching
+/// Rust.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct RingPurpose {
+    /// The names of the rings that this entry describes. `unknown` is for a response that doesn't say which
+    /// ring it shows.
+    rings: Vec<String>,
+    /// The singular noun for a member.
+    one: String,
+    /// The plural noun for members.
+    many: String,
+    /// What users lose when the members are down.
+    loss: String,
+    /// What keeps working without the members.
+    spared: String,
+    /// Why the ring may be empty in a healthy cluster.
+    empty: Option<String>,
+}
+
+static PURPOSES: LazyLock<Vec<RingPurpose>> =
+    LazyLock::new(|| serde_json::from_str(RINGS_JSON).expect("rings.json is valid"));
+
+fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
+    let name = kind.map_or("unknown", RingKind::name);
+    let purpose = PURPOSES.iter().find(|purpose| purpose.rings.iter().any(|ring| ring == name));
+    purpose.expect("rings.json has every ring")
+}
+
+/// One diagnostic for each ring: the most urgent, if several processes show it.
+pub(super) fn check<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>> {
+    let is_used = |ring: &&OtherRing| {
+        ring.kind != Some(RingKind::IndexGateway)
+            || !evidence.background.is_gateway_ring_unused
+            || evidence.views.is_empty()
+    };
+    let mut found = Vec::new();
     for process in evidence.processes {
         let Ok(pages) = &process.answer else { continue };
-        // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
-        let skew_secs = evidence.skew_secs(process);
-        let is_used = |ring: &&OtherRing| {
-            ring.kind != Some(RingKind::IndexGateway)
-                || !evidence.background.is_gateway_ring_unused
-                || evidence.views.is_empty()
-        };
-        let rings = pages.others.iter().filter(is_used).filter_map(|other_ring| {
-            let now = other_ring.page.now.or(pages.at)?.unix_secs() - skew_secs;
-            let now = WallTime::from_unix_secs(now);
-            let view = AuxiliaryRingView::new(process, other_ring, now, evidence);
-            let read_only = read_only::check_read_only(&other_ring.page, other_ring.kind, now)
-                .map(|problem| (FindingKind::ReadOnly, problem.into()));
-            Some(
-                std::iter::once((view.finding_kind(), Finding::from(view.diagnose(evidence.processes))))
-                    .chain(read_only),
-            )
-        });
-        for (ring, finding) in rings.flatten().chain(evidence.partition_findings(process)) {
-            // If several processes show the same ring, keep the most urgent finding.
-            match findings.iter_mut().find(|(other, _)| *other == ring) {
-                Some((_, existing)) if finding.verdict.is_more_urgent_than(existing.verdict) => {
-                    *existing = finding
-                }
-                Some(_) => {}
-                None => findings.push((ring, finding)),
-            }
+        for ring in pages.others.iter().filter(is_used) {
+            let Some(now) = ring.page.now.or(pages.at) else { continue };
+            // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
+            let now = WallTime::from_unix_secs(now.unix_secs() - evidence.skew_secs(process));
+            found.push((kind_of(ring), diagnose(evidence, &process.name, ring, now)));
+            found.extend(check_read_only(&ring.page, ring.kind, now).map(|it| (it.kind, it)));
         }
+        found.extend(partitions::check(evidence, process).into_iter().map(|it| (it.kind, it)));
     }
-    findings.into_iter().map(|(_, finding)| finding).collect()
+    found.sort_by_key(|(_, diagnostic)| diagnostic.verdict);
+    let mut seen = BTreeSet::new();
+    found.into_iter().filter_map(|(ring, diagnostic)| seen.insert(ring).then_some(diagnostic)).collect()
 }
 
-/// An auxiliary ring as one process shows it.
-struct AuxiliaryRingView<'w> {
-    process_name: &'w str,
-    kind: Option<RingKind>,
-    page: &'w RingPage,
-    /// Whether logs show failing requests, for any reason.
-    do_requests_fail: bool,
+fn kind_of(ring: &OtherRing) -> Kind {
+    ring.kind.map_or(Kind::UnknownRing, Kind::AuxiliaryRing)
+}
+
+/// Diagnoses a ring as the process `name` shows it.
+fn diagnose<'a>(
+    evidence: &'a ClusterEvidence<'a>,
+    name: &'a str,
+    other_ring: &'a OtherRing,
     now: WallTime,
-    ring: Ring,
-    stats: RingStats,
-    is_replication_factor_known: bool,
+) -> Diagnostic<'a> {
+    let assumptions = evidence.assumptions;
+    let preset = other_ring.kind.unwrap_or(RingKind::Compactor).preset(false);
+    let config = RingConfig {
+        replication_factor: match other_ring.kind {
+            // `common.replication_factor` also applies to index gateways.
+            Some(RingKind::IndexGateway) => assumptions.ring.replication_factor,
+            _ => preset.replication_factor,
+        },
+        heartbeat_timeout: assumptions.ring.heartbeat_timeout,
+        strategy: preset.strategy,
+        ..RingConfig::default()
+    };
+    let ring = Ring::new(&other_ring.page.desc, config);
+    let stats = RingStats::new(&ring, now);
+    let (active, inactive): (Vec<_>, Vec<_>) =
+        stats.instances.iter().partition(|stats| stats.shown_state == DisplayedState::ACTIVE);
+    let are_unhealthy = inactive.iter().all(|stats| stats.shown_state == DisplayedState::Unhealthy);
+    let inactive: Vec<_> = inactive.iter().map(|stats| Arc::clone(ring.id(stats.index))).collect();
+    let count = active.len();
+    let max_age = active.iter().filter_map(|stats| stats.heartbeat_age).max().unwrap_or_default();
+    let entries = other_ring.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
+    let responding = evidence.processes.iter().filter(|process| process.pages().is_some());
+    let responding: BTreeSet<_> = responding.filter_map(|it| instance_id_of(it, entries.clone())).collect();
+    let impairment = other_ring.kind.and_then(|kind| find_impairment(kind, &ring, &stats, now, assumptions));
+
+    let RingPurpose { one, many, loss, spared, empty, .. } = purpose_of(other_ring.kind);
+    let (kind, verdict) = match (count, inactive.len(), &impairment) {
+        (0, 0, _) if empty.is_some() => (Kind::UnusedRing, Verdict::Harmless),
+        (0, ..) => (kind_of(other_ring), Verdict::Act),
+        (.., Some(impairment)) => (kind_of(other_ring), impairment.verdict()),
+        (_, 1.., None) => (kind_of(other_ring), Verdict::Harmless),
+        _ if responding.len() == count => (kind_of(other_ring), Verdict::Healthy),
+        _ => (Kind::Unverified, Verdict::CantTell),
+    };
+    let step = inactive.first().map_or_else(Step::default, |id| {
+        Step::new(format!("See why {id} isn’t coming back"), Action::Describe.on(id))
+    });
+    let mut diagnostic = Diagnostic::new(kind, verdict, step).about(&inactive);
+    let do_requests_fail = evidence.log_failures.do_requests_fail();
+    if do_requests_fail {
+        diagnostic.stage = Stage::Aside;
+    }
+    diagnostic.describe(move |text| {
+        let state = if are_unhealthy { "UNHEALTHY" } else { "not ACTIVE" };
+        let down = format!("{} {} {state}", format_names(&inactive), is_or_are(inactive.len()));
+        let (all, are) = (all_instances_subject(count, one, many), is_or_are(count));
+        match (count, inactive.len(), impairment) {
+            (0, 0, _) if let Some(reason) = empty => {
+                text.state(format!("No {one} is in the ring."));
+                return text.explain(reason);
+            }
+            (0, 0, _) => {
+                text.state(format!("No {one} is in the ring, according to {name}."));
+                text.explain("None has registered, or this process hasn’t heard of any.");
+            }
+            (0, ..) => text.state(format!("{down}, so there is no healthy {one}.")),
+            (_, down_count, Some(impairment)) => {
+                if down_count > 0 {
+                    text.state(format!("{down}."));
+                }
+                text.state(describe(&impairment, down_count));
+            }
+            (_, 1.., None) => {
+                text.state(format!("{down}, but the other {} {are} enough.", agree(count, one, many)))
+            }
+            _ if kind == Kind::Unverified => {
+                let were = agree(count, "was", "were");
+                text.state(format!("{all} {were} alive {} ago, according to {name}.", format_age(max_age)));
+                text.explain(staleness_caveat(count, one));
+            }
+            _ => text.state(format!("{all} {are} ACTIVE.")),
+        }
+        text.explain(loss);
+        // While requests fail, it is no comfort that something works.
+        if !do_requests_fail {
+            text.explain(spared);
+        }
+        if count == 0 || inactive.is_empty() {
+            return;
+        }
+        let LifecyclerKind::Basic { forget_periods, .. } = preset.lifecycler else {
+            return text.explain("An entry stays until its pod is back or the entry is forgotten.");
+        };
+        let delay = DurationStyle::Exact.format(assumptions.ring.heartbeat_timeout * forget_periods);
+        text.explain(format!("An entry is removed {delay} after its last heartbeat."));
+        // All distributors are active at once.
+        if other_ring.kind != Some(RingKind::Distributor) {
+            text.explain("Then another instance takes over.");
+        }
+    })
 }
 
-impl<'w> AuxiliaryRingView<'w> {
-    fn new(
-        process: &'w ProcessEvidence,
-        other_ring: &'w OtherRing,
-        now: WallTime,
-        evidence: &ClusterEvidence<'_>,
-    ) -> Self {
-        let assumptions = evidence.assumptions;
-        let preset = other_ring.kind.unwrap_or(RingKind::Compactor).preset(false);
-        let config = RingConfig {
-            replication_factor: match other_ring.kind {
-                // `common.replication_factor` also applies to index gateways.
-                Some(RingKind::IndexGateway) => assumptions.ring.replication_factor,
-                _ => preset.replication_factor,
-            },
-            heartbeat_timeout: assumptions.ring.heartbeat_timeout,
-            strategy: preset.strategy,
-            ..RingConfig::default()
-        };
-        let ring = Ring::new(&other_ring.page.desc, config);
-        let stats = RingStats::new(&ring, now);
-        let is_factor_known = assumptions.is_factor_known;
-        Self {
-            process_name: &process.name,
-            kind: other_ring.kind,
-            page: &other_ring.page,
-            do_requests_fail: evidence.log_failures.do_requests_fail(),
-            now,
-            ring,
-            stats,
-            is_replication_factor_known: is_factor_known,
+/// What fails, or would fail after one more loss.
+enum Impairment {
+    NoActiveCompactor,
+    NoScheduler,
+    OneScheduler,
+    /// `remaining` of a tenant's gateways are left. `is_sharded` means that each tenant uses only some gateways.
+    /// `is_certain` is false if only the assumed replication factor makes them too few.
+    IndexGateways {
+        replication_factor: usize,
+        needed: usize,
+        remaining: usize,
+        is_sharded: bool,
+        is_certain: bool,
+    },
+    /// The percentage of rule groups that aren't evaluated.
+    RuleGroups(f64),
+    /// The percentage of streams without patterns.
+    Patterns(f64),
+}
+
+impl Impairment {
+    const fn verdict(&self) -> Verdict {
+        match *self {
+            Self::NoActiveCompactor | Self::RuleGroups(_) => Verdict::Wait,
+            Self::OneScheduler => Verdict::NoSpare,
+            Self::IndexGateways { needed, remaining, .. } if remaining >= needed => Verdict::NoSpare,
+            Self::IndexGateways { is_certain: false, .. } => Verdict::CantTell,
+            Self::NoScheduler | Self::IndexGateways { .. } | Self::Patterns(_) => Verdict::Act,
         }
     }
+}
 
-    fn finding_kind(&self) -> FindingKind {
-        self.kind.map_or(FindingKind::UnknownRing, FindingKind::AuxiliaryRing)
+fn find_impairment(
+    kind: RingKind,
+    ring: &Ring,
+    stats: &RingStats,
+    now: WallTime,
+    assumptions: &RingAssumptions,
+) -> Option<Impairment> {
+    let down_count = stats.instances.iter().filter(|it| it.shown_state != DisplayedState::ACTIVE).count();
+    let health = ring.health_at(now);
+    let mut buffer = LookupBuffer::default();
+    // The owner of key 0 is the elected instance.
+    let elected = ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
+    let failing_percent = stats.writes.failing_percent();
+    match kind {
+        RingKind::Compactor => elected.is_err().then_some(Impairment::NoActiveCompactor),
+        RingKind::Scheduler => match elected {
+            Err(_) => Some(Impairment::NoScheduler),
+            Ok(1) if down_count > 0 => Some(Impairment::OneScheduler),
+            Ok(_) => None,
+        },
+        RingKind::IndexGateway => {
+            // Each tenant gets a subring with as many gateways as the replication factor, and its queries
+            // go there.
+            let replication_factor = ring.config().replication_factor;
+            let subring_size = stats.instances.len().min(replication_factor);
+            let (remaining, needed) =
+                (subring_size.saturating_sub(down_count), query_quorum(subring_size, replication_factor));
+            let is_sharded = stats.instances.len() > subring_size;
+            let is_certain = is_sharded || assumptions.is_factor_known || down_count > 0;
+            (remaining < needed || remaining == needed && replication_factor > 1).then_some(
+                Impairment::IndexGateways { replication_factor, needed, remaining, is_sharded, is_certain },
+            )
+        }
+        RingKind::Ruler if failing_percent > 0.0 => Some(Impairment::RuleGroups(failing_percent)),
+        RingKind::PatternIngester if failing_percent > 0.0 => Some(Impairment::Patterns(failing_percent)),
+        _ => None,
     }
+}
 
-    fn diagnose(&self, processes: &[ProcessEvidence]) -> AuxiliaryRing<'_> {
-        let (active, inactive) = (self.member_ids(true), self.member_ids(false));
-        let state = match (active.is_empty(), inactive.is_empty()) {
-            (true, true) if may_be_unused(self.kind) => AuxiliaryState::Unused,
-            (true, true) => AuxiliaryState::Empty,
-            (true, false) => AuxiliaryState::NoneActive,
-            _ if let Some(impairment) = self.find_impairment(inactive.len()) => {
-                AuxiliaryState::Impaired(impairment)
-            }
-            (false, false) => AuxiliaryState::Enough,
-            _ if active.iter().all(|id| self.has_responded(id, processes)) => AuxiliaryState::Healthy,
-            _ => {
-                let ages = self.stats.instances.iter().filter_map(|stats| stats.heartbeat_age);
-                AuxiliaryState::Unverified(ages.max().unwrap_or_default())
-            }
-        };
-        let mut states = self.stats.instances.iter().map(|stats| stats.shown_state);
-        AuxiliaryRing {
-            kind: self.kind,
-            process_name: self.process_name,
-            active_count: active.len(),
-            inactive,
-            are_unhealthy: states
-                .all(|state| matches!(state, DisplayedState::ACTIVE | DisplayedState::Unhealthy)),
-            forget_after: match self.kind.unwrap_or(RingKind::Compactor).preset(false).lifecycler {
-                LifecyclerKind::Basic { forget_periods, .. } => {
-                    Some(self.ring.config().heartbeat_timeout * forget_periods)
+fn describe(impairment: &Impairment, down_count: usize) -> String {
+    match *impairment {
+        Impairment::NoActiveCompactor => {
+            let subject = if down_count > 1 { "One of them" } else { "It" };
+            format!("{subject} was the active compactor, and no other one has taken over yet.")
+        }
+        Impairment::NoScheduler => "That includes both query schedulers in use, so queries fail.".to_owned(),
+        Impairment::OneScheduler => "Only 1 of the 2 query schedulers in use is left.".to_owned(),
+        Impairment::IndexGateways { replication_factor, needed, remaining, is_sharded, is_certain } => {
+            let requirement = format!(
+                "With replication_factor {replication_factor}, a tenant needs {}",
+                plural_without_separators(needed, "index gateway")
+            );
+            let too_few = format!("{requirement}, but there {} only {remaining}", is_or_are(remaining));
+            let scope = if is_sharded { " for some tenants" } else { "" };
+            match (remaining >= needed, is_sharded) {
+                (true, _) => format!("{requirement}. One more loss breaks queries for stored logs{scope}."),
+                (_, true) if replication_factor == 1 => {
+                    "Each tenant has only 1 index gateway. For some tenants it’s down, so their queries for \
+                     stored logs fail."
+                        .to_owned()
                 }
-                LifecyclerKind::Ingester => None,
-            },
-            do_requests_fail: self.do_requests_fail,
-            state,
-        }
-    }
-
-    fn has_responded(&self, id: &str, processes: &[ProcessEvidence]) -> bool {
-        let entries = self.page.desc.ingesters.iter().map(|(id, desc)| (id, &*desc.addr));
-        let is_same_instance = |process: &ProcessEvidence| {
-            instance_id_of(process, entries.clone()).is_some_and(|own_id| *own_id == *id)
-        };
-        processes.iter().any(|process| process.pages().is_some() && is_same_instance(process))
-    }
-
-    /// The IDs of the ACTIVE members if `is_active` is true, otherwise of all other members.
-    fn member_ids(&self, is_active: bool) -> Vec<&str> {
-        let instances = self.stats.instances.iter();
-        let matching = instances.filter(|stats| (stats.shown_state == DisplayedState::ACTIVE) == is_active);
-        matching.map(|stats| &**self.ring.id(stats.index)).collect()
-    }
-
-    /// What fails, or would fail after one more loss, when some members are healthy and `down_count` aren't.
-    fn find_impairment(&self, down_count: usize) -> Option<Impairment> {
-        let health = self.ring.health_at(self.now);
-        let mut buffer = LookupBuffer::default();
-        // The owner of key 0 is the elected instance.
-        let elected = self.ring.get(0, Operation::WRITE, health, &mut buffer).map(|set| set.instances.len());
-        let failing_percent = self.stats.writes.failing_percent();
-        match self.kind? {
-            RingKind::Compactor => elected.is_err().then_some(Impairment::NoActiveCompactor),
-            RingKind::Scheduler => match elected {
-                Err(_) => Some(Impairment::NoScheduler),
-                Ok(1) if down_count > 0 => Some(Impairment::OneScheduler),
-                Ok(_) => None,
-            },
-            RingKind::IndexGateway => {
-                // Each tenant gets a subring with as many gateways as the replication factor, and its queries
-                // go there.
-                let replication_factor = self.ring.config().replication_factor;
-                let subring_size = self.stats.instances.len().min(replication_factor);
-                let (remaining, needed) =
-                    (subring_size.saturating_sub(down_count), query_quorum(subring_size, replication_factor));
-                let is_sharded = self.stats.instances.len() > subring_size;
-                let is_certain = is_sharded || self.is_replication_factor_known || down_count > 0;
-                (remaining < needed || remaining == needed && replication_factor > 1).then_some(
-                    Impairment::IndexGateways {
-                        replication_factor,
-                        needed,
-                        remaining,
-                        is_sharded,
-                        is_certain,
-                    },
-                )
+                (_, true) => {
+                    format!("{requirement}. Some tenants have fewer, so their queries for stored logs fail.")
+                }
+                _ if is_certain => format!("{too_few}, so queries for stored logs fail."),
+                _ => format!("{too_few}."),
             }
-            RingKind::Ruler if failing_percent > 0.0 => Some(Impairment::RuleGroups(failing_percent)),
-            RingKind::PatternIngester if failing_percent > 0.0 => Some(Impairment::Patterns(failing_percent)),
-            _ => None,
+        }
+        Impairment::RuleGroups(percent) => {
+            format!("{} of the rule groups aren’t evaluated.", format_short_percent(percent))
+        }
+        Impairment::Patterns(percent) => {
+            format!("Patterns are missing for {} of the streams.", format_short_percent(percent))
         }
     }
 }
@@ -196,7 +292,7 @@ impl<'w> AuxiliaryRingView<'w> {
 mod tests {
     use super::*;
     use crate::doctor::rings::facts::gather;
-    use crate::doctor::rings::{RingAssumptions, Verdict, diagnose};
+    use crate::doctor::rings::{Finding, diagnose};
 
     const NOW: i64 = 1_000_000;
 
@@ -302,5 +398,15 @@ mod tests {
     fn a_dead_ruler_gives_a_wait_verdict() {
         let rows = [("r-0", 5, 300), ("r-1", 1_000_000_005, 4)];
         assert_eq!(verdict_for("/ruler/ring", &rows), (Verdict::Wait, "ruler"));
+    }
+
+    #[test]
+    fn every_ring_kind_has_a_built_in_purpose() {
+        let purposes: Vec<RingPurpose> = serde_json::from_str(RINGS_JSON).unwrap();
+        let is_known =
+            |name: &str| purposes.iter().any(|purpose| purpose.rings.iter().any(|ring| ring == name));
+        let unknown =
+            RingKind::ALL.into_iter().map(RingKind::name).chain(["unknown"]).find(|name| !is_known(name));
+        assert_eq!(unknown, None);
     }
 }

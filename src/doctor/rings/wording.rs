@@ -1,21 +1,31 @@
 //! Text that several findings share: whether requests work, lists of names, and shell commands.
 
-use super::facts::instances::InstanceEvidence;
-use super::facts::process_outcome::RequestOutcome;
-use super::facts::role;
-use super::facts::view::is_machine_address;
-use super::{NextStep, ProcessEvidence};
+use std::time::Duration;
+
+use crate::base::go::duration;
 use crate::base::text::{format_short_list, format_short_percent, is_or_are};
 use crate::cluster::access::failure::host_of;
 use crate::cluster::command::{Action, Command};
+use crate::doctor::finding::Step;
+use crate::doctor::rings::ProcessEvidence;
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::process_outcome::RequestOutcome;
+use crate::doctor::rings::facts::role;
+use crate::doctor::rings::facts::view::is_machine_address;
 use crate::loki::service::Availability;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;
 
-pub(super) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If its \
-                                 process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod \
-                                 is back.";
+pub(super) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes, but answers queries until it has flushed its logs and exited. If \
+     its process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod is \
+     back.";
+
+/// The warning for every entry whose process may be down.
+pub(crate) const FORGET_WARNING: &str =
+    "Forgetting an entry doesn’t bring the pod back. Forget an entry only if its pod is gone for good.";
+
+pub(super) const KEEP_ENTRY_WARNING: &str = "Never remove the entry of a running process from the ring.";
 
 pub(crate) const SINGLE_PROCESS_ADVICE: &str =
     "If this Loki is meant to be a single process, set common.replication_factor: 1.";
@@ -95,9 +105,8 @@ pub(super) fn format_names(names: impl IntoIterator<Item = impl AsRef<str>>) -> 
     format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMES)
 }
 
-/// The command that fetches a process's ring.
-pub(super) fn fetch_ring_command(process: Option<&ProcessEvidence>) -> Command {
-    fetch_command(process, Action::Ring)
+pub(super) fn format_secs(seconds: i64) -> String {
+    duration::format(Duration::from_secs(seconds.unsigned_abs()))
 }
 
 /// The command that requests an endpoint of a process: at its address if that is known, or else by its name.
@@ -111,8 +120,8 @@ pub(super) fn fetch_command(process: Option<&ProcessEvidence>, action: Action) -
 }
 
 /// The step that fetches the rings of all pods.
-pub(super) fn fetch_all_rings_step() -> NextStep {
-    NextStep::with_command("Ask all {pods} for their rings and paste the output", Action::AllRings)
+pub(super) fn fetch_all_rings_step() -> Step {
+    Step::new("Ask all {pods} for their rings and paste the output", Action::AllRings)
 }
 
 /// A subject such as `The only ingester`, `Both ingesters` or `All 3 ingesters`.

@@ -27,7 +27,7 @@ use std::time::Duration;
 pub(crate) use table::build_finding;
 #[cfg(test)]
 pub(super) use table::rule_names;
-pub(super) use table::{ConfigRule, certainty, cross_file_rules};
+pub(super) use table::{ConfigRule, basis, cross_file_rules};
 pub(super) use text::{chart_version_finding, first_line_indent_finding, flags_only_finding};
 
 use super::edit::diff::Fix;
@@ -86,7 +86,7 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     findings.sort_by_key(|finding| {
         (
             Verdict::from(finding.severity),
-            certainty(finding, context.file.flavour),
+            basis(finding, context.file.flavour),
             sorts_later(finding),
             finding.line,
         )

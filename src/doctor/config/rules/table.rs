@@ -14,7 +14,7 @@ use crate::base::text::{fill_template, plural_without_separators};
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::value::{ConfigValue, parse_bool};
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, helm};
-use crate::doctor::finding::Certainty;
+use crate::doctor::finding::Basis;
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 
 const RULES_JSON: &str = include_str!("rules.json");
@@ -89,9 +89,9 @@ impl ConfigRule {
 }
 
 /// How sure a finding in a configuration of this flavour is.
-pub(crate) fn certainty(finding: &ConfigFinding, flavour: ConfigFlavour) -> Certainty {
+pub(crate) fn basis(finding: &ConfigFinding, flavour: ConfigFlavour) -> Basis {
     let assumes_version = RULES.iter().any(|rule| rule.assumes_version && rule.name == finding.rule);
-    if assumes_version && flavour == ConfigFlavour::Loki { Certainty::Guessed } else { Certainty::Sure }
+    if assumes_version && flavour == ConfigFlavour::Loki { Basis::Assumed } else { Basis::Inferred }
 }
 
 /// Returns the rules for keys that must have the same value in all processes.

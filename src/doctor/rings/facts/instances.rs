@@ -141,6 +141,13 @@ impl InstanceEvidence {
         self.down_evidence.iter().any(|evidence| matches!(evidence, DownEvidence::Unhealthy(_)))
     }
 
+    pub(crate) fn late_heartbeat_age(&self) -> Option<Duration> {
+        self.down_evidence.iter().find_map(|evidence| match evidence {
+            DownEvidence::LateHeartbeat(age) => Some(*age),
+            _ => None,
+        })
+    }
+
     pub(crate) fn connection_failure(&self) -> Option<RequestError> {
         self.down_evidence.iter().find_map(|evidence| match evidence {
             DownEvidence::Unresponsive(failure) => Some(*failure),

@@ -4,7 +4,7 @@ pub(crate) mod background;
 pub mod gather;
 pub(super) mod instances;
 pub(super) mod names;
-pub(super) mod overview;
+pub(crate) mod overview;
 pub(super) mod process_outcome;
 pub(crate) mod recent_logs;
 pub(crate) mod role;

@@ -12,10 +12,13 @@ use super::view::{self, ProcessView};
 use super::{instances, process_outcome, role};
 use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
+use crate::cluster::command::Environment;
 use crate::doctor::rings::heartbeats::clock;
 use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
 use crate::doctor::rings::wording::{describe_requests, format_names, push_failure_text};
-use crate::doctor::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, wording};
+use crate::doctor::rings::{
+    LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording,
+};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::Availability;
@@ -29,6 +32,8 @@ pub(crate) struct ClusterEvidence<'w> {
     pub(crate) instances: Vec<InstanceEvidence>,
     pub(crate) assumptions: &'w RingAssumptions,
     pub(crate) background: Background,
+    pub(crate) log: Option<&'w LogReport>,
+    pub(crate) environment: Environment,
 }
 
 impl<'w> ClusterEvidence<'w> {
@@ -59,6 +64,8 @@ impl<'w> ClusterEvidence<'w> {
             instances,
             assumptions,
             background: Background::default(),
+            log: log_report,
+            environment: Environment::default(),
         }
     }
 
@@ -76,7 +83,8 @@ impl<'w> ClusterEvidence<'w> {
                 instance.down_evidence.insert(0, DownEvidence::ScaledAway);
             }
         }
-        Self { background, ..self }
+        let environment = detect_environment(self.processes, &background.census, self.log);
+        Self { background, environment, ..self }
     }
 
     pub(crate) fn instances_where(
@@ -84,6 +92,15 @@ impl<'w> ClusterEvidence<'w> {
         predicate: impl Fn(&InstanceEvidence) -> bool,
     ) -> Vec<&InstanceEvidence> {
         self.instances.iter().filter(|instance| predicate(instance)).collect()
+    }
+
+    /// The rings that the instance's own process served.
+    pub(crate) fn own_views(&self, instance: &InstanceEvidence) -> impl Iterator<Item = &ProcessView<'w>> {
+        self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id))
+    }
+
+    pub(crate) const fn timeout_secs(&self) -> i64 {
+        self.assumptions.ring.heartbeat_timeout.as_secs() as i64
     }
 
     /// The time of the newest `/ring` response.

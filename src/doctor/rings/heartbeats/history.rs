@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
+use crate::base::time::{WallTime, format_age};
+use crate::cluster::command::{Action, Environment};
 use crate::cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
-use crate::doctor::rings::Finding;
-use crate::doctor::rings::problem::history::HistoryProblem as Problem;
+use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::membership::duplicates;
+use crate::doctor::rings::wording::{agree, fetch_all_rings_step, format_names, format_secs};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
 /// Clocks that differ by no more than this count as equal. It allows for the request's round trip.
@@ -24,8 +26,11 @@ const TWO_HEARTBEATS_SECS: i64 = 30;
 const MIN_FROZEN_RESPONSES: usize = 3;
 
 /// States that normally end by themselves, each with the most seconds that this takes.
-const TRANSIENT_STATES: [(InstanceState, u64); 3] =
-    [(InstanceState::Pending, 60), (InstanceState::Joining, 60), (InstanceState::Leaving, 300)];
+const TRANSIENT_STATES: [(InstanceState, u64, Kind); 3] = [
+    (InstanceState::Pending, 60, Kind::StuckPending),
+    (InstanceState::Joining, 60, Kind::StuckJoining),
+    (InstanceState::Leaving, 300, Kind::StuckLeaving),
+];
 
 /// The findings from a process's history up to `frame`, which must be part of `history`.
 pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame) -> Vec<Finding> {
@@ -37,7 +42,33 @@ pub(crate) fn findings_at(name: &str, history: &SourceHistory, frame: &RingFrame
     problems.extend(
         TRANSIENT_STATES.iter().filter_map(|transient| check_stuck_state(history, frame, *transient)),
     );
-    problems.into_iter().map(Finding::from).collect()
+    problems.into_iter().map(|problem| problem.into_finding(&Environment::default())).collect()
+}
+
+/// `ProcessEvidence` can only hold a `Finding`, whose command was written before the platform was known.
+pub(crate) fn restore(finding: &Finding) -> Diagnostic<'_> {
+    let diagnostic = with_step(finding.kind(), finding.verdict, &finding.about);
+    let has_step = !diagnostic.step.commands.is_empty();
+    diagnostic.describe(move |text| {
+        let first = if has_step { text.first.clone() } else { finding.first.clone() };
+        *text = Finding { first, ..finding.clone() };
+    })
+}
+
+fn with_step<'a>(kind: Kind, verdict: Verdict, ids: &[impl AsRef<str>]) -> Diagnostic<'a> {
+    let id = ids.first().map_or("", AsRef::as_ref);
+    let step = match kind {
+        Kind::FrozenResponse | Kind::LocalClockSkew => fetch_all_rings_step(),
+        Kind::DuplicateId => duplicates::find_stranger_step(),
+        Kind::Flapping => Step::new(format!("See whether {id} is short of CPU"), Action::Usage.on(id))
+            .then(Action::StarvationLines.on(id)),
+        Kind::StuckPending | Kind::StuckJoining | Kind::StuckLeaving => {
+            Step::new(format!("See what {id} is doing"), Action::RecentLines.on(id))
+                .then(Action::Locate.on(id))
+        }
+        _ => Step::default(),
+    };
+    Diagnostic::new(kind, verdict, step).about(ids)
 }
 
 /// The changes during the `window` that ends at `frame`.
@@ -69,13 +100,13 @@ pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> 
 }
 
 /// Reports an entry whose address alternates. A pod that has moved doesn't return to its old address.
-fn check_alternating_address<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Problem<'a>> {
+fn check_alternating_address<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Diagnostic<'a>> {
     let mut previous_addrs_by_id = BTreeMap::<&str, BTreeSet<&str>>::new();
     for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
         if let ChangeKind::Address { from, to } = &change.what {
             let previous_addrs = previous_addrs_by_id.entry(&change.id).or_default();
             if previous_addrs.contains(&**to) {
-                return Some(Problem::AlternatingAddress(&change.id, [from, to]));
+                return Some(duplicates::shared_id(&change.id, [&**from, &**to].into()));
             }
             previous_addrs.insert(from);
         }
@@ -89,7 +120,7 @@ fn check_frozen_response<'a>(
     name: &'a str,
     history: &SourceHistory,
     frame: &RingFrame,
-) -> Option<Problem<'a>> {
+) -> Option<Diagnostic<'a>> {
     let server_time = frame.server_now?;
     let earlier_frames = history.frames().rev().skip_while(|other| other.at > frame.at);
     let fetch_times: Vec<_> = earlier_frames
@@ -97,23 +128,35 @@ fn check_frozen_response<'a>(
         .map(|other| other.at)
         .collect();
     let elapsed = frame.at.since(*fetch_times.last()?)?;
-    (fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10))
-        .then_some(Problem::FrozenResponse(name, elapsed))
+    let is_frozen = fetch_times.len() >= MIN_FROZEN_RESPONSES && elapsed >= Duration::from_secs(10);
+    is_frozen.then_some(with_step(Kind::FrozenResponse, Verdict::CantTell, &[name]).describe(move |text| {
+        let elapsed = format_age(elapsed);
+        text.state(format!("{name} has returned the same page for {elapsed}, even with the same time."));
+        text.explain("A cache or a proxy keeps returning an old page. The ring may look different now.");
+    }))
 }
 
 /// Reports a clock that differs from this machine's. That alone is harmless, because a process reads the ring
 /// with its own clock. The `clock` module compares the clocks of the processes with each other.
-fn check_local_clock_skew<'a>(name: &'a str, frame: &RingFrame) -> Option<Problem<'a>> {
+fn check_local_clock_skew<'a>(name: &'a str, frame: &RingFrame) -> Option<Diagnostic<'a>> {
     let nanos = frame.server_now?.unix_nanos() - frame.at.unix_nanos();
     let seconds = i64::try_from(nanos / 1_000_000_000).ok()?;
-    (seconds.unsigned_abs() > CLOCK_TOLERANCE_SECS).then_some(Problem::LocalClockSkew(name, seconds))
+    let is_off = seconds.unsigned_abs() > CLOCK_TOLERANCE_SECS;
+    is_off.then_some(with_step(Kind::LocalClockSkew, Verdict::Healthy, &[name]).describe(move |text| {
+        let direction = if seconds > 0 { "ahead of" } else { "behind" };
+        text.state(format!("The clock of {name} is {} {direction} this machine’s.", format_secs(seconds)));
+        text.explain(
+            "One of the two is wrong. If it is the process’s clock, it may see running ingesters as \
+             UNHEALTHY, or dead ones as ACTIVE.",
+        );
+    }))
 }
 
 fn check_stuck_state<'a>(
     history: &SourceHistory,
     frame: &'a RingFrame,
-    (state, max_secs): (InstanceState, u64),
-) -> Option<Problem<'a>> {
+    (state, max_secs, kind): (InstanceState, u64, Kind),
+) -> Option<Diagnostic<'a>> {
     let shown_state = DisplayedState::Stated(state);
     let stuck =
         frame.roster.entries().iter().enumerate().filter(|(index, _)| frame.state(*index) == shown_state);
@@ -132,7 +175,25 @@ fn check_stuck_state<'a>(
     let mut stuck: Vec<_> = stuck.into_iter().collect();
     stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
     let (longest, _) = *stuck.first()?;
-    Some(Problem::Stuck { ids: stuck.into_iter().map(|(_, id)| id).collect(), state, longest })
+    let ids: Vec<_> = stuck.into_iter().map(|(_, id)| id).collect();
+    Some(with_step(kind, Verdict::Act, &ids).describe(move |text| {
+        let verb = agree(ids.len(), "has", "have");
+        text.state(format!("{} {verb} been {state} for {}.", format_names(ids), format_age(longest)));
+        text.explain(match state {
+            InstanceState::Pending => {
+                "An ingester is PENDING for a second or two after its start. If it stays PENDING, it found \
+                 no tokens or can’t write to the ring."
+            }
+            InstanceState::Joining => {
+                "JOINING lasts for join_after plus observe_period, a few seconds by default."
+            }
+            _ => {
+                "A leaving pod flushes and exits within its grace period. With unregister_on_shutdown off, \
+                 its entry stays LEAVING until the pod is back, and keeps other ingesters from becoming \
+                 ready."
+            }
+        });
+    }))
 }
 
 /// When an instance entered its current state, if the change was observed.
@@ -151,7 +212,7 @@ fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Optio
     })
 }
 
-fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Problem<'a>> {
+fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Diagnostic<'a>> {
     let is_health_change = |kind: &ChangeKind| matches!(kind, ChangeKind::State { from, to } if [from, to].contains(&&DisplayedState::Unhealthy));
     let mut counts = BTreeMap::<&str, usize>::new();
     for change in
@@ -164,7 +225,14 @@ fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<P
     let is_flapping =
         |(id, count): &(&str, usize)| *count >= MIN_FLAPPING_CHANGES && !premature.contains_key(*id);
     let ids: Vec<_> = counts.into_iter().filter(is_flapping).map(|(id, _)| id).collect();
-    (!ids.is_empty()).then_some(Problem::Flapping(ids))
+    (!ids.is_empty()).then_some(with_step(Kind::Flapping, Verdict::Act, &ids).describe(|text| {
+        let verb = agree(ids.len(), "keeps", "keep");
+        text.state(format!("{} {verb} turning UNHEALTHY and recovering.", format_names(ids)));
+        text.explain(
+            "The heartbeats arrive late. Possible causes are too little CPU, long pauses, a slow ring \
+             store, or gossip that barely reaches this process. Each time, pushes and queries lose a copy.",
+        );
+    }))
 }
 
 #[cfg(test)]

@@ -2,4 +2,5 @@
 
 pub(super) mod clock;
 pub(super) mod history;
+pub(super) mod skew;
 pub(super) mod stale;

@@ -1,117 +1,166 @@
-//! Findings about running processes that look dead: clock skew, timeouts that are too short, and heartbeats
-//! that don't arrive.
+//! Checks for running processes that look dead: they hang, their heartbeats don't arrive, or a timeout is too
+//! short.
 
 use std::time::Duration;
 
-use super::clock::{ClockSkew, Isolation, has_third_clock};
+use crate::base::text::is_or_are;
+use crate::base::time::format_age;
 use crate::cluster::access::request_error::RequestError;
-use crate::doctor::rings::Readiness;
-use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence, find_instance};
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::problem::{HeartbeatFault, Problem};
+use crate::doctor::rings::wording::{
+    KEEP_ENTRY_WARNING, agree, fetch_command, format_names, not_responding_text,
+};
+use crate::doctor::rings::{Check, Readiness};
 use crate::loki::service::Availability;
 
-/// The rings of schedulers and compactors auto-forget an instance after this many heartbeat timeouts without
-/// a heartbeat.
-const AUTO_FORGET_TIMEOUTS: i64 = 10;
+pub(crate) const CHECKS: &[Check] = &[short_timeout, missing_heartbeats, hung_processes];
+
+/// A process marks running ingesters UNHEALTHY, because its timeout is no longer than a heartbeat period.
+fn short_timeout<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let has_skew =
+        |view: &&ProcessView<'_>| evidence.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
+    let unskewed_views = evidence.views.iter().filter(|view| !has_skew(view));
+    let timeout = evidence.assumptions.ring.heartbeat_timeout;
+    // An instance times out prematurely if the view shows it as UNHEALTHY although it is running and its
+    // heartbeat is younger than the assumed timeout.
+    let period_secs = evidence.assumptions.heartbeat_period.as_secs() as i64;
+    let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
+        let age = view.unhealthy_after_secs(&instance.id, timeout)?;
+        ((instance.is_responding || age < period_secs) && age < timeout.as_secs() as i64).then_some(age)
+    };
+    let min_premature_age = |view| {
+        Some((evidence.instances.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
+    };
+    let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
+    let name = &view.name;
+    let command = fetch_command(Some(view.process), Action::IngesterHeartbeats);
+    let step = Step::new(format!("See the heartbeat_timeout of {name}"), command);
+    Some(Diagnostic::new(Kind::ShortTimeout, Verdict::Act, step).about([name]).describe(move |text| {
+        let age = format_age(Duration::from_secs(age.max(0) as u64));
+        text.state(format!(
+            "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after \
+             {age} or less."
+        ));
+        text.explain(
+            "Heartbeats come every heartbeat_period. If heartbeat_timeout is close to that, running \
+             ingesters show as UNHEALTHY until their next heartbeat, and requests may fail. Set \
+             heartbeat_timeout to at least 4 times heartbeat_period, and to the same value everywhere.",
+        );
+    }))
+}
+
+fn missing_heartbeats<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let timeout = evidence.assumptions.ring.heartbeat_timeout;
+    let is_overdue = |evidence: &DownEvidence| match evidence {
+        DownEvidence::Unhealthy(age) => *age >= timeout,
+        other => matches!(other, DownEvidence::LateHeartbeat(_)),
+    };
+    let affected = evidence.instances_where(|instance| {
+        instance.is_responding
+            && !evidence.is_rejoining(instance)
+            && (instance.down_evidence.iter().any(is_overdue)
+                || evidence.own_views(instance).any(|view| view.marks_unhealthy(&instance.id, timeout)))
+    });
+    let first @ InstanceEvidence { id, .. } = *affected.first()?;
+    let step = Step::new(format!("See what {id} logs about heartbeats"), Action::HeartbeatLines.on(id));
+    let step = evidence.gossip_port_step().unwrap_or(step);
+    let diagnostic = Diagnostic::new(Kind::MissingHeartbeats, Verdict::Act, step).about(&affected);
+    Some(diagnostic.since(Some(first.heartbeat_at)).describe(move |text| {
+        let (count, total) = (affected.len(), evidence.instances.len());
+        let running = format!("{} {} running", format_names(&affected), is_or_are(count));
+        let it = agree(count, "it", "them");
+        let are_all_expired =
+            total > 1 && evidence.instances.iter().all(|instance| evidence.is_expired_everywhere(instance));
+        if let Some(age) = first.late_heartbeat_age() {
+            let time_left = format_age(timeout.saturating_sub(age));
+            text.state(format!("{running}, but {} heartbeats are late.", agree(count, "its", "their")));
+            text.state(format!("The ring marks {it} UNHEALTHY in {time_left}."));
+        } else if are_all_expired && count < total {
+            text.state(format!("{running}, but all {total} ingesters show as UNHEALTHY."));
+        } else {
+            text.state(format!("{running}, but the ring has no recent heartbeat from {it}."));
+            text.state(format!("The ring shows {it} as UNHEALTHY."));
+        }
+        // A process's own copy of the ring has every heartbeat that it wrote.
+        let mut own_ages = evidence.own_views(first).filter_map(|view| view.heartbeat_age(id));
+        text.explain(if first.heartbeat_at - first.registered_at < 5 {
+            "None has arrived since the ingester registered: either its heartbeat_period is 0, or it’s \
+             longer than the heartbeat_timeout."
+        } else if own_ages.any(|age| age < evidence.timeout_secs()) {
+            "The ingester sends heartbeats, but gossip doesn’t deliver them to the others. Check port \
+             7946."
+        } else {
+            "The ingester hasn’t sent a heartbeat lately. Either its heartbeat_period is too long for the \
+             heartbeat_timeout, or it was paused, is short of CPU or has only just started."
+        });
+        if are_all_expired || count > 1 && count == total {
+            text.explain(
+                "All ingesters are affected, so check whether the store of the ring (Consul, etcd) is up.",
+            );
+        }
+        text.warn(KEEP_ENTRY_WARNING);
+    }))
+}
+
+/// They accept connections but don't respond: paused, short of CPU, or stuck. A lost node looks the same.
+fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let timeout = evidence.assumptions.ring.heartbeat_timeout;
+    let still_gets_requests = |instance: &InstanceEvidence| {
+        evidence.views.iter().any(|view| {
+            view.page.desc.ingesters.contains_key(&instance.id)
+                && !view.marks_unhealthy(&instance.id, timeout)
+        })
+    };
+    let is_hung = |instance: &InstanceEvidence| {
+        instance.connection_failure() == Some(RequestError::TimedOut)
+            && (still_gets_requests(instance) || evidence.is_hung_entry_point(instance))
+    };
+    let hung = Some(evidence.instances_where(is_hung)).filter(|hung| !hung.is_empty())?;
+    let worst = evidence.worst_if_down(InstanceEvidence::may_be_down)?;
+    let do_pushes_fail = worst.outcome.push == Availability::Fails || evidence.log_failures.requests.pushes;
+    let InstanceEvidence { id, heartbeat_at, .. } = hung[0];
+    let step =
+        Step::new(format!("See what {id} is doing"), Action::Describe.on(id)).then(Action::Usage.on(id));
+    let diagnostic = Diagnostic::new(Kind::Hung, Verdict::Act, step).about(&hung).since(Some(*heartbeat_at));
+    Some(diagnostic.describe(move |text| {
+        let (ids, count) = (format_names(&hung), hung.len());
+        let reasons =
+            agree(count, "it is hung, or its node is down", "they are hung, or their nodes are down");
+        // Without further evidence, the problem may be the connection from this machine.
+        let doubt = if hung.iter().all(|instance| instance.is_down()) {
+            ""
+        } else {
+            agree(count, ", or it can’t be reached from here", ", or they can’t be reached from here")
+        };
+        text.state(format!("{ids} {}: either {reasons}{doubt}.", not_responding_text(count)));
+        if hung.iter().any(|instance| evidence.is_hung_entry_point(instance)) {
+            text.state(format!("Requests that reach {} hang.", agree(count, "it", "them")));
+        } else if !do_pushes_fail {
+            text.explain(format!("Pushes don’t wait for {}.", agree(count, "it", "them")));
+        }
+        let runs = agree(count, "runs", "run");
+        text.explain(format!("If {ids} also {runs} queries, those wait until they time out."));
+        if let Some(time) = evidence.format_time_to_unhealthy(hung[0]) {
+            text.explain(format!("The ring marks {id} UNHEALTHY in {time}."));
+        }
+    }))
+}
 
 impl ClusterEvidence<'_> {
-    pub(crate) fn clock_problem<'a>(&'a self, skew: &'a ClockSkew) -> Problem<'a> {
-        let is_harmful =
-            skew.offset_secs.abs() * 2 >= self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
-        let is_down = find_instance(&self.instances, &skew.id).is_some_and(InstanceEvidence::is_down);
-        let mut others = self.instances.iter().filter(|instance| {
-            instance.id != skew.id && !instance.is_down() && instance.connection_failure().is_none()
-        });
-        match (others.next(), others.next()) {
-            _ if skew.isolation != Isolation::Connected => Problem::Isolated { skew, is_harmful },
-            (Some(other), None) if !is_down && !has_third_clock(&self.views) => {
-                Problem::ClocksDiffer { skew, other: &other.id, is_harmful }
-            }
-            _ => Problem::ClockOff { skew, is_harmful, is_down },
-        }
-    }
-
-    /// Whether a clock is so far ahead that its process removes all other query schedulers from their ring.
-    pub(crate) const fn forgets_schedulers(&self, skew: &ClockSkew) -> bool {
-        skew.offset_secs > AUTO_FORGET_TIMEOUTS * self.assumptions.ring.heartbeat_timeout.as_secs() as i64
-    }
-
-    /// Whether a process is down that is the only remaining query scheduler, because its clock was so far
-    /// ahead that it removed all others from their ring. Returns `Some(true)` if it is certainly down, and
-    /// `Some(false)` if it may be down. Returns `None` if it is running, or if its clock wasn't that far
-    /// ahead.
-    pub(crate) fn is_sole_scheduler_down(&self, skew: &ClockSkew) -> Option<bool> {
-        let instance = find_instance(&self.instances, &skew.id).filter(|instance| instance.may_be_down())?;
-        self.forgets_schedulers(skew).then(|| instance.is_down())
-    }
-
-    /// Reports a process that marks running ingesters UNHEALTHY because its timeout is no longer than the
-    /// time between heartbeats.
-    pub(crate) fn check_short_timeout(&self) -> Option<Problem<'_>> {
-        let has_skew =
-            |view: &&ProcessView<'_>| self.skews.iter().any(|skew| Some(&skew.id) == view.own_id.as_ref());
-        let unskewed_views = self.views.iter().filter(|view| !has_skew(view));
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        // An instance times out prematurely if the view shows it as UNHEALTHY although it is running and its
-        // heartbeat is younger than the assumed timeout.
-        let period_secs = self.assumptions.heartbeat_period.as_secs() as i64;
-        let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
-            let age = view.unhealthy_after_secs(&instance.id, timeout)?;
-            ((instance.is_responding || age < period_secs) && age < timeout.as_secs() as i64).then_some(age)
-        };
-        let min_premature_age = |view| {
-            Some((self.instances.iter().filter_map(|instance| premature_age(view, instance)).min()?, view))
-        };
-        let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
-        Some(Problem::ShortTimeout { view, age: Duration::from_secs(age.max(0) as u64) })
-    }
-
-    pub(crate) fn check_missing_heartbeats(&self) -> Option<Problem<'_>> {
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        let is_expired_in_own_ring = |instance: &InstanceEvidence| {
-            let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
-            own_views.any(|view| view.marks_unhealthy(&instance.id, timeout))
-        };
-        let lacks_heartbeats = |instance: &InstanceEvidence| {
-            instance.is_responding
-                && !self.is_rejoining(instance)
-                && (is_expired_in_own_ring(instance)
-                    || instance.down_evidence.iter().any(|evidence| match evidence {
-                        DownEvidence::Unhealthy(age) => *age >= timeout,
-                        DownEvidence::LateHeartbeat(_) => true,
-                        _ => false,
-                    }))
-        };
-        let affected = self.instances_where(lacks_heartbeats);
-        let fault = self.heartbeat_fault(affected.first()?);
-        Some(Problem::MissingHeartbeats(affected, fault))
-    }
-
-    fn heartbeat_fault(&self, instance: &InstanceEvidence) -> HeartbeatFault {
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        let never_sent_heartbeat = instance.heartbeat_at - instance.registered_at < 5;
-        // A process's own copy of the ring has every heartbeat that it wrote.
-        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
-        let has_recent_own_heartbeat = own_views
-            .any(|view| view.heartbeat_age(&instance.id).is_some_and(|age| age < timeout.as_secs() as i64));
-        match (never_sent_heartbeat, has_recent_own_heartbeat) {
-            (true, _) => HeartbeatFault::NeverSent,
-            (false, true) => HeartbeatFault::NotDelivered,
-            (false, false) => HeartbeatFault::NotSentLately,
-        }
-    }
-
     /// Whether the instance has just restarted. Its entry keeps the old heartbeat until it joins again.
     pub(crate) fn is_rejoining(&self, instance: &InstanceEvidence) -> bool {
-        let is_late = instance
-            .down_evidence
-            .iter()
-            .any(|evidence| matches!(evidence, DownEvidence::LateHeartbeat(_) | DownEvidence::Unhealthy(_)));
-        let mut own_views = self.views.iter().filter(|view| view.own_id.as_ref() == Some(&instance.id));
-        is_late && own_views.any(|view| view.process.readiness == Some(Readiness::NotYet))
+        (instance.late_heartbeat_age().is_some() || instance.is_marked_unhealthy())
+            && self.own_views(instance).any(|view| view.process.readiness == Some(Readiness::NotYet))
+    }
+
+    pub(super) fn is_expired_everywhere(&self, instance: &InstanceEvidence) -> bool {
+        let timeout = self.assumptions.ring.heartbeat_timeout;
+        self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
     }
 
     /// Whether clients may still be sent to it: the chart's Services include pods that aren't ready.
@@ -121,21 +170,10 @@ impl ClusterEvidence<'_> {
             && role::takes_pushes(&instance.id)
     }
 
-    pub(crate) fn check_hung_processes(&self) -> Option<Problem<'_>> {
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        let still_gets_requests = |instance: &InstanceEvidence| {
-            self.views.iter().any(|view| {
-                view.page.desc.ingesters.contains_key(&instance.id)
-                    && !view.marks_unhealthy(&instance.id, timeout)
-            })
-        };
-        let is_hung = |instance: &InstanceEvidence| {
-            instance.connection_failure() == Some(RequestError::TimedOut)
-                && (still_gets_requests(instance) || self.is_hung_entry_point(instance))
-        };
-        let hung = Some(self.instances_where(is_hung)).filter(|hung| !hung.is_empty())?;
-        let worst = self.worst_if_down(InstanceEvidence::may_be_down)?;
-        let do_pushes_fail = worst.outcome.push == Availability::Fails || self.log_failures.requests.pushes;
-        Some(Problem::Hung { hung, do_pushes_fail })
+    /// How much longer the ring shows a lost ingester as ACTIVE, formatted as a duration.
+    pub(crate) fn format_time_to_unhealthy(&self, instance: &InstanceEvidence) -> Option<String> {
+        let remaining_secs = self.timeout_secs() - self.heartbeat_age(instance)?;
+        let is_predictable = self.skews.is_empty() && !instance.is_marked_unhealthy();
+        (is_predictable && remaining_secs > 0).then(|| format_age(Duration::from_secs(remaining_secs as u64)))
     }
 }

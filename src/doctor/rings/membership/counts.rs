@@ -1,51 +1,105 @@
-//! Diagnoses a cluster without any `/ring` response, from the members of memberlist and the ingester counts
-//! in metrics.
+//! Checks a cluster without any `/ring` response, by its memberlist, its metrics and its failed requests.
 
-use crate::doctor::rings::problem::without_rings::{IngesterCounts, RinglessProblem as Problem};
-use crate::doctor::rings::{Finding, ProcessEvidence, RingAssumptions, pods};
-use crate::dskit::ring::{push_quorum, query_quorum};
+use std::cmp::Reverse;
 
-/// Returns the one finding that can be made without a `/ring` response, if there is any.
-pub(crate) fn diagnose_without_rings(
-    processes: &[ProcessEvidence],
-    assumptions: &RingAssumptions,
-) -> Option<Finding> {
-    let matching = |predicate: fn(&ProcessEvidence) -> bool| {
-        Some(processes.iter().filter(|process| predicate(process)).collect::<Vec<_>>())
-            .filter(|all| !all.is_empty())
-    };
-    let unresponsive = || matching(ProcessEvidence::is_unresponsive);
-    let members = || {
-        let memberlists = processes.iter().filter_map(|process| Some((process, process.memberlist()?)));
-        let (process, memberlist) = memberlists.max_by_key(|(_, memberlist)| memberlist.members.len())?;
-        let replication_factor = assumptions.ring.replication_factor;
-        let is_quorum_lost = memberlist.members.len() < push_quorum(replication_factor);
-        let lost = unresponsive().filter(|_| is_quorum_lost).unwrap_or_default();
-        Some(Problem::MemberlistOnly { process, memberlist, lost, replication_factor })
-    };
-    let counts = || processes.iter().filter_map(|process| count_ingesters(process, assumptions));
-    let failed_requests = || {
-        unresponsive()
-            .map(Problem::Unresponsive)
-            .or_else(|| matching(has_no_memberlist).map(Problem::NoMemberlist))
-            .or_else(|| matching(ProcessEvidence::lacks_ring_endpoint).map(Problem::NoRingEndpoint))
-            .or_else(|| counts().next().map(Problem::MetricsOnly))
-    };
-    counts()
-        .find(|counts| counts.do_pushes_fail || counts.do_queries_fail)
-        .map(Problem::TooFewInMetrics)
-        .or_else(members)
-        .map(Finding::from)
-        .or_else(|| pods::check_not_running(processes).map(Finding::from))
-        .or_else(|| failed_requests().map(Finding::from))
-        .or_else(|| pods::check_all_running(processes).map(Finding::from))
+use crate::base::text::{capitalize, format_bytes, is_or_are, plural_without_separators};
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::pods;
+use crate::doctor::rings::wording::{
+    agree, fetch_all_rings_step, fetch_command, format_names, not_responding_text,
+};
+use crate::doctor::rings::{Check, ProcessEvidence};
+use crate::dskit::ring::{RingConfig, push_quorum, query_quorum};
+use crate::loki::service::describe_failures;
+
+/// Only the first that finds something is shown.
+pub(crate) const CHECKS: &[Check] = &[
+    too_few_in_metrics,
+    memberlist_only,
+    pods::not_running,
+    unresponsive,
+    no_memberlist,
+    no_ring_endpoint,
+    metrics_only,
+    pods::all_running,
+];
+
+fn ring_step(process: &ProcessEvidence) -> Step {
+    Step::new("Ask the same process for its ring", fetch_command(Some(process), Action::Ring))
+}
+
+fn not_responding(processes: &[&ProcessEvidence]) -> String {
+    format!("{} {}.", names(processes), not_responding_text(processes.len()))
+}
+
+fn names(processes: &[&ProcessEvidence]) -> String {
+    format_names(processes.iter().map(|process| &process.name))
+}
+
+fn unresponsive<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let processes: Vec<_> = evidence.processes.iter().filter(|process| process.is_unresponsive()).collect();
+    let error = processes.first()?.answer.as_ref().err().filter(|error| !error.is_empty());
+    // A single failure may only mean that the address is wrong.
+    let verdict = if processes.len() == 1 { Verdict::CantTell } else { Verdict::Act };
+    let it_is = agree(processes.len(), "it is", "they are");
+    let step = Step::new(format!("See whether {it_is} running"), Action::ListPods);
+    let subjects = processes.iter().map(|process| &process.name);
+    Some(Diagnostic::new(Kind::Unresponsive, verdict, step).about(subjects).describe(move |text| {
+        text.state(not_responding(&processes));
+        text.state(agree(processes.len(), "", "If they are down, pushes and queries fail."));
+        let it = agree(processes.len(), "it", "they");
+        text.explain(format!("Either {it_is} down, or {it} can’t be reached from here."));
+        if let Some(error) = error {
+            text.explain(format!("The error is: {error}."));
+        }
+    }))
+}
+
+fn memberlist_only<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let memberlists = evidence.processes.iter().filter_map(|process| Some((process, process.memberlist()?)));
+    let (process, memberlist) = memberlists.max_by_key(|(_, memberlist)| memberlist.members.len())?;
+    let count = memberlist.members.len();
+    let replication_factor = evidence.assumptions.ring.replication_factor;
+    let lost: Vec<_> = evidence.processes.iter().filter(|process| process.is_unresponsive()).collect();
+    let is_quorum_lost = count < push_quorum(replication_factor) && !lost.is_empty();
+    let verdict = if is_quorum_lost { Verdict::Act } else { Verdict::CantTell };
+    Some(Diagnostic::new(Kind::MemberlistOnly, verdict, ring_step(process)).describe(move |text| {
+        text.state(match count {
+            1 => format!("{} sees no other process in memberlist.", process.name),
+            _ => format!("{count} processes are in memberlist."),
+        });
+        if is_quorum_lost {
+            let condition = agree(lost.len(), "it is an ingester", "they are ingesters");
+            let do_queries_fail = count < query_quorum(count + lost.len(), replication_factor);
+            text.state(not_responding(&lost));
+            text.state(format!("If {condition}, {}.", describe_failures(true, do_queries_fail)));
+        } else {
+            text.state("No ring page yet.");
+        }
+        text.explain(format!(
+            "Memberlist still lists a process for half a minute after it died, and not every process is in \
+             a ring. With replication factor {replication_factor}, pushes need {} ingesters.",
+            push_quorum(replication_factor)
+        ));
+        let mut sizes: Vec<_> = memberlist.sizes.iter().collect();
+        sizes.sort_by_key(|(_, size)| Reverse(**size));
+        if !sizes.is_empty() {
+            let sizes = sizes.iter().map(|(key, size)| format!("{key} ({})", format_bytes(**size as usize)));
+            text.explain(format!("Keys in memberlist: {}.", format_names(sizes)));
+        }
+    }))
 }
 
 /// The ingesters that a process's metrics count.
-fn count_ingesters<'a>(
-    process: &'a ProcessEvidence,
-    assumptions: &RingAssumptions,
-) -> Option<IngesterCounts<'a>> {
+struct Counts {
+    active: usize,
+    readable: usize,
+    total: usize,
+}
+
+fn count_ingesters(process: &ProcessEvidence) -> Option<(&ProcessEvidence, Counts)> {
     let metrics = process.pages()?.metrics.as_ref()?;
     let count_in_states = |states: &[&str]| -> usize {
         let matching = metrics.ring_members.iter().filter(|((ring, state), _)| {
@@ -53,22 +107,83 @@ fn count_ingesters<'a>(
         });
         matching.map(|(_, count)| *count as usize).sum()
     };
-    let replication_factor = assumptions.ring.replication_factor;
-    let (unhealthy, active) = (count_in_states(&["Unhealthy"]), count_in_states(&["ACTIVE"]));
-    let readable = active + count_in_states(&["LEAVING", "PENDING"]);
-    let total = readable + unhealthy + count_in_states(&["JOINING"]);
-    // With zone awareness, all unhealthy ingesters may be in one zone.
-    let do_queries_fail = if assumptions.ring.zone_awareness_enabled {
-        readable == 0
-    } else {
-        readable < query_quorum(total, replication_factor)
-    };
-    let do_pushes_fail = active < push_quorum(replication_factor);
-    let counts =
-        IngesterCounts { process, active, total, replication_factor, do_pushes_fail, do_queries_fail };
-    (total > 0).then_some(counts)
+    let readable = count_in_states(&["ACTIVE", "LEAVING", "PENDING"]);
+    let total = readable + count_in_states(&["Unhealthy", "JOINING"]);
+    (total > 0).then(|| (process, Counts { active: count_in_states(&["ACTIVE"]), readable, total }))
 }
 
-fn has_no_memberlist(process: &ProcessEvidence) -> bool {
-    process.answer.as_ref().is_ok_and(|pages| pages.has_no_memberlist)
+fn too_few_in_metrics<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let RingConfig { replication_factor, zone_awareness_enabled, .. } = evidence.assumptions.ring;
+    let required = push_quorum(replication_factor);
+    // With zone awareness, all unhealthy ingesters may be in one zone.
+    let do_queries_fail = |counts: &Counts| {
+        counts.readable
+            < if zone_awareness_enabled { 1 } else { query_quorum(counts.total, replication_factor) }
+    };
+    let mut counts = evidence.processes.iter().filter_map(count_ingesters);
+    let (process, counts) = counts.find(|(_, counts)| counts.active < required || do_queries_fail(counts))?;
+    let failures = describe_failures(true, do_queries_fail(&counts));
+    let command = fetch_command(Some(process), Action::Ring);
+    let step = Step::new("Ask the same process for its ring, which names them", command);
+    Some(Diagnostic::new(Kind::TooFewInMetrics, Verdict::Act, step).describe(move |text| {
+        let (name, Counts { active, total, .. }) = (&process.name, counts);
+        text.explain(format!(
+            "Pushes need {required} of them with replication factor {replication_factor}. Metrics only have \
+             numbers; a ring page has the names."
+        ));
+        if active == total && active < required {
+            text.state(format!("{name} sees only {}.", plural_without_separators(total, "ingester")));
+            text.state(format!("Replication factor {replication_factor} needs {required}, so {failures}."));
+            return;
+        }
+        text.state(match total {
+            1 => format!("The only ingester isn’t ACTIVE, according to {name}."),
+            _ => format!("{active} of {total} ingesters {} ACTIVE, according to {name}.", is_or_are(active)),
+        });
+        if active < required {
+            text.state(format!("{}.", capitalize(failures)));
+        } else {
+            text.state("If zone awareness is off, queries fail, and so do pushes to some streams.");
+        }
+    }))
+}
+
+fn metrics_only<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let (process, Counts { active, total, .. }) = evidence.processes.iter().find_map(count_ingesters)?;
+    Some(Diagnostic::new(Kind::Unverified, Verdict::CantTell, fetch_all_rings_step()).describe(move |text| {
+        text.state(format!("{} counts {active} of {total} ingesters as ACTIVE.", process.name));
+        text.explain(
+            "Metrics only count. The rings show which ingesters are missing, and whether they respond.",
+        );
+    }))
+}
+
+fn no_ring_endpoint<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let processes: Vec<_> = evidence.processes.iter().filter(|it| it.lacks_ring_endpoint()).collect();
+    if processes.is_empty() {
+        return None;
+    }
+    let step = Step::new("Ask a distributor or a querier for its ring", Action::Ring);
+    Some(Diagnostic::new(Kind::NoRingEndpoint, Verdict::CantTell, step).describe(move |text| {
+        let state = agree(processes.len(), "is running, but has", "are running, but have");
+        text.state(format!("{} {state} no /ring.", names(&processes)));
+        text.explain(
+            "Ingesters have no /ring before Loki 3.3, but distributors and queriers do. With \
+             server.http_path_prefix, the path starts with that prefix.",
+        );
+    }))
+}
+
+fn no_memberlist<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let lacks_it = |process: &&ProcessEvidence| process.pages().is_some_and(|pages| pages.has_no_memberlist);
+    let processes: Vec<_> = evidence.processes.iter().filter(lacks_it).collect();
+    let step = ring_step(processes.first()?);
+    Some(Diagnostic::new(Kind::NoMemberlist, Verdict::CantTell, step).describe(move |text| {
+        let state = agree(processes.len(), "doesn’t use memberlist: its", "don’t use memberlist: their");
+        text.state(format!("{} {state} rings are in memory, in Consul or in etcd.", names(&processes)));
+        text.explain(
+            "kvstore.store on /config says which. Rings in memory only work for a single process: several \
+             wouldn’t see each other.",
+        );
+    }))
 }

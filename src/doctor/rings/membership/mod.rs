@@ -1,10 +1,8 @@
-//! Findings about the membership of the ring and of memberlist.
+//! Checks who is in the ring and in memberlist.
 
-mod absent;
-mod address;
+pub(super) mod absent;
 pub(super) mod counts;
-mod duplicates;
-pub(super) mod read_only;
-mod split;
+pub(super) mod duplicates;
+pub(super) mod split;
 pub(super) mod structure;
-mod transient;
+pub(super) mod transient;

@@ -1,18 +1,83 @@
-//! Detects a split cluster: running processes that don't gossip with each other, so that each side has its
+//! Checks for a split cluster: running processes that don't gossip with each other, so that each side has its
 //! own ring.
 
+use crate::base::text::{capitalize, format_list, is_or_are};
 use crate::cluster::access::failure::host_of;
-use crate::doctor::rings::Readiness;
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome;
+use crate::doctor::rings::facts::recent_logs::GOSSIP_PORT;
 use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
-use crate::doctor::rings::problem::{Problem, SplitCause};
+use crate::doctor::rings::wording::{MAX_NAMES, agree, format_names};
+use crate::doctor::rings::{Check, Readiness};
 use crate::dskit::ring::DisplayedState;
 use crate::loki::service::Availability;
 
+pub(crate) const CHECKS: &[Check] = &[split_brain];
+
 /// For this many seconds after an ingester registers, the other processes may not know it yet.
 pub(crate) const PROPAGATION_SECS: i64 = 60;
+
+/// Advice that covers the usual reasons why gossip fails.
+const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and \
+     that memberlist.join_members points to running pods.";
+
+fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let sides = Some(evidence.split_sides()).filter(|sides| sides.len() > 1)?;
+    let unjoined = evidence.unjoined_pods();
+    // New processes may still find each other.
+    let is_new = unjoined.is_empty() && evidence.views.iter().any(registered_recently);
+    let step = if let Some(pod) = unjoined.first() {
+        let description = format!("See whether the name in memberlist.join_members resolves on {pod}");
+        Step::new(description, Action::ResolveJoinName.on(pod))
+    } else {
+        let see = if is_new { "If it lasts longer than a minute, see" } else { "See" };
+        let description = format!("{see} whether all pods have the same cluster_label and join_members");
+        evidence.gossip_port_step().unwrap_or_else(|| Step::new(description, Action::AllClusterLabels))
+    };
+    let verdict = if is_new { Verdict::Wait } else { Verdict::Act };
+    let names = sides.iter().flatten().map(|view| &view.name);
+    Some(Diagnostic::new(Kind::Split, verdict, step).about(names).describe(move |text| {
+        text.state(describe_sides(&sides));
+        if is_new {
+            text.explain("They started a moment ago and may find each other within a minute.");
+        } else if unjoined.is_empty() {
+            text.explain("The rings can’t reach each other.");
+        }
+        text.explain(if !unjoined.is_empty() {
+            format!(
+                "The log shows why: the join address of {} doesn’t resolve, and the rings stay apart as \
+                 long as it doesn’t.",
+                format_names(&unjoined)
+            )
+        } else if let Some((name, advertised, actual)) = evidence.views.iter().find_map(advertised_mismatch) {
+            format!(
+                "{name} advertises {advertised} but answers at {actual}. Check memberlist.advertise_addr."
+            )
+        } else if let Some((id, _)) = evidence.blocked_gossip_port() {
+            format!(
+                "The log shows that gossip can’t reach {id} on port {GOSSIP_PORT}. Check network policies, \
+                 firewalls and the service mesh."
+            )
+        } else if is_new {
+            format!("If they don’t, {GOSSIP_CHECKLIST}")
+        } else {
+            capitalize(GOSSIP_CHECKLIST)
+        });
+        text.explain("Each side only finds logs that were pushed to it.");
+        if is_new {
+            return;
+        }
+        if unjoined.is_empty() {
+            text.explain(
+                "The rings don’t merge again by themselves unless memberlist.rejoin_interval is set.",
+            );
+        }
+        text.explain(format!("Fix the cause, then {}.", evidence.restart_advice(&sides[0], &sides[1..])));
+    }))
+}
 
 impl ClusterEvidence<'_> {
     /// The sides of a split cluster, largest first. A cluster that isn't split has one side.
@@ -91,21 +156,23 @@ impl ClusterEvidence<'_> {
         self.assumptions.ring.replication_factor > 2 && largest_side.iter().all(can_push)
     }
 
-    pub(crate) fn check_split_brain(&self) -> Option<Problem<'_>> {
-        let sides = Some(self.split_sides()).filter(|sides| sides.len() > 1)?;
-        let unjoined = self.unjoined_pods();
-        let is_new = unjoined.is_empty() && self.views.iter().any(registered_recently);
-        let cause = if unjoined.is_empty() {
-            let closed_port = || Some(SplitCause::ClosedPort(self.blocked_gossip_port()?.0));
-            self.views
-                .iter()
-                .find_map(advertised_addr_mismatch)
-                .or_else(closed_port)
-                .unwrap_or(SplitCause::Unknown)
-        } else {
-            SplitCause::JoinAddress(unjoined)
-        };
-        Some(Problem::Split { sides, cause, is_new })
+    /// Says which pods to restart so that the sides merge.
+    fn restart_advice(
+        &self,
+        largest_side: &[&ProcessView<'_>],
+        other_sides: &[Vec<&ProcessView<'_>>],
+    ) -> String {
+        let smaller_side_views: Vec<_> = other_sides.iter().flatten().copied().collect();
+        match (self.tolerates_restarts(largest_side), &smaller_side_views[..]) {
+            (true, _) if other_sides.len() == 1 => "restart the pods in the smaller ring".to_owned(),
+            (true, _) => "restart the pods in the smaller rings".to_owned(),
+            (false, [only]) => format!("restart {}. Pushes fail until it is back", only.name),
+            (false, views) => {
+                // List every name, because the user has to restart each pod.
+                let pod_names: Vec<_> = views.iter().map(|view| &view.name).collect();
+                format!("restart {}, one at a time. Pushes fail while one restarts", format_list(&pod_names))
+            }
+        }
     }
 
     /// The pods that a log shows to have a join address that doesn't resolve, and that are alone in their
@@ -124,6 +191,12 @@ impl ClusterEvidence<'_> {
                 running.find(|instance| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))?;
             Some((&*instance.id, host_of(sighting.address)))
         })
+    }
+
+    pub(crate) fn gossip_port_step(&self) -> Option<Step> {
+        let (id, host) = self.blocked_gossip_port()?;
+        let command = Action::Connect.at(host).with_port(GOSSIP_PORT.parse().ok());
+        Some(Step::new(format!("Try port {GOSSIP_PORT} of {id} from the node of another pod"), command))
     }
 }
 
@@ -160,10 +233,27 @@ fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
     (!memberlist.members.is_empty()).then(|| memberlist.member_of(id, addr).is_some())
 }
 
-/// The address that a process advertises and the address at which it responded, if they differ.
-fn advertised_addr_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<SplitCause<'v>> {
+/// The name of a process, the address that it advertises, and the other one at which it responded.
+fn advertised_mismatch<'v>(view: &'v ProcessView<'_>) -> Option<(&'v str, &'v str, &'v str)> {
     let actual = machine_ip(view.process.host.as_deref()?)?;
-    let memberlist = view.process.memberlist()?;
-    let advertised = machine_ip(&memberlist.member_of(view.own_id.as_ref()?, "")?.addr)?;
-    (advertised != actual).then_some(SplitCause::AdvertisedAddress { name: &view.name, advertised, actual })
+    let advertised = machine_ip(&view.process.memberlist()?.member_of(view.own_id.as_ref()?, "")?.addr)?;
+    (advertised != actual).then_some((&view.name, advertised, actual))
+}
+
+/// Says how many rings there are, and which processes are in each. The largest side comes first.
+fn describe_sides(sides: &[Vec<&ProcessView<'_>>]) -> String {
+    let names = |side: &[&ProcessView<'_>]| format_names(side.iter().map(|view| &view.name));
+    if let [largest, other] = sides {
+        let are = is_or_are(largest.len());
+        return format!("There are 2 rings: {} {are} in one, {} in the other.", names(largest), names(other));
+    }
+    let (shared, alone) = sides.split_at(sides.partition_point(|side| side.len() > 1));
+    let mut clauses: Vec<_> = shared.iter().take(MAX_NAMES).map(|side| names(side) + " share one").collect();
+    if shared.len() > MAX_NAMES {
+        clauses.push(format!("{} more are shared", shared.len() - MAX_NAMES));
+    }
+    if !alone.is_empty() {
+        clauses.push(format!("{} {} alone", names(&alone.concat()), agree(alone.len(), "is", "are each")));
+    }
+    format!("There are {} rings instead of 1: {}.", sides.len(), clauses.join("; "))
 }

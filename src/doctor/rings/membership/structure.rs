@@ -1,17 +1,21 @@
-//! Finds faults in a ring's entries: pods from another cluster, shared addresses, and problems with zones and
-//! tokens.
+//! Checks a ring's entries for pods from another cluster, shared addresses, and trouble with zones and tokens.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::read_only;
-use crate::base::time::WallTime;
+use crate::base::text::{capitalize, format_short_percent, is_or_are, plural, plural_without_separators};
+use crate::base::time::{WallTime, format_age};
+use crate::cluster::command::Action;
+use crate::cluster::endpoints::ring::RingPage;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::problem::structure::StructureProblem as Problem;
-use crate::doctor::rings::{Finding, Readiness, RingAssumptions};
+use crate::doctor::rings::pods::next_step::progress_step;
+use crate::doctor::rings::wording::{agree, fetch_command, format_names};
+use crate::doctor::rings::{Readiness, RingAssumptions};
 use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, push_quorum};
+use crate::dskit::ring::{DisplayedState, InstanceDesc, Ring, RingConfig, push_quorum};
 use crate::loki::tally;
 
 /// A new ingester may need this long to resolve token conflicts with the others.
@@ -20,50 +24,82 @@ const TOKEN_SETTLE_SECS: i64 = 60;
 /// Products that use the same ring code, as they appear in their instances' names.
 const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "enterprise-logs"];
 
-/// Reports a ring that is empty, or a response that has no timestamp and only old heartbeats. This finding
-/// replaces all others about the ingester ring.
-pub(crate) fn check_empty_or_stale_ring<'a>(
-    views: &'a [ProcessView<'a>],
-    assumptions: &RingAssumptions,
-) -> Option<Problem<'a>> {
-    let first_view = views.first()?;
+/// The ring is empty, or the response has no time and only old heartbeats. Nothing else can be said then.
+pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let views = &evidence.views;
+    let ProcessView { name, process, .. } = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
         if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
-            return Some(Problem::EmptyWhileStarting(views.iter().map(|view| &*view.name).collect()));
+            let diagnostic = Diagnostic::new(Kind::NoneReady, Verdict::Wait, progress_step(name));
+            return Some(diagnostic.describe(|text| {
+                let names = format_names(views.iter().map(|view| &view.name));
+                let are = is_or_are(views.len());
+                text.state(format!("{names} {are} starting, and no ingester is in the ring yet."));
+                text.explain(
+                    "An ingester replays its write-ahead log before it registers, which can take minutes. \
+                     Until then, pushes and queries fail.",
+                );
+            }));
         }
-        return Some(Problem::Empty { name: &first_view.name, process: first_view.process });
+        let step = Step::new(
+            "See whether it has found the others",
+            fetch_command(Some(process), Action::Memberlist),
+        );
+        return Some(Diagnostic::new(Kind::EmptyRing, Verdict::Act, step).describe(move |text| {
+            text.state(format!("{name} sees an empty ring, so pushes and queries through it fail."));
+            text.explain(
+                "Either no ingester has registered yet, for example because all are replaying their \
+                 write-ahead log, or this process hasn’t heard of them.",
+            );
+        }));
     }
     let stale_age = |view: &ProcessView<'_>| {
-        let heartbeats =
-            view.page.desc.ingesters.values().map(|desc| WallTime::from_unix_secs(desc.timestamp));
-        let age = view.now.since(heartbeats.max()?)?;
-        (view.page.now.is_none() && age > assumptions.ring.heartbeat_timeout).then_some(age)
+        let newest = view.page.desc.ingesters.values().map(|desc| desc.timestamp).max()?;
+        let age = view.now.since(WallTime::from_unix_secs(newest))?;
+        (view.page.now.is_none() && age > evidence.assumptions.ring.heartbeat_timeout).then_some(age)
     };
     let age = views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?;
-    Some(Problem::StaleCopy { age, process: first_view.process })
+    let step = Step::new("Get the ring together with its time", fetch_command(Some(process), Action::Ring));
+    Some(Diagnostic::new(Kind::StaleCopy, Verdict::CantTell, step).describe(move |text| {
+        text.state(format!(
+            "The last heartbeat was {} ago: all ingesters are down, or this page is that old.",
+            format_age(age)
+        ));
+        text.explain(
+            "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
+        );
+        text.warn("Leave all entries in the ring.");
+    }))
 }
 
-/// The faults in the largest view of the ring: causes first, then informational findings.
-pub(crate) fn find_faults(views: &[ProcessView<'_>], assumptions: &RingAssumptions) -> Vec<Finding> {
+/// The faults in the largest view of the ring.
+pub(crate) fn find_faults<'a>(
+    views: &'a [ProcessView<'a>],
+    assumptions: &RingAssumptions,
+) -> Vec<Diagnostic<'a>> {
     let Some(view) = views.iter().max_by_key(|view| view.page.desc.ingesters.len()) else {
         return Vec::new();
     };
     let ring = Ring::new(&view.page.desc, assumptions.ring.clone());
-    let mut problems = Vec::new();
-    problems.extend(check_foreign_instances(view));
-    problems.extend(check_shared_address(view, assumptions));
-    problems.extend(check_missing_tokens(view).filter(|_| !view.page.lacks_tokens()));
-    problems.extend(check_contested_tokens(view, &ring));
-    if assumptions.ring.zone_awareness_enabled {
-        problems.extend(check_zones(view, &ring));
-    }
-    problems.extend(check_uneven_ownership(view, &ring));
-    problems.extend(read_only::check_read_only(view.page, Some(RingKind::Ingester), view.now));
-    problems.into_iter().map(Finding::from).collect()
+    let found = [
+        check_foreign_instances(view),
+        check_shared_address(view, assumptions),
+        check_missing_tokens(view),
+        check_contested_tokens(view, &ring),
+        check_zones(view, &assumptions.ring),
+        check_uneven_ownership(view, &ring),
+        check_read_only(view.page, Some(RingKind::Ingester), view.now),
+    ];
+    found.into_iter().flatten().collect()
+}
+
+/// Something that is good to know, and needs no step.
+fn note<'a>(kind: Kind) -> Diagnostic<'a> {
+    Diagnostic::new(kind, Verdict::Healthy, Step::default())
 }
 
 /// Reports instances that are named after a different product than the majority.
-fn check_foreign_instances<'a>(view: &'a ProcessView<'a>) -> Option<Problem<'a>> {
+fn check_foreign_instances<'a>(view: &'a ProcessView<'a>) -> Option<Diagnostic<'a>> {
     let ids = || view.page.desc.ingesters.keys();
     let product_of =
         |id: &str| PRODUCTS.into_iter().find(|candidate| id.to_ascii_lowercase().contains(candidate));
@@ -76,11 +112,29 @@ fn check_foreign_instances<'a>(view: &'a ProcessView<'a>) -> Option<Problem<'a>>
     let foreign_ids = ids().filter(|id| product_of(id).is_some_and(|other| other != main_product));
     let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
     let product = product_of(foreign_ids.first()?)?;
-    Some(Problem::Foreign { ids: foreign_ids, product, main_product, process: view.process })
+    let command = fetch_command(Some(view.process), Action::MemberNames);
+    let step = Step::new("See which processes are in memberlist", command);
+    let diagnostic = Diagnostic::new(Kind::ForeignInstances, Verdict::Act, step).about(&foreign_ids);
+    Some(diagnostic.describe(move |text| {
+        let [product, main_product] = [product, main_product].map(capitalize);
+        let ids = format_names(&foreign_ids);
+        text.state(match foreign_ids.len() {
+            1 => format!("{ids} is in {main_product}’s ring but has the name of a {product} pod."),
+            _ => format!("{ids} are in {main_product}’s ring but have the names of {product} pods."),
+        });
+        text.explain(
+            "2 clusters have merged through gossip: a pod of one got an address that the other still knew, \
+             and neither has a memberlist.cluster_label. Pushes to streams with copies on the foreign pods \
+             fail.",
+        );
+    }))
 }
 
 /// Reports two entries with one address. The cause is a renamed pod, a reused address or a wrong setting.
-fn check_shared_address<'a>(view: &'a ProcessView<'a>, assumptions: &RingAssumptions) -> Option<Problem<'a>> {
+fn check_shared_address<'a>(
+    view: &'a ProcessView<'a>,
+    assumptions: &RingAssumptions,
+) -> Option<Diagnostic<'a>> {
     /// A process may take this long to move to another address.
     const MAX_MOVE_SECS: u64 = 600;
 
@@ -93,27 +147,57 @@ fn check_shared_address<'a>(view: &'a ProcessView<'a>, assumptions: &RingAssumpt
     // An instance that took over the address registered after the old instance's last heartbeat.
     let are_both_alive = old_entry.timestamp > new_entry.registered_timestamp
         && new_entry.timestamp - old_entry.timestamp <= 2 * assumptions.heartbeat_period.as_secs() as i64;
-    if are_both_alive {
-        return Some(Problem::SharedAddress { ids, address });
-    }
-    let is_unhealthy = view.page.shown_state(old_id) == DisplayedState::Unhealthy;
-    let age = view.heartbeat_age(old_id).and_then(|age| u64::try_from(age).ok());
-    let silent_for = age.filter(|age| *age > MAX_MOVE_SECS).map(Duration::from_secs);
-    Some(Problem::ReusedAddress { ids, address, silent_for, is_unhealthy })
+    let verdict = if are_both_alive {
+        Verdict::Act
+    } else if view.page.shown_state(old_id) == DisplayedState::Unhealthy {
+        // A leftover entry only costs one replica, so fixing it can wait until working hours.
+        Verdict::NoSpare
+    } else {
+        Verdict::Wait
+    };
+    let step = Step::new("List the pods with their addresses", Action::ListPods);
+    Some(Diagnostic::new(Kind::SharedAddress, verdict, step).about(ids).describe(move |text| {
+        if are_both_alive {
+            text.state(format!("{old_id} and {new_id} have the same address, {address}."));
+            text.explain(
+                "Both send heartbeats, so requests for one reach the other. Give each its own address.",
+            );
+            return;
+        }
+        text.state(format!("{new_id} now has the old address of {old_id}, {address}."));
+        text.explain(match view.heartbeat_age(old_id).and_then(|age| u64::try_from(age).ok()) {
+            Some(age) if age > MAX_MOVE_SECS => format!(
+                "{old_id} has been silent for {}, so its entry is probably a leftover: its pod came back as \
+                 {new_id}.",
+                format_age(Duration::from_secs(age))
+            ),
+            _ => format!(
+                "Either {old_id} is moving to another address and will correct its entry, or its pod came \
+                 back as {new_id} and the old entry stays."
+            ),
+        });
+        text.explain("Forget the old entry only if you know that its process is gone for good.");
+    }))
 }
 
-fn check_missing_tokens<'a>(view: &'a ProcessView<'a>) -> Option<Problem<'a>> {
-    let is_active_without_tokens = |(id, desc): &(&Arc<str>, &InstanceDesc)| {
-        desc.tokens.is_empty()
-            && desc.state == InstanceState::Active
-            && view.page.shown_state(id) != DisplayedState::Unhealthy
-    };
-    let (id, _) = view.page.desc.ingesters.iter().find(is_active_without_tokens)?;
-    Some(Problem::MissingTokens(id))
+fn check_missing_tokens<'a>(view: &'a ProcessView<'a>) -> Option<Diagnostic<'a>> {
+    if view.page.lacks_tokens() {
+        return None;
+    }
+    let mut without_tokens = view.page.desc.ingesters.iter().filter(|(_, desc)| desc.tokens.is_empty());
+    let (id, _) = without_tokens.find(|(id, _)| view.page.shown_state(id) == DisplayedState::ACTIVE)?;
+    let step = Step::new("See what happened to its tokens", Action::TokenLines.on(id));
+    Some(Diagnostic::new(Kind::MissingTokens, Verdict::NoSpare, step).about([id]).describe(move |text| {
+        text.state(format!("{id} is ACTIVE but has no tokens."));
+        text.explain(
+            "It gets no streams, so the other ingesters have more to do. Queries ask it like any other. \
+             That happens if it starts with a copy of another ingester’s token file.",
+        );
+    }))
 }
 
 /// Reports tokens that several entries claim.
-fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
+fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &Ring) -> Option<Diagnostic<'a>> {
     let entries = || view.page.desc.ingesters.iter();
     let claimed_count: usize = entries().map(|(_, desc)| desc.tokens.len()).sum();
     let contested_count = claimed_count - ring.topology().tokens().len();
@@ -131,53 +215,124 @@ fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Opti
     let (id, desc, owner_id) = conflict?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
     let is_settling = is_new(desc) || view.page.desc.ingesters.get(owner_id).is_some_and(is_new);
-    Some(Problem::ContestedTokens {
-        ids: [id, owner_id],
-        count: contested_count,
-        is_settling,
-        process: view.process,
-    })
+    let verdict = if is_settling { Verdict::Wait } else { Verdict::Harmless };
+    let owner = Arc::clone(owner_id);
+    let step = Step::new("Look again in a minute", fetch_command(Some(view.process), Action::Ring));
+    Some(Diagnostic::new(Kind::ContestedTokens, verdict, step).about([id, owner_id]).describe(move |text| {
+        text.state(format!("{id} and {owner} claim the same {}.", agree(contested_count, "token", "tokens")));
+        text.explain(format!(
+            "{} {} claimed twice. Processes may disagree on the owner until the ring changes again. That’s \
+             normal for seconds after 2 ingesters start at once. If it stays, they started with copies of \
+             one token file.",
+            plural(contested_count as u64, "token"),
+            is_or_are(contested_count)
+        ));
+    }))
 }
 
-/// Reports zones that are missing or differ in size. Only relevant with zone awareness.
-fn check_zones<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
+/// Reports zones that are missing or differ in size.
+fn check_zones<'a>(view: &'a ProcessView<'a>, config: &RingConfig) -> Option<Diagnostic<'a>> {
+    let replication_factor = config.zone_awareness_enabled.then_some(config.replication_factor)?;
     let mut ids_by_zone = BTreeMap::<&str, Vec<&str>>::new();
     for (id, desc) in view.page.desc.ingesters.iter() {
         ids_by_zone.entry(&desc.zone).or_default().push(id);
     }
-    let replication_factor = ring.config().replication_factor;
-    if let Some(zoneless) = ids_by_zone.remove("") {
-        return Some(Problem::Zoneless(zoneless));
+    // Each process only knows its own zone.
+    let step = Step::new("See which zone each ingester has been given", Action::AllZones);
+    if let Some(ids) = ids_by_zone.remove("") {
+        return Some(Diagnostic::new(Kind::MissingZones, Verdict::Act, step).about(&ids).describe(|text| {
+            let verb = agree(ids.len(), "has", "have");
+            text.state(format!("Zone awareness is on, but {} {verb} no zone.", format_names(ids)));
+            text.explain(
+                "For queries, all ingesters without a zone are one zone, and the first loss takes it out. \
+                 All copies of a stream may be in one place.",
+            );
+        }));
     }
     let count = ids_by_zone.len();
     if count < replication_factor {
-        let spare_zones = count.checked_sub(push_quorum(replication_factor));
-        return Some(Problem::TooFewZones { count, replication_factor, spare_zones });
-    }
-    // With more zones than replicas, the load depends on the tokens alone.
-    if count > replication_factor {
-        return None;
+        let (verdict, stage, outcome) = match count.checked_sub(push_quorum(replication_factor)) {
+            None => (Verdict::Act, Stage::Entries, "fail"),
+            Some(0) => (Verdict::NoSpare, Stage::Entries, "work, but one more loss breaks them"),
+            Some(_) => (Verdict::Healthy, Stage::Note, "work, but survive fewer losses"),
+        };
+        let mut diagnostic = Diagnostic::new(Kind::MissingZones, verdict, step);
+        diagnostic.stage = stage;
+        return Some(diagnostic.describe(move |text| {
+            let (verb, zones) = (is_or_are(count), plural_without_separators(count, "zone"));
+            text.state(format!(
+                "There {verb} only {zones} for replication factor {replication_factor}: pushes {outcome}."
+            ));
+            text.explain(
+                "With zone awareness, a stream gets only 1 copy in each zone, so it has fewer copies than \
+                 configured. Either a whole zone is down, or there should be more zones.",
+            );
+        }));
     }
     let sizes = ids_by_zone.iter().map(|(zone, ids)| (ids.len(), *zone));
-    let (smallest, largest) = (sizes.clone().min()?, sizes.max()?);
-    (largest.0 * 2 > smallest.0 * 3).then_some(Problem::UnevenZones([smallest, largest]))
+    let ((fewest, smallest), (most, largest)) = (sizes.clone().min()?, sizes.max()?);
+    let ratio = most as f64 / fewest as f64;
+    // With more zones than replicas, the load depends on the tokens alone.
+    (count == replication_factor && ratio > 1.5).then_some(note(Kind::UnevenZones).describe(move |text| {
+        let fewest = plural_without_separators(fewest, "ingester");
+        text.state(format!("{smallest} has {fewest}, {largest} has {most}."));
+        text.explain(format!(
+            "Every zone holds a copy of all streams, so an ingester in {smallest} has {ratio:.1} times as \
+             much to do."
+        ));
+    }))
 }
 
 /// Reports an ingester that owns far more than its fair share of the ring.
-fn check_uneven_ownership<'a>(view: &'a ProcessView<'a>, ring: &'a Ring) -> Option<Problem<'a>> {
+fn check_uneven_ownership<'a>(view: &'a ProcessView<'a>, ring: &Ring) -> Option<Diagnostic<'a>> {
     let instance_stats = tally::instance_stats(ring, view.now);
     let ownership_ratio = |stats: &tally::InstanceStats| stats.percent / stats.expected_percent;
     let candidates = instance_stats.iter().filter(|stats| stats.expected_percent > 0.0);
     let largest = candidates.max_by(|a, b| ownership_ratio(a).total_cmp(&ownership_ratio(b)))?;
-    let (id, ratio) = (ring.id(largest.index), ownership_ratio(largest));
-    (ratio > 1.5).then_some(Problem::UnevenOwnership { id, percent: largest.percent, ratio })
+    let id = Arc::clone(ring.id(largest.index));
+    let (percent, ratio) = (largest.percent, ownership_ratio(largest));
+    (ratio > 1.5).then_some(note(Kind::UnevenOwnership).about([&id]).describe(move |text| {
+        let share = format_short_percent(percent);
+        text.state(format!("{id} owns {share} of the ring, {ratio:.1} times its fair share."));
+        text.explain(
+            "Tokens are random, and with few of them the shares differ more. The load depends more on how \
+             big the streams are.",
+        );
+    }))
+}
+
+pub(crate) fn check_read_only(
+    page: &RingPage,
+    ring: Option<RingKind>,
+    now: WallTime,
+) -> Option<Diagnostic<'_>> {
+    let read_only: Vec<_> = page.desc.ingesters.iter().filter(|(_, desc)| desc.read_only).collect();
+    let since = read_only.iter().map(|(_, desc)| desc.read_only_updated_timestamp).min()?;
+    Some(note(Kind::ReadOnly).since((since > 0).then_some(since)).describe(move |text| {
+        let names = format_names(read_only.iter().map(|(id, _)| id));
+        text.state(match text.since.and_then(|since| now.since(since)) {
+            Some(age) if read_only.len() == 1 => {
+                format!("{names} has been read-only for {}.", format_age(age))
+            }
+            _ => format!("{names} {} read-only.", is_or_are(read_only.len())),
+        });
+        text.explain(if ring == Some(RingKind::Ingester) {
+            "For ingesters that changes nothing. A read-only instance gets no new tenants where each tenant \
+             uses only some instances, but Loki’s tenants use all ingesters."
+        } else {
+            "Where each tenant uses only some instances, no tenant uses a read-only one. Loki itself never \
+             sets this flag."
+        });
+    }))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::command::Environment;
+    use crate::cluster::endpoints::ring;
+    use crate::doctor::rings::diagnose;
     use crate::doctor::rings::facts::{gather, view};
-    use crate::doctor::rings::{Verdict, diagnose};
 
     const NOW: i64 = 1_000_000;
 
@@ -199,8 +354,9 @@ mod tests {
     fn faults_in(rows: &[Row], assumptions: &RingAssumptions) -> Vec<(Verdict, &'static str, Vec<String>)> {
         let mut processes = Vec::new();
         assert!(gather::add_pages(&mut processes, "loki-0", &ring_json(rows)));
-        let findings = find_faults(&view::collect_views(&processes), assumptions);
-        findings.into_iter().map(|finding| (finding.verdict, finding.kind().key(), finding.about)).collect()
+        let views = view::collect_views(&processes);
+        let findings = find_faults(&views, assumptions);
+        findings.into_iter().map(|finding| (finding.verdict, finding.kind.key(), finding.subjects)).collect()
     }
 
     const HEALTHY_ROWS: [Row; 3] = [
@@ -313,5 +469,25 @@ mod tests {
         let undated_ring = ring_json(&HEALTHY_ROWS).replace(&format!(",\"now\":{NOW}"), "");
         assert_eq!(verdict_for(&undated_ring), (Verdict::CantTell, "old-copy"));
         assert_eq!(verdict_for(&ring_json(&[])), (Verdict::Act, "empty-ring"));
+    }
+
+    #[test]
+    fn read_only_instance_is_reported_with_its_age_and_effect() {
+        let page = r#"{"shards":[{"id":"a","state":"ACTIVE","read_only":true,"read_only_updated_timestamp":1000},
+            {"id":"b","state":"ACTIVE"}],"now":4600}"#;
+        let page = ring::parse(page).unwrap();
+        let finding_for = |kind| {
+            check_read_only(&page, kind, WallTime::from_unix_secs(4_600))
+                .map(|found| found.into_finding(&Environment::default()))
+                .unwrap()
+        };
+        assert!(finding_for(None).what.starts_with("a ") && finding_for(None).what.contains("1h0m0s"));
+        assert_ne!(finding_for(Some(RingKind::Ingester)).why, finding_for(None).why);
+        let without_read_only = ring::parse(r#"{"shards":[{"id":"b","state":"ACTIVE"}]}"#).unwrap();
+        assert_eq!(
+            check_read_only(&without_read_only, None, WallTime::from_unix_secs(5))
+                .map(|found| found.into_finding(&Environment::default())),
+            None
+        );
     }
 }

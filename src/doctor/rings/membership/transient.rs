@@ -1,56 +1,123 @@
-//! Findings about states that end by themselves: processes that are starting, joining or leaving.
+//! Checks for states that end by themselves: processes that are starting, joining or leaving.
 
 use super::split::PROPAGATION_SECS;
+use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
-use crate::doctor::rings::Readiness;
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::problem::Problem;
+use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
+use crate::doctor::rings::wording::{
+    LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, describe_states, fetch_command, format_names,
+};
+use crate::doctor::rings::{Check, ProcessEvidence, Readiness};
 use crate::dskit::ring::{DisplayedState, InstanceState};
 
-impl ClusterEvidence<'_> {
-    pub(crate) fn check_waiting_without_rings(&self) -> Option<Problem<'_>> {
-        let are_all_waiting =
-            self.processes.iter().all(|process| process.readiness == Some(Readiness::NotYet));
-        (are_all_waiting && !self.processes.is_empty() && self.views.is_empty())
-            .then_some(Problem::WaitingWithoutRings)
+pub(crate) const CHECKS: &[Check] = &[readiness_blocked, transient_states];
+
+/// Only responses of `/ready` were given, and all say that the process is waiting.
+pub(crate) fn waiting_without_rings<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let is_waiting = |process: &ProcessEvidence| process.readiness == Some(Readiness::NotYet);
+    if evidence.processes.is_empty() || !evidence.processes.iter().all(is_waiting) {
+        return None;
     }
+    let step =
+        Step::in_words("Ask /ready again in a minute. If it still isn’t ready, paste its log and /ring");
+    Some(Diagnostic::new(Kind::NoneReady, Verdict::Wait, step).describe(|text| {
+        text.state("Loki is running, but isn’t ready yet.");
+        text.explain(
+            "That’s normal after a start. An ingester waits until its ring is healthy, and then for \
+             min_ready_duration (15 s by default). A query frontend waits for a scheduler or a querier.",
+        );
+    }))
+}
 
-    pub(crate) fn check_none_ready(&self) -> Option<Problem<'_>> {
-        const MAX_STARTUP_SECS: i64 = 180;
+pub(crate) fn none_ready<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    const MAX_STARTUP_SECS: i64 = 180;
 
-        let is_waiting = |view: &ProcessView<'_>| {
-            matches!(view.process.readiness, Some(Readiness::NotYet | Readiness::Starting))
-        };
-        let is_any_unresponsive =
-            self.instances.iter().any(|instance| instance.connection_failure().is_some());
-        if is_any_unresponsive
-            || !self.views.iter().all(is_waiting)
-            || self.check_readiness_blocked().is_some()
-        {
-            return None;
+    let is_waiting = |view: &ProcessView<'_>| {
+        matches!(view.process.readiness, Some(Readiness::NotYet | Readiness::Starting))
+    };
+    let is_any_unresponsive =
+        evidence.instances.iter().any(|instance| instance.connection_failure().is_some());
+    if is_any_unresponsive || !evidence.views.iter().all(is_waiting) || readiness_blocked(evidence).is_some()
+    {
+        return None;
+    }
+    let secs_since_registration = |view: &ProcessView<'_>| {
+        let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
+        Some(view.now.unix_secs() - own_entry.registered_timestamp)
+    };
+    let max_age = evidence.views.iter().filter_map(secs_since_registration).max();
+    let verdict = if max_age > Some(MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait };
+    let ProcessView { name, process, .. } = evidence.views.first()?;
+    let step =
+        Step::new(format!("See what {name} is waiting for"), fetch_command(Some(process), Action::Ready));
+    let names = evidence.views.iter().map(|view| &view.name);
+    Some(Diagnostic::new(Kind::NoneReady, verdict, step).about(names.clone()).describe(|text| {
+        let state = agree(names.len(), "isn’t ready yet and gets", "aren’t ready yet and get");
+        let until = agree(names.len(), "it is", "they are");
+        text.state(format!("{} {state} no requests until {until}.", format_names(names)));
+        if evidence.is_alone_without_quorum() {
+            let factor = evidence.assumptions.ring.replication_factor;
+            text.state(format!(
+                "With replication factor {factor}, pushes will still fail until another ingester joins."
+            ));
+            text.state(SINGLE_PROCESS_ADVICE);
         }
-        let secs_since_registration = |view: &ProcessView<'_>| {
-            let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
-            Some(view.now.unix_secs() - own_entry.registered_timestamp)
-        };
-        let max_age = self.views.iter().filter_map(secs_since_registration).max();
-        Some(Problem::NoneReady { is_overdue: max_age.is_some_and(|age| age > MAX_STARTUP_SECS) })
-    }
+        text.explain(
+            "An ingester first replays its write-ahead log and joins the ring. It is ready once all \
+             ingesters in the ring are healthy and another 15 seconds have passed.",
+        );
+    }))
+}
 
-    pub(crate) fn check_readiness_blocked(&self) -> Option<Problem<'_>> {
-        let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
-        let waiting: Vec<_> = self.views.iter().filter(is_waiting).collect();
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        let is_blocking = |instance: &InstanceEvidence| {
-            instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
-        };
-        let blockers = self.instances_where(is_blocking);
-        let waiting = waiting.iter().map(|view| view.name.as_str()).collect();
-        (!blockers.is_empty()).then_some(Problem::ReadinessBlocked { waiting, blockers })
-    }
+/// Waiting doesn't help while the entries of dead ingesters are UNHEALTHY.
+fn readiness_blocked<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
+    let waiting: Vec<_> = evidence.views.iter().filter(is_waiting).collect();
+    let timeout = evidence.assumptions.ring.heartbeat_timeout;
+    let is_blocking = |instance: &InstanceEvidence| {
+        instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
+    };
+    let blockers = evidence.instances_where(is_blocking);
+    let step = step_for_lost_instance(blockers.first()?);
+    let names: Vec<_> = waiting.iter().map(|view| &view.name).collect();
+    Some(Diagnostic::new(Kind::ReadinessBlocked, Verdict::Act, step).about(&names).describe(move |text| {
+        let (names, ids, verb) = (format_names(names), format_names(&blockers), is_or_are(blockers.len()));
+        text.state(format!("{names} can’t become ready while {ids} {verb} UNHEALTHY in the ring."));
+        text.explain(format!(
+            "A starting ingester waits until all others are healthy (readiness_check_ring_health), so a \
+             rollout stops here. It continues once {0} is back. If {0} is gone for good, forget its entry on \
+             /ring.",
+            blockers[0].id
+        ));
+    }))
+}
 
+fn transient_states<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let instances = evidence.transient_instances();
+    let is_any = |state| instances.iter().any(|instance| instance.state == state);
+    let is_any_joining = is_any(InstanceState::Joining) || is_any(InstanceState::Pending);
+    let is_any_leaving = is_any(InstanceState::Leaving);
+    let step = (is_any_joining || is_any_leaving).then(|| progress_step(&instances[0].id))?;
+    Some(Diagnostic::new(Kind::Transient, Verdict::Wait, step).about(&instances).describe(move |text| {
+        text.state(format!("{}.", describe_states(&instances)));
+        if is_any_joining {
+            text.explain(
+                "A joining ingester becomes ACTIVE within seconds, or once it has replayed its write-ahead \
+                 log.",
+            );
+        }
+        if is_any_leaving {
+            text.explain(LEAVING_EXPLANATION);
+        }
+    }))
+}
+
+impl ClusterEvidence<'_> {
     /// The instances that are PENDING, JOINING or LEAVING, and aren't down.
     pub(crate) fn transient_instances(&self) -> Vec<&InstanceEvidence> {
         let shown_state = |instance: &InstanceEvidence| {
@@ -99,14 +166,5 @@ impl ClusterEvidence<'_> {
         };
         let transient = self.transient_instances();
         !transient.is_empty() && transient.iter().all(has_just_registered)
-    }
-
-    pub(crate) fn check_transient_states(&self) -> Option<Problem<'_>> {
-        use InstanceState::{Joining, Leaving, Pending};
-
-        let instances = self.transient_instances();
-        let is_any_moving =
-            instances.iter().any(|instance| matches!(instance.state, Pending | Joining | Leaving));
-        is_any_moving.then_some(Problem::Transient(instances))
     }
 }

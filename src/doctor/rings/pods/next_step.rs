@@ -5,25 +5,25 @@ use crate::cluster::access::failure::host_of;
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::{Action, Command};
 use crate::cluster::pod_list::ListedPod;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step};
+use crate::doctor::rings::ProcessEvidence;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::wording::fetch_all_rings_step;
-use crate::doctor::rings::{Finding, FindingKind, NextStep, ProcessEvidence};
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.
-pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
+pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<Step> {
     if pod.is_down.is_none() && !pod.has_restarted() {
         return None;
     }
     let PodReason { look: step_template, at: location, .. } = reasons::lookup(pod);
     let description = step_template.replace("{}", name);
     if pod.is_described && *location == CauseLocation::Events {
-        return Some(NextStep {
-            what: format!("{description}. The events at the end of its description say so"),
-            command: None,
-        });
+        return Some(Step::in_words(format!(
+            "{description}. The events at the end of its description say so"
+        )));
     }
     // A pod list doesn't name the init container.
     let is_in_init = || pod.is_down.as_ref().is_some_and(|status| status.starts_with(reasons::INIT_PREFIX));
@@ -33,16 +33,16 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<NextStep> {
         None if is_in_init() => command(Action::LastLinesOfAll),
         None => command(Action::LastLines),
     };
-    let commands = match location {
-        CauseLocation::Log => vec![last_lines],
-        CauseLocation::LogAndLimits => vec![last_lines, command(Action::MemoryLimit)],
-        CauseLocation::Events | CauseLocation::Start => vec![command(Action::Describe)],
-        CauseLocation::Owner => vec![command(Action::ListEvents)],
-        CauseLocation::Node => vec![command(Action::Locate), command(Action::ListNodes)],
-        CauseLocation::List => vec![command(Action::ListPods)],
-        CauseLocation::Known => return Some(NextStep { what: description, command: None }),
-    };
-    Some(NextStep::with_commands(description, commands))
+    let step = Step::in_words(description);
+    Some(match location {
+        CauseLocation::Log => step.then(last_lines),
+        CauseLocation::LogAndLimits => step.then(last_lines).then(command(Action::MemoryLimit)),
+        CauseLocation::Events | CauseLocation::Start => step.then(command(Action::Describe)),
+        CauseLocation::Owner => step.then(command(Action::ListEvents)),
+        CauseLocation::Node => step.then(command(Action::Locate)).then(command(Action::ListNodes)),
+        CauseLocation::List => step.then(command(Action::ListPods)),
+        CauseLocation::Known => step,
+    })
 }
 
 /// A command for a listed pod. The list may span several namespaces.
@@ -52,44 +52,40 @@ pub(crate) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Comman
 
 impl ClusterEvidence<'_> {
     /// The step that replaces a finding's first step if the user has already pasted that step's output.
-    pub(crate) fn step_beyond_inputs(&self, finding: &Finding, config_count: usize) -> Option<NextStep> {
+    pub(crate) fn step_beyond_inputs(&self, found: &Diagnostic<'_>, config_count: usize) -> Option<Step> {
         let census = &self.background.census;
-        let is_step = |command: Command| finding.first.command == Some(command.to_string());
+
         // `check -n` reads the configurations of both sides, and a difference is a finding of its own.
-        if census.live.is_some() && config_count > 1 && is_step(Action::AllClusterLabels.into()) {
+        if census.live.is_some() && config_count > 1 && found.step.is(Action::AllClusterLabels) {
             let step = "See whether a NetworkPolicy keeps the pods from each other’s port 7946";
-            return Some(NextStep::with_command(step, Action::ListNetworkPolicies));
+            return Some(Step::new(step, Action::ListNetworkPolicies));
         }
         let mut timed_out = self
             .instances
             .iter()
             .filter(|instance| instance.connection_failure() == Some(RequestError::TimedOut));
-        if let Some(InstanceEvidence { id, .. }) =
-            timed_out.find(|it| census.is_running(&it.id) && is_step(Action::Describe.on(&it.id)))
+        if let Some(InstanceEvidence { id, .. }) = timed_out
+            .find(|it| census.is_running(&it.id) && found.step.commands == [Action::Describe.on(&it.id)])
         {
             let step = format!("{id} is running, but doesn’t respond. Look at its node and its events");
-            return Some(NextStep::with_command(step, Action::Describe.on(id)));
+            return Some(Step::new(step, Action::Describe.on(id)));
         }
-        let asks_for_rings = finding.first == fetch_all_rings_step() && census.were_all_queried();
+        let asks_for_rings = found.step.is(Action::AllRings) && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
-        let asks_for_pods = is_step(Action::ListPods.into())
-            && census.has_list()
-            && finding.kind() != FindingKind::SharedAddress;
+        let asks_for_pods =
+            found.step.is(Action::ListPods) && census.has_list() && found.kind != Kind::SharedAddress;
         if !asks_for_rings && !asks_for_pods {
             return None;
         }
         let unverified = self.instances.iter().filter(|instance| instance.is_unverified());
         let unverified = unverified.map(|instance| &*instance.id).filter(|_| asks_for_rings);
         let others = self.processes.iter().map(|process| process.name.as_str());
-        let name = unverified.chain(finding.about.iter().map(String::as_str)).chain(others).next()?;
+        let name = unverified.chain(found.subjects.iter().map(String::as_str)).chain(others).next()?;
         Some(if census.contains(name) {
             let verb = if census.live.is_some() { "Read" } else { "Paste" };
-            NextStep::with_command(
-                format!("{verb} the end of the log of {name}"),
-                Action::RecentLines.on(name),
-            )
+            Step::new(format!("{verb} the end of the log of {name}"), Action::RecentLines.on(name))
         } else {
-            NextStep::with_command(
+            Step::new(
                 format!("Find out where {name} runs, because it isn’t among these {{pods}}"),
                 Action::FindLokis,
             )
@@ -97,11 +93,11 @@ impl ClusterEvidence<'_> {
     }
 
     /// The next step when an ingester seems to be missing, but no response says which one.
-    pub(crate) fn missing_pods_step(&self) -> NextStep {
+    pub(crate) fn missing_pods_step(&self) -> Step {
         if !self.background.census.has_list()
             && !self.processes.iter().any(ProcessEvidence::has_only_pod_status)
         {
-            return NextStep::with_command("See whether all ingesters are running", Action::ListPods);
+            return Step::new("See whether all ingesters are running", Action::ListPods);
         }
         // The user already gave a pod list. If a pod is running but isn't in any ring, its log says why.
         let is_in_ring =
@@ -113,14 +109,12 @@ impl ClusterEvidence<'_> {
             process.has_only_pod_status() && !is_in_ring(process) && is_named_like_ingester(process)
         });
         match absent {
-            Some(absent) => NextStep::with_command(
+            Some(absent) => Step::new(
                 format!("See why {} isn’t in the ring", absent.name),
                 Action::RecentLines.on(&absent.name),
             ),
             None if self.instances.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
-            None => {
-                NextStep::with_command("See whether there should be more ingesters", Action::ListStatefulSets)
-            }
+            None => Step::new("See whether there should be more ingesters", Action::ListStatefulSets),
         }
     }
 }
@@ -134,9 +128,9 @@ pub(crate) fn is_same_statefulset(a: &str, b: &str) -> bool {
 
 /// The next step for a lost ingester, which is to find the cause before trying a fix. An ingester that wasn't
 /// queried may not really be lost, so in that case the step is to query it.
-pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
+pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
     if instance.is_scaled_away() {
-        return NextStep::with_command(
+        return Step::new(
             format!(
                 "Confirm that the StatefulSet {} was scaled down on purpose",
                 role::workload_of(&instance.id)
@@ -157,7 +151,7 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> NextStep {
         return progress_step(&instance.id);
     }
     let problem = if instance.is_starting() { "isn’t ready yet" } else { "isn’t coming back" };
-    NextStep::with_command(format!("See why {} {problem}", instance.id), Action::Describe.on(&instance.id))
+    Step::new(format!("See why {} {problem}", instance.id), Action::Describe.on(&instance.id))
 }
 
 /// The port on which an instance takes pushes and queries.
@@ -167,15 +161,15 @@ pub(crate) fn grpc_port(instance: &InstanceEvidence) -> u16 {
     instance.addrs.first().and_then(|addr| addr.rsplit_once(':')?.1.parse().ok()).unwrap_or(DEFAULT_PORT)
 }
 
-pub(crate) fn grpc_port_step(instance: &InstanceEvidence) -> NextStep {
+pub(crate) fn grpc_port_step(instance: &InstanceEvidence) -> Step {
     let (host, port) = (instance.addrs.first().map_or("", |addr| host_of(addr)), grpc_port(instance));
-    NextStep::with_command(
+    Step::new(
         format!("Try port {port} of {} from the node of a distributor", instance.id),
         Action::Connect.at(host).with_port(Some(port)),
     )
 }
 
 /// A step that shows whether a starting or stopping process is making progress.
-pub(crate) fn progress_step(name: &str) -> NextStep {
-    NextStep::with_command(format!("See whether {name} is making progress"), Action::RecentLines.on(name))
+pub(crate) fn progress_step(name: &str) -> Step {
+    Step::new(format!("See whether {name} is making progress"), Action::RecentLines.on(name))
 }

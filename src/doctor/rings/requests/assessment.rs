@@ -1,5 +1,4 @@
-//! Decides whether pushes and queries work, why, and what to do first. It makes no text: `service` words the
-//! result.
+//! Decides whether pushes and queries work, and why. `service` words the result.
 
 use crate::doctor::rings::Verdict;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
@@ -9,7 +8,6 @@ use crate::doctor::rings::facts::recent_logs::{
     EarlierFailure, FailingRequests, MAX_REQUEST_FAILURE_AGE_SECS,
 };
 use crate::doctor::rings::heartbeats::clock::Isolation;
-use crate::doctor::rings::problem::Problem;
 use crate::dskit::ring::push_quorum;
 use crate::loki::service::Availability;
 
@@ -64,24 +62,6 @@ pub(super) struct Obstacles<'a> {
     pub(super) running_unhealthy: Instances<'a>,
     pub(super) transient: Instances<'a>,
     pub(super) has_too_few: bool,
-}
-
-/// What to find out first.
-pub(super) enum Inquiry<'a> {
-    WhyLost(&'a InstanceEvidence),
-    Progress(&'a InstanceEvidence),
-    /// Why requests fail although no ring shows a reason.
-    LoggedFailure,
-    MissingPods,
-}
-
-/// What not to do in the meantime.
-#[derive(Clone, Copy)]
-pub(super) enum Caution {
-    NoRestartUntilFixed,
-    /// Nothing needs fixing, as during an orderly shutdown.
-    NoRestartMeanwhile,
-    ForgetOnlyIfGone,
 }
 
 impl<'a> Assessment<'a> {
@@ -235,39 +215,6 @@ impl ClusterEvidence<'_> {
         }
     }
 
-    pub(super) fn inquiry_for<'a>(
-        &'a self,
-        assessment: &Assessment<'a>,
-        reason: &Reason<'_>,
-    ) -> Option<Inquiry<'a>> {
-        match (assessment.lost().first().copied(), reason) {
-            (Some(instance), _) => Some(Inquiry::WhyLost(instance)),
-            (None, Reason::OnlyInLog) => Some(Inquiry::LoggedFailure),
-            (None, Reason::FailedEarlier(failure)) => {
-                (!failure.has_log_continued).then_some(Inquiry::LoggedFailure)
-            }
-            (None, _) => assessment.do_requests_fail().then(|| {
-                self.transient_instances().first().copied().map_or(Inquiry::MissingPods, Inquiry::Progress)
-            }),
-        }
-    }
-
-    /// Cautions against actions that would turn a loss into an outage, or that wouldn't help.
-    pub(super) fn cautions_for(&self, assessment: &Assessment<'_>) -> Vec<Caution> {
-        let (lost, has_no_spare) = (assessment.lost(), assessment.availability == Availability::NoSpare);
-        if are_all_stopping(&lost) {
-            return if has_no_spare { vec![Caution::NoRestartMeanwhile] } else { Vec::new() };
-        }
-        let can_be_fixed = self.assumptions.ring.replication_factor > 2
-            && (!lost.is_empty() || self.has_too_few_ingesters());
-        let may_come_back = lost.iter().any(|instance| !instance.is_scaled_away());
-        let cautions = [
-            (has_no_spare && can_be_fixed).then_some(Caution::NoRestartUntilFixed),
-            may_come_back.then_some(Caution::ForgetOnlyIfGone),
-        ];
-        cautions.into_iter().flatten().collect()
-    }
-
     /// The built-in scenario that shows this kind of outage.
     pub(super) fn scenario_for(&self, assessment: &Assessment<'_>, verdict: Verdict) -> Option<&'static str> {
         match &assessment.lost()[..] {
@@ -277,12 +224,6 @@ impl ClusterEvidence<'_> {
             lost if lost.iter().all(|instance| instance.is_starting()) => Some("wal-replay-blackout"),
             _ => (assessment.worst.outcome.failing_share >= 1.0).then_some("two-of-three-killed"),
         }
-    }
-
-    /// Only logs show a closed port; the ring doesn't.
-    pub(crate) fn check_grpc_port(&self) -> Option<Problem<'_>> {
-        let cut_off = self.instances_where(|instance| instance.is_cut_off);
-        (!cut_off.is_empty()).then_some(Problem::GrpcPortClosed(cut_off))
     }
 
     pub(crate) fn has_too_few_ingesters(&self) -> bool {

@@ -1,6 +1,8 @@
-//! Findings about whether pushes and queries work, and if they don't, why.
+//! Checks whether pushes and queries work, and if they don't, why.
 
 pub(super) mod assessment;
-mod forget;
-mod partitions;
+pub(super) mod forget;
+mod losses;
+pub(super) mod partitions;
 pub(super) mod service;
+mod undecided;

@@ -1,21 +1,34 @@
-//! Diagnoses a Loki that ingests through Kafka, where a push goes to one partition and a query goes to one
-//! owner of every partition.
+//! Checks a Loki that ingests through Kafka, where a push goes to one partition and a query goes to one owner
+//! of every partition.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
+use super::undecided::unverified_ingesters;
+use crate::base::text::{capitalize, format_short_list};
+use crate::base::time::{WallTime, format_age};
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::ProcessEvidence;
+use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::problem::partitions::{PartitionProblem as Problem, Served, query_availability};
-use crate::doctor::rings::{Finding, FindingKind, ProcessEvidence, Verdict};
-use crate::dskit::ring::{Operation, Partition, PartitionState};
+use crate::doctor::rings::pods::next_step::step_for_lost_instance;
+use crate::doctor::rings::wording::{
+    FORGET_WARNING, agree, describe_pushes, describe_requests, fetch_command, format_names,
+};
+use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
 use crate::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
 use crate::loki::service::Availability;
 
 /// An owner that has just registered activates its partition within this time.
 const ACTIVATION_SECS: i64 = 60;
+
+const PENDING_EXPLANATION: &str = "An ingester first catches up with Kafka, then registers as the owner of its partition, and makes it \
+     Active 10 seconds later.";
+
+const NO_OWNER_EXPLANATION: &str = "A query asks an owner of every partition. New logs wait in Kafka, and queries find them once an owner \
+     has read them.";
 
 /// Whether a partition's owner can answer queries, ordered from worst to best.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,87 +46,144 @@ impl ClusterEvidence<'_> {
         self.processes.iter().any(|process| ingester_partitions(process).is_some())
     }
 
-    /// The finding on whether requests work when they are routed by partition. `None` if no response shows
-    /// partitions, if queries don't use them, or if requests should work but a log shows that they fail.
-    pub(crate) fn check_partition_availability(&self) -> Option<Finding> {
-        let now = self.now()?;
+    /// Whether requests work when they are routed by partition. `None` if no response shows partitions, if
+    /// queries don't use them, or if requests should work but a log shows that they fail.
+    pub(super) fn check_partition_availability(&self) -> Option<Diagnostic<'_>> {
+        let (now, kafka) = (self.now()?, self.background.kafka);
         let mut partition_sets: Vec<_> = self.processes.iter().filter_map(ingester_partitions).collect();
         // Most processes show the same partitions.
         partition_sets.dedup();
-        let findings = partition_sets.into_iter().filter_map(|partitions| {
-            let kafka = self.background.kafka;
-            let stopped_pushes = check_no_active_partition(partitions, Some(now))
-                .filter(|_| kafka.is_none_or(|kafka| kafka.do_pushes_use_kafka))
-                .map(|problem| self.word_partitions(problem));
-            let do_queries_use_partitions = kafka.is_none_or(|kafka| kafka.do_queries_use_partitions);
-            stopped_pushes
-                .or_else(|| do_queries_use_partitions.then(|| self.diagnose_partitions(partitions, now)))
+        let found = partition_sets.into_iter().filter_map(|partitions| {
+            if kafka.is_none_or(|kafka| kafka.do_pushes_use_kafka)
+                && let Some(diagnostic) = none_active(partitions, Some(now))
+            {
+                return Some(diagnostic);
+            }
+            let are_queried = kafka.is_none_or(|kafka| kafka.do_queries_use_partitions);
+            are_queried.then(|| self.diagnose_partitions(partitions, now))
         });
-        let worst = findings.min_by_key(|finding| finding.verdict)?;
+        let worst = found.min_by_key(|diagnostic| diagnostic.verdict)?;
         (worst.verdict == Verdict::Act || !self.log_failures.do_requests_fail()).then_some(worst)
     }
 
-    fn diagnose_partitions(&self, partitions: &[Partition], now: WallTime) -> Finding {
+    fn diagnose_partitions<'a>(&'a self, partitions: &'a [Partition], now: WallTime) -> Diagnostic<'a> {
         let queried: Vec<_> = partitions.iter().filter(|partition| is_queried(partition, now)).collect();
-        let best_owner_health = |partition: &Partition| {
+        let best_owner = |partition: &Partition| {
             partition.owners().iter().map(|id| self.owner_health(id)).max().unwrap_or(OwnerHealth::Down)
         };
-        let partitions_with_best_owner = |health: OwnerHealth| {
-            queried
-                .iter()
-                .copied()
-                .filter(move |partition| best_owner_health(partition) == health)
-                .collect::<Vec<_>>()
+        let with_best_owner = |health| -> Vec<_> {
+            queried.iter().copied().filter(|partition| best_owner(partition) == health).collect()
         };
         let owner_ids: BTreeSet<_> =
             partitions.iter().flat_map(Partition::owners).map(|id| owner_instance_id(id)).collect();
-        let owners = || self.instances.iter().filter(|instance| owner_ids.contains(&*instance.id));
-        let down: Vec<_> = owners().filter(|instance| instance.is_unreachable()).collect();
+        let lost = self.instances_where(|it| owner_ids.contains(&*it.id) && it.may_be_unreachable());
+        let (down, suspects): (Vec<_>, Vec<_>) = lost.into_iter().partition(|it| it.is_unreachable());
 
-        let unserved = partitions_with_best_owner(OwnerHealth::Down);
-        if let Some(first_unserved) = unserved.first() {
-            let (owner, ring_pushes) = (owner_name(partitions, first_unserved), self.pushes_through_ring());
-            return self.word_partitions(Problem::Unserved {
-                partitions: unserved,
-                owner,
-                down,
-                ring_pushes,
+        let unserved = with_best_owner(OwnerHealth::Down);
+        if let Some(first) = unserved.first() {
+            return self.with_losses(Verdict::Act, down, owner_step(partitions, first)).describe(
+                move |text| {
+                    let unserved = format_partitions(&unserved);
+                    text.state(format!("Queries fail: no healthy ingester reads {unserved}."));
+                    match self.pushes_through_ring() {
+                        Some(outcome) => text.state(format!("{}.", capitalize(&describe_pushes(&outcome)))),
+                        None => text.state("Pushes don’t need an ingester: they go to Kafka."),
+                    }
+                    text.explain(NO_OWNER_EXPLANATION);
+                    text.explain(self.kafka_settings_note());
+                },
+            );
+        }
+        let at_risk = with_best_owner(OwnerHealth::MaybeDown);
+        if let ([_, ..], [suspect, ..]) = (&at_risk[..], &suspects[..]) {
+            let diagnostic = Diagnostic::new(Kind::Requests, Verdict::Act, step_for_lost_instance(suspect));
+            return diagnostic.about(&suspects).describe(move |text| {
+                let effect =
+                    format!("queries fail, because no other ingester reads {}", format_partitions(&at_risk));
+                self.state_suspects(text, &down, &suspects, &effect, true);
+                self.explain_losses(text, &suspects);
             });
         }
-        let at_risk = partitions_with_best_owner(OwnerHealth::MaybeDown);
-        if !at_risk.is_empty() {
-            let suspects = owners()
-                .filter(|instance| !instance.is_unreachable() && instance.may_be_unreachable())
-                .collect();
-            return self.word_partitions(Problem::AtRisk { partitions: at_risk, down, suspects });
-        }
         // Owners that weren't queried may have died a moment ago.
-        if !partitions_with_best_owner(OwnerHealth::Unverified).is_empty()
-            && let Some(problem) = self.check_unverified_ingesters(Availability::Works)
+        if !with_best_owner(OwnerHealth::Unverified).is_empty()
+            && let Some(mut diagnostic) = unverified_ingesters(self, Availability::Works)
         {
-            let finding = self.word(problem);
-            return if down.is_empty() {
-                finding
-            } else {
-                finding.with_consequence("Every partition still has an owner.")
-            };
+            if !down.is_empty() {
+                diagnostic.add_detail(|text| text.state("Every partition still has an owner."));
+            }
+            return diagnostic;
         }
-        self.word_partitions(Problem::Served(self.assess_served(&queried, down)))
+        self.served(queried, down)
     }
 
-    fn assess_served<'a>(&'a self, queried: &[&'a Partition], down: Vec<&'a InstanceEvidence>) -> Served<'a> {
-        let has_no_spare_owner = |partition: &&&Partition| {
+    /// Every partition has a healthy owner.
+    fn served<'a>(&'a self, queried: Vec<&'a Partition>, down: Vec<&'a InstanceEvidence>) -> Diagnostic<'a> {
+        let has_no_spare = |partition: &&Partition| {
             partition.owners().iter().filter(|id| self.owner_health(id) > OwnerHealth::Down).count() < 2
         };
-        let without_spare: Vec<_> = queried.iter().filter(has_no_spare_owner).copied().collect();
-        // The ingester ring may block requests that would work if they were routed by partition.
-        let ring_failure = self
-            .worst_if_down(InstanceEvidence::is_unreachable)
-            .filter(|worst| self.background.kafka.is_none() && worst.outcome.worst() == Availability::Fails);
+        let without_spare: Vec<_> = queried.iter().copied().filter(has_no_spare).collect();
+        let query = if without_spare.is_empty() { Availability::Works } else { Availability::NoSpare };
         let ring_pushes = self.pushes_through_ring().filter(|outcome| outcome.push != Availability::Works);
-        let query = query_availability(&without_spare);
-        let ring_pushes = ring_pushes.map(|outcome| RequestOutcome { query, ..outcome });
-        Served { queried_count: queried.len(), without_spare, down, ring_pushes, ring_failure }
+        let outcome = ring_pushes.map(|outcome| RequestOutcome { query, ..outcome });
+        let are_active = down.is_empty() && self.instances.iter().all(|it| it.state == InstanceState::Active);
+        let verdict = outcome.map_or(query, |outcome| outcome.worst()).into();
+        self.with_losses(verdict, down, Step::default()).describe(move |text| {
+            if are_active {
+                text.state(self.describe_all_active());
+            }
+            match (outcome, without_spare.len()) {
+                (Some(outcome), _) => text.state(format!("{}.", capitalize(&describe_requests(&outcome)))),
+                (None, 0) => text.state("Nothing in the rings stops pushes or queries."),
+                (None, count) if count == queried.len() => text.state(
+                    "Pushes and queries work, but each partition has only 1 healthy owner. Losing one \
+                         breaks queries.",
+                ),
+                (None, count) => text.state(format!(
+                    "Pushes and queries work, but {} {}.",
+                    format_partitions(&without_spare),
+                    agree(count, "has only 1 healthy owner left", "have only 1 healthy owner each")
+                )),
+            }
+            let route = match self.background.kafka {
+                Some(kafka) if kafka.do_pushes_use_ring => "use the ring of the ingesters",
+                _ => "go to Kafka",
+            };
+            text.explain(format!("Pushes {route}, and a query asks an owner of every partition."));
+            // The ingester ring may block requests that would work if they were routed by partition.
+            if self.background.kafka.is_none()
+                && let Some(worst) = self.worst_if_down(InstanceEvidence::is_unreachable)
+                && worst.outcome.worst() == Availability::Fails
+            {
+                let effect = worst.describe();
+                text.state(format!("For requests that still use the ring of the ingesters, {effect}."));
+                text.explain(self.kafka_settings_note());
+            }
+        })
+    }
+
+    /// Begins with the owners that are down. `step` is for when there are none.
+    fn with_losses<'a>(
+        &'a self,
+        verdict: Verdict,
+        down: Vec<&'a InstanceEvidence>,
+        step: Step,
+    ) -> Diagnostic<'a> {
+        let Some(first) = down.first() else { return Diagnostic::new(Kind::Requests, verdict, step) };
+        let diagnostic = Diagnostic::new(Kind::Requests, verdict, step_for_lost_instance(first));
+        diagnostic.about(&down).since(self.lost_since(&down)).describe(move |text| {
+            text.state(self.describe_lost(&down));
+            self.explain_losses(text, &down);
+            text.warn(FORGET_WARNING);
+        })
+    }
+
+    /// Names the settings that a finding assumes, unless a config shows them.
+    fn kafka_settings_note(&self) -> &'static str {
+        if self.background.kafka.is_some() {
+            return "";
+        }
+        "Pushes also use the ring of the ingesters unless distributor.ingester_writes_enabled is off. \
+         Queries use it unless querier.query_partition_ingesters is on. Paste the configuration to be sure."
     }
 
     /// What the ring of the ingesters does to pushes, if a config says that they use it.
@@ -123,37 +193,22 @@ impl ClusterEvidence<'_> {
     }
 
     fn owner_health(&self, id: &str) -> OwnerHealth {
-        let position = self.instances.binary_search_by(|instance| (*instance.id).cmp(owner_instance_id(id)));
-        match position.map(|index| &self.instances[index]) {
-            Err(_) => OwnerHealth::Down,
-            Ok(instance) if instance.is_unreachable() || !Operation::READ.is_healthy(instance.state) => {
-                OwnerHealth::Down
-            }
-            Ok(instance) if instance.may_be_unreachable() => OwnerHealth::MaybeDown,
-            Ok(instance) if instance.is_unverified() => OwnerHealth::Unverified,
-            Ok(_) => OwnerHealth::Responding,
+        let owner = find_instance(&self.instances, owner_instance_id(id));
+        match owner.filter(|owner| !owner.is_unreachable() && Operation::READ.is_healthy(owner.state)) {
+            None => OwnerHealth::Down,
+            Some(owner) if owner.may_be_unreachable() => OwnerHealth::MaybeDown,
+            Some(owner) if owner.is_unverified() => OwnerHealth::Unverified,
+            Some(_) => OwnerHealth::Responding,
         }
     }
+}
 
-    /// The findings that follow from a process's partition ring response alone, each with its kind.
-    pub(crate) fn partition_findings(
-        &self,
-        process: &ProcessEvidence,
-    ) -> impl Iterator<Item = (FindingKind, Finding)> {
-        let now = process.answer.as_ref().ok().and_then(|pages| pages.at);
-        let now = self.now().or(now);
-        let process_partitions = ingester_partitions(process);
-        // If there is an ingester ring, `check_partition_availability` gives a better result.
-        let standalone = process_partitions
-            .filter(|_| self.views.is_empty())
-            .map(|partitions| diagnose_without_ring(partitions, now, process));
-        let anomalies = process_partitions.into_iter().flat_map(move |partitions| {
-            [check_stuck_pending(partitions, now), check_unknown_partitions(partitions)]
-        });
-        let findings =
-            standalone.into_iter().chain(anomalies.flatten()).map(|problem| self.word_partitions(problem));
-        findings.map(|finding| (finding.kind(), finding))
-    }
+/// What follows from a process's partition ring alone.
+pub(crate) fn check<'a>(evidence: &ClusterEvidence<'_>, process: &'a ProcessEvidence) -> Vec<Diagnostic<'a>> {
+    let Some(partitions) = ingester_partitions(process) else { return Vec::new() };
+    let now = evidence.now().or_else(|| process.pages()?.at);
+    let requests = evidence.views.is_empty().then(|| without_ring(partitions, now, process));
+    [requests, stuck_pending(partitions, now), unknown_partitions(partitions)].into_iter().flatten().collect()
 }
 
 /// The partitions that a process shows. `None` if they belong to the dataobj consumers, whose partition ring
@@ -166,7 +221,7 @@ fn ingester_partitions(process: &ProcessEvidence) -> Option<&[Partition]> {
 }
 
 /// Reports failing pushes if no partition is active.
-fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) -> Option<Problem<'_>> {
+fn none_active(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagnostic<'_>> {
     if partitions.iter().any(Partition::is_active) {
         return None;
     }
@@ -174,69 +229,108 @@ fn check_no_active_partition(partitions: &[Partition], now: Option<WallTime>) ->
         let age = now.map(|now| now.unix_secs() - partition.state_timestamp);
         partition.state == PartitionState::Pending && age.is_some_and(|age| age < ACTIVATION_SECS)
     };
-    Some(Problem::NoneActive { is_new: partitions.iter().any(is_new) })
+    let (verdict, headline) = if partitions.iter().any(is_new) {
+        (Verdict::Wait, "No partition is Active yet, and pushes to Kafka fail until one is.")
+    } else {
+        (Verdict::Act, "No partition is Active, so pushes to Kafka fail.")
+    };
+    let step = Step::new("See which ingesters are running", Action::ListIngesters);
+    Some(Diagnostic::new(Kind::Requests, verdict, step).describe(move |text| {
+        text.state(headline);
+        text.explain(PENDING_EXPLANATION);
+    }))
 }
 
 /// Diagnoses partitions without an ingester ring. Their owners are known, but not whether the owners are
 /// running.
-fn diagnose_without_ring<'a>(
+fn without_ring<'a>(
     partitions: &'a [Partition],
     now: Option<WallTime>,
     process: &'a ProcessEvidence,
-) -> Problem<'a> {
-    if let Some(problem) = check_no_active_partition(partitions, now) {
+) -> Diagnostic<'a> {
+    if let Some(problem) = none_active(partitions, now) {
         return problem;
     }
     let gets_queries =
         |partition: &&Partition| now.map_or_else(|| partition.is_active(), |now| is_queried(partition, now));
     let unserved: Vec<_> =
         partitions.iter().filter(gets_queries).filter(|partition| partition.owners().is_empty()).collect();
-    match unserved.first() {
-        Some(first) => Problem::Ownerless { owner: owner_name(partitions, first), partitions: unserved },
-        None => Problem::OwnersUnverified(process),
+    if let Some(first) = unserved.first() {
+        let step = owner_step(partitions, first);
+        return Diagnostic::new(Kind::Requests, Verdict::Act, step).describe(move |text| {
+            let verb = agree(unserved.len(), "has", "have");
+            text.state(format!("Queries fail: {} {verb} no owner.", format_partitions(&unserved)));
+            text.explain(NO_OWNER_EXPLANATION);
+        });
     }
-}
-
-/// The ingester that should own a partition. Its name ends in the partition's number.
-fn owner_name(partitions: &[Partition], partition: &Partition) -> Option<String> {
-    let registered_name = partition.owners().first().map(|owner| owner_instance_id(owner).to_owned());
-    let guess_name = || {
-        let other_owner = partitions
-            .iter()
-            .flat_map(Partition::owners)
-            .find(|owner| extract_partition_id(owner).is_some())?;
-        Some(format!("{}-{}", other_owner.rsplit_once('-')?.0, partition.id))
-    };
-    registered_name.or_else(guess_name)
-}
-
-/// Reports a partition that has been Pending for too long.
-fn check_stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Problem<'_>> {
-    let pending_age = |partition: &Partition| {
-        let age = now?.since(WallTime::from_unix_secs(partition.state_timestamp))?;
-        (partition.state == PartitionState::Pending && partition.state_timestamp > 0).then_some(age)
-    };
-    // Without an active partition, pushes fail, and that finding is more useful.
-    let has_active = partitions.iter().any(Partition::is_active);
-    let (stuck, age) = partitions
-        .iter()
-        .filter(|_| has_active)
-        .find_map(|partition| Some((partition, pending_age(partition)?)))?;
-    (age >= Duration::from_secs(ACTIVATION_SECS as u64)).then(|| Problem::StuckPending {
-        partition: stuck,
-        owner: owner_name(partitions, stuck),
-        age,
+    let command = fetch_command(Some(process), Action::Ring);
+    let step = Step::new("Also ask the same process for the ring of the ingesters", command);
+    Diagnostic::new(Kind::Unverified, Verdict::CantTell, step).describe(|text| {
+        text.state("Every partition has an owner.");
+        text.state("Only the ring of the ingesters shows whether these owners are healthy.");
+        text.explain(
+            "With Kafka, pushes don’t need an ingester, but a query needs a healthy owner of every \
+             partition.",
+        );
     })
 }
 
-/// Reports owners of partitions that don't exist.
-fn check_unknown_partitions(partitions: &[Partition]) -> Option<Problem<'_>> {
-    let missing: Vec<_> =
-        partitions.iter().filter(|partition| partition.state == PartitionState::Unknown).collect();
-    let owners: Vec<_> = missing
-        .iter()
-        .flat_map(|partition| partition.owners())
-        .map(|owner| owner_instance_id(owner))
-        .collect();
-    (!owners.is_empty()).then_some(Problem::Unknown { partitions: missing, owners })
+/// Looks at the ingester that should own a partition. Its name ends in the partition's number.
+fn owner_step(partitions: &[Partition], partition: &Partition) -> Step {
+    let registered_name = partition.owners().first().map(|owner| owner_instance_id(owner).to_owned());
+    let guess_name = || {
+        let mut owners = partitions.iter().flat_map(Partition::owners);
+        let other_owner = owners.find(|owner| extract_partition_id(owner).is_some())?;
+        Some(format!("{}-{}", other_owner.rsplit_once('-')?.0, partition.id))
+    };
+    let Some(name) = registered_name.or_else(guess_name) else { return Step::default() };
+    Step::new(format!("See whether {name} is running"), Action::Describe.on(&name))
+}
+
+fn partition_logs_step(owner: &str) -> Step {
+    Step::new(format!("See what {owner} logs about its partition"), Action::PartitionLines.on(owner))
+}
+
+fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagnostic<'_>> {
+    let stuck = partitions.iter().find(|it| it.state == PartitionState::Pending && it.state_timestamp > 0)?;
+    let age_secs = now?.unix_secs() - stuck.state_timestamp;
+    // Without an active partition, pushes fail, and that is more useful to know.
+    if age_secs < ACTIVATION_SECS || !partitions.iter().any(Partition::is_active) {
+        return None;
+    }
+    let step = match stuck.owners().first() {
+        Some(owner) => partition_logs_step(owner_instance_id(owner)),
+        None => owner_step(partitions, stuck),
+    };
+    let diagnostic = Diagnostic::new(Kind::PartitionPending, Verdict::CantTell, step);
+    Some(diagnostic.about([stuck.id.to_string()]).describe(move |text| {
+        let age = format_age(Duration::from_secs(age_secs as u64));
+        text.state(format!("Partition {} has been Pending for {age} and gets no logs.", stuck.id));
+        text.explain(PENDING_EXPLANATION);
+        if stuck.state_change_locked {
+            text.explain("Its state is locked, and has to be unlocked first.");
+        }
+        text.explain("Meanwhile the other partitions take its share.");
+    }))
+}
+
+/// Ingesters own partitions that don't exist.
+fn unknown_partitions(partitions: &[Partition]) -> Option<Diagnostic<'_>> {
+    let missing: Vec<_> = partitions.iter().filter(|it| it.state == PartitionState::Unknown).collect();
+    let owners: Vec<_> = missing.iter().flat_map(|it| it.owners()).map(|id| owner_instance_id(id)).collect();
+    let step = partition_logs_step(owners.first()?);
+    let diagnostic = Diagnostic::new(Kind::PartitionUnknown, Verdict::CantTell, step).about(&owners);
+    Some(diagnostic.describe(move |text| {
+        let own = agree(owners.len(), "owns", "own");
+        let exist = agree(missing.len(), "doesn’t exist", "don’t exist");
+        text.state(format!("{} {own} {}, which {exist}.", format_names(owners), format_partitions(&missing)));
+        text.explain("Pushes and queries skip such a partition, so its owner gets no logs from Kafka.");
+    }))
+}
+
+/// Returns text such as `partition 2` or `partitions 2, 5 and 7`.
+fn format_partitions(partitions: &[&Partition]) -> String {
+    let ids: Vec<_> = partitions.iter().map(|partition| partition.id.to_string()).collect();
+    let noun = if ids.len() == 1 { "partition" } else { "partitions" };
+    format!("{noun} {}", format_short_list(&ids, 5))
 }

@@ -1,51 +1,91 @@
-//! Words an `Assessment`: whether pushes and queries work, and which lost ingesters explain it.
+//! Reports whether pushes and queries work.
 
 use std::collections::BTreeSet;
 
-use super::assessment::{Assessment, Caution, Inquiry, Obstacles, Reason, are_all_stopping};
-use crate::base::text::{capitalize, format_list, is_or_are, join_sentences};
-use crate::base::time::{DurationStyle, WallTime, format_age};
+use super::undecided;
+use crate::base::text::{capitalize, is_or_are, join_sentences};
+use crate::base::time::{DurationStyle, format_age};
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::Action;
-use crate::doctor::finding::Headline;
-use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
+use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
 use crate::doctor::rings::facts::role;
-use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::heartbeats::clock::Isolation;
+use crate::doctor::rings::membership::transient;
 use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
-use crate::doctor::rings::pods::reasons::down_reason;
+use crate::doctor::rings::requests::assessment::{Assessment, Obstacles, Reason, are_all_stopping};
 use crate::doctor::rings::wording::{
-    LEAVING_EXPLANATION, MAX_NAMES, SINGLE_PROCESS_ADVICE, all_instances_subject, describe_states,
-    describe_states_with_clause, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
+    FORGET_WARNING, LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, all_instances_subject,
+    describe_states, describe_states_with_clause, fetch_all_rings_step, format_names, not_responding_text,
+    requests_at_risk,
 };
-use crate::doctor::rings::{Finding, FindingKind, NextStep, Verdict};
-use crate::dskit::ring::{InstanceState, push_quorum};
+use crate::dskit::ring::push_quorum;
 use crate::loki::service::{Availability, describe_failures};
 
-/// The warning for every entry whose process may be down.
-pub(crate) const FORGET_WARNING: &str =
-    "Forgetting an entry doesn’t bring the pod back. Forget an entry only if its pod is gone for good.";
-
-/// What the doctor has to say about requests.
-pub(crate) enum RequestsReport {
-    Finding(Box<Finding>),
-    /// No ingester is lost, so the effect on requests belongs to the finding about the cause.
-    Consequence {
-        text: String,
-        warnings: Vec<String>,
-    },
-}
-
-impl Caution {
-    const fn text(self) -> &'static str {
-        match self {
-            Self::NoRestartUntilFixed => "Don’t restart other ingesters until this is fixed.",
-            Self::NoRestartMeanwhile => "Don’t restart other ingesters meanwhile.",
-            Self::ForgetOnlyIfGone => FORGET_WARNING,
-        }
+/// If no ingester is lost and there is a `cause`, the effect on requests is added to that instead.
+pub(crate) fn check<'a>(
+    evidence: &'a ClusterEvidence<'a>,
+    cause: Option<&mut Diagnostic<'a>>,
+) -> Option<Diagnostic<'a>> {
+    if let Some(found) = transient::none_ready(evidence).or_else(|| evidence.check_partition_availability()) {
+        return Some(found);
     }
+    // Once requests are seen to fail, unknown settings don't matter.
+    if !evidence.log_failures.do_requests_fail()
+        && let Some(found) =
+            undecided::single_ingester(evidence).or_else(|| undecided::unknown_zone_awareness(evidence))
+    {
+        return Some(found);
+    }
+    let assessment = evidence.assess_requests()?;
+    if !assessment.do_requests_fail()
+        && let Some(found) = undecided::unverified_ingesters(evidence, assessment.availability)
+    {
+        return Some(found);
+    }
+    if assessment.has_other_cause()
+        && let Some(cause) = cause
+    {
+        let kind = cause.kind;
+        cause.add_detail(move |text| {
+            evidence.state_effect(text, kind, &assessment);
+            evidence.add_warnings(text, &assessment);
+        });
+        return None;
+    }
+    let (reason, lost) = (evidence.reason_for(&assessment), assessment.lost());
+    let verdict = evidence.verdict_on(&assessment, &reason);
+    let step = match (lost.first(), &reason) {
+        (Some(instance), _) => step_for_lost_instance(instance),
+        (
+            None,
+            Reason::OnlyInLog | Reason::FailedEarlier(EarlierFailure { has_log_continued: false, .. }),
+        ) => evidence.unexplained_failure_step(),
+        _ if assessment.do_requests_fail() => match evidence.transient_instances().first() {
+            Some(instance) => progress_step(&instance.id),
+            None => evidence.missing_pods_step(),
+        },
+        _ => Step::default(),
+    };
+    let diagnostic = Diagnostic::new(Kind::Requests, verdict, step).since(evidence.lost_since(&lost));
+    Some(diagnostic.about(&lost).describe(move |text| {
+        evidence.state_requests(text, &assessment, &reason);
+        if matches!(reason, Reason::OnlyInLog) {
+            evidence.explain_logged_failure(text);
+        } else if are_all_stopping(&lost) {
+            text.explain(LEAVING_EXPLANATION);
+        } else if lost.is_empty() {
+            evidence.explain_without_losses(text);
+        } else {
+            evidence.explain_losses(text, &lost);
+        }
+        evidence.add_warnings(text, &assessment);
+        if let Some(scenario) = evidence.scenario_for(&assessment, verdict) {
+            text.scenario = Some(scenario.to_owned());
+        }
+    }))
 }
 
 impl Assessment<'_> {
@@ -90,79 +130,19 @@ impl Assessment<'_> {
 }
 
 impl ClusterEvidence<'_> {
-    /// Reports whether pushes and queries work. `cause` is the finding that may explain it if no ingester is
-    /// lost.
-    pub(crate) fn check_availability(&self, cause: Option<&Finding>) -> Option<RequestsReport> {
-        let report = |finding| RequestsReport::Finding(Box::new(finding));
-        // Once a log shows failing requests, unknown settings are irrelevant.
-        let check_unknown_settings = || {
-            let problem =
-                self.check_unknown_replication_factor().or_else(|| self.check_unknown_zone_awareness());
-            problem.filter(|_| !self.log_failures.do_requests_fail()).map(|problem| self.word(problem))
-        };
-        let special_case = self
-            .check_none_ready()
-            .map(|problem| self.word(problem))
-            .or_else(|| self.check_partition_availability())
-            .or_else(check_unknown_settings);
-        if let Some(finding) = special_case {
-            return Some(report(finding));
-        }
-        let assessment = self.assess_requests()?;
-        if !assessment.do_requests_fail()
-            && let Some(problem) = self.check_unverified_ingesters(assessment.availability)
-        {
-            return Some(report(self.word(problem)));
-        }
-        let warnings = self.cautions_for(&assessment).into_iter().map(|caution| caution.text().to_owned());
-        Some(match cause.filter(|_| assessment.has_other_cause()) {
-            Some(cause) => RequestsReport::Consequence {
-                text: self.consequence_of(cause, &assessment),
-                warnings: warnings.collect(),
-            },
-            None => report(Finding { avoid: warnings.collect(), ..self.requests_finding(&assessment) }),
-        })
+    pub(super) fn describe_all_active(&self) -> String {
+        let total = self.instances.len();
+        format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total))
     }
 
-    fn requests_finding(&self, assessment: &Assessment<'_>) -> Finding {
-        let (reason, lost) = (self.reason_for(assessment), assessment.lost());
-        let verdict = self.verdict_on(assessment, &reason);
-        let explanation = match reason {
-            Reason::OnlyInLog => self.explain_logged_failure(),
-            _ if are_all_stopping(&lost) => LEAVING_EXPLANATION.to_owned(),
-            _ => self.explain_losses(&lost),
-        };
-        let next_step = self.inquiry_for(assessment, &reason).map(|inquiry| match inquiry {
-            Inquiry::WhyLost(instance) => step_for_lost_instance(instance),
-            Inquiry::Progress(instance) => progress_step(&instance.id),
-            Inquiry::LoggedFailure => self.unexplained_failure_step(),
-            Inquiry::MissingPods => self.missing_pods_step(),
-        });
-        let since = lost.iter().map(|instance| instance.heartbeat_at).max().filter(|_| self.skews.is_empty());
-        let headline = self.requests_headline(assessment, &reason);
-        Finding {
-            since: since.map(WallTime::from_unix_secs),
-            scenario: self.scenario_for(assessment, verdict).map(str::to_owned),
-            ..Finding::new(
-                FindingKind::Requests,
-                verdict,
-                headline,
-                explanation,
-                next_step.unwrap_or_default(),
-            )
-        }
-        .with_instances(&lost)
-    }
-
-    fn requests_headline(&self, assessment: &Assessment<'_>, reason: &Reason<'_>) -> Headline {
+    fn state_requests(&self, text: &mut Finding, assessment: &Assessment<'_>, reason: &Reason<'_>) {
         let (total, replication_factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
-        let all_active =
-            format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total));
+        let all_active = self.describe_all_active();
         let (summary, consequence) = match reason {
             Reason::Suspects => {
                 let is_harmful = assessment.do_requests_fail() || assessment.worst.harms_requests();
                 let Assessment { down, maybe_down, .. } = assessment;
-                return self.uncertain_headline(down, maybe_down, &assessment.clause(), is_harmful);
+                return self.state_suspects(text, down, maybe_down, &assessment.clause(), is_harmful);
             }
             Reason::Losses { lasting, obstacles } => {
                 let effect = if !assessment.do_requests_fail()
@@ -220,151 +200,112 @@ impl ClusterEvidence<'_> {
             }
             Reason::Unknown => (assessment.sentence(), String::new()),
         };
-        Headline::new(summary, &consequence)
+        text.state(summary);
+        text.state(consequence);
     }
 
-    /// Describes what `cause` does to requests while no ingester is lost.
-    fn consequence_of(&self, cause: &Finding, assessment: &Assessment<'_>) -> String {
+    /// States what a `cause` does to requests while no ingester is lost.
+    fn state_effect(&self, text: &mut Finding, cause: Kind, assessment: &Assessment<'_>) {
         let do_requests_fail = assessment.do_requests_fail();
-        // Each ring answers queries, but only with the logs that were pushed to it.
-        let misses_logs = cause.kind() == FindingKind::Split && !do_requests_fail;
-        let fails_alone = |view: &&ProcessView<'_>| {
-            view.takes_pushes
-                && view.page.desc.ingesters.len() < push_quorum(self.assumptions.ring.replication_factor)
-        };
-        let alone = format_names(self.views.iter().filter(fails_alone).map(|view| &view.name));
-        let effect = match cause.verdict {
-            // Nothing that is read here says whether a process that isn't ready gets requests.
-            _ if misses_logs && !alone.is_empty() => return format!("Requests that reach {alone} fail."),
-            Verdict::Wait if misses_logs => {
-                return "Pushes work, but until the rings merge, each query misses the logs of the other rings.".to_owned();
-            }
-            _ if misses_logs => {
-                return "Pushes work, but each query misses the logs of the other rings.".to_owned();
-            }
-            Verdict::Wait => return assessment.sentence_until("the rings merge"),
-            // An isolated process only shows what happens to requests through itself.
-            _ if do_requests_fail && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) => {
-                return "Pushes and queries through it fail.".to_owned();
-            }
-            // With a short timeout, ingesters alternate between ACTIVE and UNHEALTHY with each heartbeat.
-            _ if do_requests_fail && cause.kind() == FindingKind::ShortTimeout => {
-                format!("While it does, {}.", assessment.clause())
-            }
-            // A process whose clock is far ahead refuses pushes.
-            _ if !do_requests_fail && self.is_any_clock_far_ahead() => {
-                format!("Through other pods, {}.", assessment.clause())
-            }
-            _ => assessment.sentence(),
-        };
-        let shortage = (!do_requests_fail && self.has_too_few_ingesters())
-            .then(|| format!("There {}.", self.shortage_text()));
-        join_sentences([
-            &*assessment.describe_maybe_down(&cause.about),
-            &effect,
-            &shortage.unwrap_or_default(),
-        ])
+        let is_passing = text.verdict == Verdict::Wait;
+        if cause == Kind::Split && !do_requests_fail {
+            let quorum = push_quorum(self.assumptions.ring.replication_factor);
+            let alone =
+                self.views.iter().filter(|it| it.takes_pushes && it.page.desc.ingesters.len() < quorum);
+            let alone: Vec<_> = alone.map(|view| &view.name).collect();
+            let until = if is_passing { "until the rings merge, " } else { "" };
+            return text.state(if alone.is_empty() {
+                format!("Pushes work, but {until}each query misses the logs of the other rings.")
+            } else {
+                format!("Requests that reach {} fail.", format_names(alone))
+            });
+        }
+        if is_passing {
+            return text.state(assessment.sentence_until("the rings merge"));
+        }
+        // An isolated process only shows what happens to requests through itself.
+        if do_requests_fail && self.skews.iter().any(|skew| skew.isolation != Isolation::Connected) {
+            return text.state("Pushes and queries through it fail.");
+        }
+        text.state(assessment.describe_maybe_down(&text.about));
+        text.state(if do_requests_fail && cause == Kind::ShortTimeout {
+            // Ingesters alternate between ACTIVE and UNHEALTHY with each heartbeat.
+            format!("While it does, {}.", assessment.clause())
+        } else if !do_requests_fail && self.is_any_clock_far_ahead() {
+            format!("Through other pods, {}.", assessment.clause())
+        } else {
+            assessment.sentence()
+        });
+        if !do_requests_fail && self.has_too_few_ingesters() {
+            text.state(format!("There {}.", self.shortage_text()));
+        }
+    }
+
+    /// Warns of actions that would turn a loss into an outage, or that wouldn't help.
+    fn add_warnings(&self, text: &mut Finding, assessment: &Assessment<'_>) {
+        let lost = assessment.lost();
+        let can_be_fixed = self.assumptions.ring.replication_factor > 2
+            && (!lost.is_empty() || self.has_too_few_ingesters());
+        let are_stopping = are_all_stopping(&lost);
+        if assessment.availability == Availability::NoSpare && (are_stopping || can_be_fixed) {
+            let until = if are_stopping { "meanwhile" } else { "until this is fixed" };
+            text.warn(&format!("Don’t restart other ingesters {until}."));
+        }
+        if !are_stopping && lost.iter().any(|instance| !instance.is_scaled_away()) {
+            text.warn(FORGET_WARNING);
+        }
     }
 
     /// The next step if requests fail and no ring shows why.
-    fn unexplained_failure_step(&self) -> NextStep {
-        let RecentLogFailures { last_failure_at, newest_response_at: newest_page_at, .. } = self.log_failures;
-        let fetch_all_step = fetch_all_rings_step();
-        if last_failure_at > newest_page_at {
-            NextStep {
-                what: format!(
-                    "Ask all pods again and paste the output. The {} older than the log, so what fails now may not show there",
-                    if self.views.len() == 1 { "ring page is" } else { "ring pages are" }
-                ),
-                ..fetch_all_step
-            }
+    fn unexplained_failure_step(&self) -> Step {
+        let is_log_newer = self.log_failures.last_failure_at > self.log_failures.newest_response_at;
+        if is_log_newer && !self.background.census.is_snapshot() {
+            let description = format!(
+                "Ask all pods again and paste the output. The {} older than the log, so what fails now may \
+                 not show there",
+                agree(self.views.len(), "ring page is", "ring pages are")
+            );
+            Step::new(description, Action::AllRingsAgain)
         } else if self.instances.iter().any(InstanceEvidence::is_unverified) {
-            fetch_all_step
+            fetch_all_rings_step()
         } else {
-            NextStep::with_command(
-                "Find the error in the logs of the pods that take pushes",
-                Action::FailedPushes,
-            )
+            Step::new("Find the error in the logs of the pods that take pushes", Action::FailedPushes)
         }
     }
 
     /// Explains why a ring may show an ingester as healthy although it takes no requests.
-    fn explain_logged_failure(&self) -> String {
-        let unhealthy_instances = self.instances.iter().filter(|instance| {
-            self.log_failures
-                .unhealthy
-                .iter()
-                .any(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
-        });
-        let unhealthy_names = format_names(unhealthy_instances);
-        let unhealthy_note = if unhealthy_names.is_empty() {
-            String::new()
-        } else {
-            format!(
-                " The process that logged them sees {unhealthy_names} as UNHEALTHY. Its clock may be ahead, or it may be cut off."
-            )
-        };
-        let source =
-            if self.log_failures.last_failure_at.is_none() && self.background.census.traffic.is_some() {
-                "Loki’s counters show"
-            } else {
-                "The log shows"
-            };
-        format!(
-            "{source} failing requests. The ring only sees heartbeats. An ingester that died still shows as ACTIVE for {}; one \
-             whose port 9095 is closed shows as ACTIVE all the time.{unhealthy_note}",
+    fn explain_logged_failure(&self, text: &mut Finding) {
+        let RecentLogFailures { last_failure_at, unhealthy, .. } = &self.log_failures;
+        let is_counted = last_failure_at.is_none() && self.background.census.traffic.is_some();
+        let source = if is_counted { "Loki’s counters show" } else { "The log shows" };
+        text.explain(format!(
+            "{source} failing requests. The ring only sees heartbeats. An ingester that died still shows as \
+             ACTIVE for {}; one whose port 9095 is closed shows as ACTIVE all the time.",
             DurationStyle::Exact.format(self.assumptions.ring.heartbeat_timeout)
-        )
+        ));
+        let unhealthy = self.instances_where(|instance| {
+            unhealthy.iter().any(|sighting| instance.addrs.iter().any(|addr| sighting.matches_host(addr)))
+        });
+        if !unhealthy.is_empty() {
+            text.explain(format!(
+                "The process that logged them sees {} as UNHEALTHY. Its clock may be ahead, or it may be \
+                 cut off.",
+                format_names(unhealthy)
+            ));
+        }
     }
 
-    /// The headline for the case that some ingesters may be down, and the outcome of requests depends on
-    /// that.
-    pub(crate) fn uncertain_headline(
-        &self,
-        down: &[&InstanceEvidence],
-        maybe_down: &[&InstanceEvidence],
-        request_text: &str,
-        is_harmful: bool,
-    ) -> Headline {
-        let ids = format_names(maybe_down);
-        let is_single = maybe_down.len() == 1;
-        let loss_text = (!down.is_empty()).then(|| self.describe_lost(down));
-        if maybe_down.iter().all(|instance| instance.is_starting()) {
-            let subject_and_verb = if is_single { "it takes" } else { "they take" };
-            let rest = [
-                format!("{ids} {} starting.", is_or_are(maybe_down.len())),
-                format!("If {subject_and_verb} no requests yet, {request_text}."),
-            ];
-            return Headline::from_sentences(loss_text.into_iter().chain(rest));
+    fn explain_without_losses(&self, text: &mut Finding) {
+        if self.has_too_few_ingesters() {
+            text.explain("An ingester that was shut down or forgotten is no longer in the ring.");
         }
-        let are_unresponsive = maybe_down.iter().all(|instance| instance.connection_failure().is_some());
-        let state_text = if are_unresponsive { not_responding_text(maybe_down.len()) } else { "may be down" };
-        if self.log_failures.do_requests_fail() {
-            let rest =
-                [self.describe_subset(maybe_down, state_text), format!("{}.", capitalize(request_text))];
-            return Headline::from_sentences(loss_text.into_iter().chain(rest));
-        }
-        let subject_and_verb = if is_single { "it is" } else { "they are" };
-        let conjunction = if is_harmful { "If" } else { "Even if" };
-        // An ingester that wasn't queried may also be hung, which only a request to it would show.
-        let hung_note = if are_unresponsive {
-            String::new()
+        text.explain(if self.is_alone_without_quorum() {
+            SINGLE_PROCESS_ADVICE
         } else {
-            format!(" If {subject_and_verb} hung, queries time out.")
-        };
-        match loss_text {
-            None => {
-                let consequence =
-                    format!("{conjunction} {subject_and_verb} down, {request_text}.{hung_note}");
-                Headline::new(self.describe_subset(maybe_down, state_text), &consequence)
-            }
-            Some(loss_text) => Headline::new(
-                loss_text,
-                &format!(
-                    "{ids} {state_text}. {conjunction} {subject_and_verb} also down, {request_text}.{hung_note}"
-                ),
-            ),
-        }
+            "A ring doesn’t show whether the ingesters’ gRPC port, 9095, can be reached, or whether the \
+             queriers, the query frontend and the storage work. If requests fail anyway, paste the log of a \
+             distributor or a querier."
+        });
     }
 
     /// Returns text such as `loki-3 is JOINING.`
@@ -394,76 +335,6 @@ impl ClusterEvidence<'_> {
         let noun = if total == 1 { "ingester" } else { "ingesters" };
         format!("{} only {total} {noun} for replication factor {replication_factor}", is_or_are(total))
     }
-
-    /// Describes the evidence that these ingesters are lost, and what happens next.
-    pub(crate) fn explain_losses(&self, lost: &[&InstanceEvidence]) -> String {
-        if lost.is_empty() && self.is_alone_without_quorum() {
-            return format!(
-                "An ingester that was shut down or forgotten is no longer in the ring. {SINGLE_PROCESS_ADVICE}"
-            );
-        }
-        if lost.is_empty() {
-            let missing_note = if self.has_too_few_ingesters() {
-                "An ingester that was shut down or forgotten is no longer in the ring. "
-            } else {
-                ""
-            };
-            return format!(
-                "{missing_note}A ring doesn’t show whether the ingesters’ gRPC port, 9095, can be reached, or whether \
-                 the queriers, the query frontend and the storage work. If requests fail anyway, paste the log of a \
-                 distributor or a querier."
-            );
-        }
-        let evidence_texts = lost.iter().take(MAX_NAMES).map(|instance| {
-            let time_to_unhealthy_note = self
-                .format_time_to_unhealthy(instance)
-                .map(|time_left| format!("; the ring marks it UNHEALTHY in {time_left}"));
-            let entry_note = if instance.down_evidence.contains(&DownEvidence::Leaving) {
-                " With unregister_on_shutdown off, its entry stays."
-            } else {
-                ""
-            };
-            format!(
-                "{}{}.{entry_note}",
-                describe_down_evidence(instance),
-                time_to_unhealthy_note.unwrap_or_default()
-            )
-        });
-        let evidence_text = evidence_texts.into_iter().collect::<Vec<_>>().join(" ");
-        let is_shown_active = |instance: &&&InstanceEvidence| {
-            instance.logged_connection_failure().is_some()
-                && !instance.is_marked_unhealthy()
-                && instance.state == InstanceState::Active
-        };
-        let still_active_note = match lost.iter().filter(is_shown_active).count() {
-            0 => "",
-            1 => " Until then it still shows as ACTIVE, because the ring only sees heartbeats.",
-            _ => " Until then they still show as ACTIVE, because the ring only sees heartbeats.",
-        };
-        // Kubernetes shows a hung pod as running. A pod that merely can't be reached from here must not be
-        // restarted, so it also has to be UNHEALTHY to count as hung.
-        let is_hung = |instance: &&&InstanceEvidence| {
-            instance.connection_failure() == Some(RequestError::TimedOut) && instance.is_marked_unhealthy()
-        };
-        let hung: Vec<_> = lost.iter().filter(is_hung).map(|instance| &*instance.id).collect();
-        let names = format_names(&hung);
-        let condition = if hung.iter().all(|id| self.background.census.is_running(id)) {
-            format!("Kubernetes shows {names} as running, so")
-        } else {
-            format!("If Kubernetes shows {names} as running,")
-        };
-        let hung_note = match hung.len() {
-            0 => String::new(),
-            1 => format!(
-                " {condition} it’s probably hung or cut off: check the network first, then restart only that pod."
-            ),
-            _ => format!(
-                " {condition} they’re probably hung or cut off: check the network first, then restart only those \
-                 pods, one at a time."
-            ),
-        };
-        format!("{evidence_text}{still_active_note}{hung_note}")
-    }
 }
 
 fn describe_effect_of_losses(assessment: &Assessment<'_>, lasting: Option<&WorstOutcome<'_>>) -> String {
@@ -490,59 +361,5 @@ fn describe_earlier_failure(failure: &EarlierFailure) -> String {
         format!("{subject} failed until {age} ago, and the log shows no failure since.")
     } else {
         format!("{subject} failed {age} ago, where the log ends, so they may still fail.")
-    }
-}
-
-/// Describes the evidence that an ingester is down: `loki-3 refuses connections and is gone from memberlist`.
-fn describe_down_evidence(instance: &InstanceEvidence) -> String {
-    let heartbeat_age = instance.down_evidence.iter().find_map(|evidence| match evidence {
-        DownEvidence::LateHeartbeat(age) => Some(format_age(*age)),
-        _ => None,
-    });
-    let other_evidence = instance.down_evidence.iter().filter(|evidence| match evidence {
-        DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving => false,
-        // The log adds nothing if the request for the ring was refused as well.
-        DownEvidence::ConnectionsFail(true) => instance.connection_failure() != Some(RequestError::Refused),
-        _ => true,
-    });
-    let phrases: Vec<_> = other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect();
-    let (id, was_leaving) = (&instance.id, instance.down_evidence.contains(&DownEvidence::Leaving));
-    let sentence = match (was_leaving, phrases.is_empty()) {
-        (true, true) => Some(format!("{id} was shutting down")),
-        (true, false) => Some(format!("{id} was shutting down. Now it {}", format_list(&phrases))),
-        (false, true) => None,
-        (false, false) => Some(format!("{id} {}", format_list(&phrases))),
-    };
-    match (sentence, heartbeat_age) {
-        (None, Some(age)) => format!("{id} sent its last heartbeat {age} ago, so the next one is overdue"),
-        (Some(sentence), Some(age)) => {
-            format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue")
-        }
-        (sentence, None) => sentence.unwrap_or_default(),
-    }
-}
-
-/// Describes one piece of evidence as the predicate of a sentence, such as `refuses connections`.
-fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> String {
-    match evidence {
-        DownEvidence::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
-            format!("is down ({})", down_reason(pod))
-        }
-        DownEvidence::Unresponsive(RequestError::Refused) => "refuses connections".to_owned(),
-        DownEvidence::Unresponsive(_) => "isn’t responding".to_owned(),
-        DownEvidence::ScaledAway => "isn’t in the list of pods".to_owned(),
-        DownEvidence::ConnectionsFail(_) if instance.may_only_lack_grpc_port() => {
-            "served its ring before connections to its gRPC port failed (see the log), so it may be running behind a closed port"
-                .to_owned()
-        }
-        DownEvidence::ConnectionsFail(true) => "refuses connections (see the log)".to_owned(),
-        DownEvidence::ConnectionsFail(false) => "doesn’t accept connections (see the log)".to_owned(),
-        DownEvidence::Stopping => "is stopping".to_owned(),
-        DownEvidence::Starting => "is starting".to_owned(),
-        DownEvidence::Leaving => "was shutting down".to_owned(),
-        DownEvidence::NotInMemberlist => "is gone from memberlist".to_owned(),
-        DownEvidence::LateHeartbeat(age) | DownEvidence::Unhealthy(age) => {
-            format!("sent its last heartbeat {} ago", format_age(*age))
-        }
     }
 }

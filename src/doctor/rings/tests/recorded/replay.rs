@@ -13,9 +13,11 @@ use super::capture::{
 };
 use crate::base::time::WallTime;
 use crate::cluster::access::request_error::RequestError;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
 use crate::doctor::rings::facts::{gather, process_outcome};
+use crate::doctor::rings::heartbeats::clock::ClockSkew;
+use crate::doctor::rings::heartbeats::skew::forgets_schedulers;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::loki::service::Availability;
 
@@ -202,7 +204,7 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
         instance.connection_failure() == Some(RequestError::TimedOut)
             && !view.marks_unhealthy(&instance.id, evidence.assumptions.ring.heartbeat_timeout)
     });
-    let query = match evidence.skews.iter().find_map(|skew| evidence.is_sole_scheduler_down(skew)) {
+    let query = match evidence.skews.iter().find_map(|skew| is_sole_scheduler_down(evidence, skew)) {
         Some(true) => Prediction::Fails,
         Some(false) => Prediction::Undecided,
         None if is_any_hung && query == Prediction::Works => Prediction::Undecided,
@@ -341,4 +343,10 @@ fn predictions_match_the_recorded_request_outcomes() {
     }
     println!("{}", failures.join("\n"));
     assert!(failures.is_empty() || custom_dir.is_some());
+}
+
+/// `Some(false)` if it only may be down.
+fn is_sole_scheduler_down(evidence: &ClusterEvidence<'_>, skew: &ClockSkew) -> Option<bool> {
+    let instance = find_instance(&evidence.instances, &skew.id).filter(|instance| instance.may_be_down())?;
+    forgets_schedulers(evidence, skew).then(|| instance.is_down())
 }

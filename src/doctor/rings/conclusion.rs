@@ -1,0 +1,132 @@
+//! Ranks the diagnostics from all inputs, and then words those that are left.
+
+use super::membership::transient;
+use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
+use crate::base::text::{format_list, format_short_list, plural_without_separators};
+use crate::cluster::platform::Platform;
+use crate::doctor::finding::rank;
+use crate::doctor::finding::{Basis, Diagnostic, FindingKind as Kind, Verdict};
+use crate::doctor::rings::ProcessEvidence;
+use crate::doctor::rings::facts::names::PodNames;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::wording::{agree, fetch_all_rings_step};
+
+/// `from_files` are the diagnostics about configurations and unread files. Also returns whether the responses
+/// alone show nothing wrong, while no recent log shows failing requests.
+pub(crate) fn conclude<'a>(
+    evidence: &'a ClusterEvidence<'a>,
+    config_count: usize,
+    from_files: impl IntoIterator<Item = Diagnostic<'a>>,
+) -> (ClusterDiagnosis, bool) {
+    let mut found = checks::run(evidence);
+    let is_calm = are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
+        && !evidence.log_failures.do_requests_fail();
+    if let Some(log) = evidence.log {
+        from_logs::add_log_findings(log, evidence, &mut found);
+    }
+    found.extend(installation::just_started(evidence));
+    found.extend(from_files);
+    if found.is_empty() {
+        found.extend(transient::waiting_without_rings(evidence));
+    }
+
+    let do_requests_work = evidence.background.census.request_counts().iter().all(|counts| counts.works());
+    let is_running = evidence.processes.iter().any(|process| process.pages().is_some())
+        || evidence.log.is_some_and(from_logs::shows_successful_start);
+    for diagnostic in &mut found {
+        let is_contradicted = match diagnostic.basis {
+            Basis::Observed => false,
+            Basis::Inferred => do_requests_work,
+            Basis::Assumed => is_running,
+        };
+        if is_contradicted {
+            diagnostic.verdict = diagnostic.verdict.at_most(Verdict::CantTell);
+        }
+        if let Some(step) = evidence.step_beyond_inputs(diagnostic, config_count) {
+            diagnostic.step = step;
+        }
+    }
+    rank(&mut found);
+    // A healthy ring is no comfort during an outage.
+    if found.first().is_some_and(|worst| worst.verdict == Verdict::Act) {
+        found
+            .retain(|diagnostic| (diagnostic.kind, diagnostic.verdict) != (Kind::Requests, Verdict::Healthy));
+    }
+    (word(evidence, found, config_count), is_calm)
+}
+
+fn word(evidence: &ClusterEvidence<'_>, found: Vec<Diagnostic<'_>>, config_count: usize) -> ClusterDiagnosis {
+    let findings: Vec<_> = found.into_iter().map(|it| it.into_finding(&evidence.environment)).collect();
+    let top = findings.first();
+    // If the top finding has no step, an equally urgent one may have.
+    let first = match top {
+        Some(top) => findings
+            .iter()
+            .find(|it| it.verdict == top.verdict && !it.first.what.is_empty())
+            .unwrap_or(top)
+            .first
+            .clone(),
+        None => fetch_all_rings_step().render(&evidence.environment),
+    };
+    // A warning about requests concerns every ingester.
+    let mut with_warnings = top.into_iter().chain(findings.iter().filter(|it| it.kind() == Kind::Requests));
+    ClusterDiagnosis {
+        verdict: top.map_or(Verdict::CantTell, |top| top.verdict),
+        headline: top.map_or("No ring page yet.", |top| &top.what).to_owned(),
+        since: top.and_then(|top| top.since),
+        first,
+        avoid: with_warnings.find_map(|finding| finding.avoid.first()).cloned(),
+        rests_on: describe_sources(evidence, config_count),
+        findings,
+    }
+}
+
+fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> String {
+    let ClusterEvidence { processes, environment, background, .. } = evidence;
+    let pod_names = PodNames::new(evidence);
+    let names = |predicate: fn(&ProcessEvidence) -> bool| {
+        let matching = processes.iter().filter(|process| predicate(process));
+        let names: Vec<_> = matching.map(|process| pod_names.resolve(&process.name)).collect();
+        (!names.is_empty()).then(|| format_short_list(&names, 5))
+    };
+    let mut sources = Vec::new();
+    if config_count > 0 {
+        sources.push(agree(config_count, "the configuration", "the configurations").to_owned());
+    }
+    sources.extend(evidence.log.map(|log| plural_without_separators(log.totals.files.len().max(1), "log")));
+    let responding = names(|process| process.pages().is_some());
+    // A list of running pods adds little to the response of a process.
+    if background.census.has_list()
+        || processes
+            .iter()
+            .any(|it| it.is_reported_down() || responding.is_none() && it.has_only_pod_status())
+    {
+        let tool = Platform::from(environment).tool.unwrap_or_default();
+        sources.push(format!("the {} that {} lists", environment.process_noun(), tool.platform_name()));
+    }
+    if let Some(responding) = responding {
+        let pages: Vec<_> = processes.iter().filter_map(ProcessEvidence::pages).collect();
+        let are_rings = pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
+        let ring = if are_rings { "ring " } else { "" };
+        sources.push(format!("the {ring}{} of {responding}", agree(pages.len(), "page", "pages")));
+    }
+
+    let mut sentences: Vec<_> = background.census.traffic.iter().map(|it| it.describe() + ".").collect();
+    if !sources.is_empty() {
+        sentences.push(format!("Based on {}.", format_list(&sources)));
+    }
+    if let Some(names) = names(|process| process.is_unresponsive() && !process.is_reported_down()) {
+        sentences.push(format!("{names} didn’t respond."));
+    } else if sources.is_empty() {
+        sentences.push("This input doesn’t show the state of any ingester.".to_owned());
+    }
+    if !evidence.views.is_empty()
+        && let Some(names) = names(ProcessEvidence::lacks_ring_endpoint)
+    {
+        sentences.push(format!("{names} responded without a ring, as ingesters do before Loki 3.3."));
+    }
+    if background.census.is_snapshot() && background.census.traffic.is_none() {
+        sentences.push("No request counters were read.".to_owned());
+    }
+    sentences.join(" ")
+}

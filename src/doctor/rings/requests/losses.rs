@@ -1,0 +1,147 @@
+//! Words the evidence that ingesters are lost.
+
+use crate::base::text::{capitalize, format_list, is_or_are};
+use crate::base::time::format_age;
+use crate::cluster::access::request_error::RequestError;
+use crate::doctor::finding::Finding;
+use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::pods::reasons::down_reason;
+use crate::doctor::rings::wording::{MAX_NAMES, agree, format_names, not_responding_text};
+use crate::dskit::ring::InstanceState;
+
+impl ClusterEvidence<'_> {
+    /// The last heartbeat of any of them, unless clocks differ.
+    pub(super) fn lost_since(&self, lost: &[&InstanceEvidence]) -> Option<i64> {
+        self.skews.is_empty().then(|| lost.iter().map(|instance| instance.heartbeat_at).max())?
+    }
+
+    /// States that some ingesters may be down, and the `effect` that this would have.
+    pub(super) fn state_suspects(
+        &self,
+        text: &mut Finding,
+        down: &[&InstanceEvidence],
+        suspects: &[&InstanceEvidence],
+        effect: &str,
+        is_harmful: bool,
+    ) {
+        let (ids, count) = (format_names(suspects), suspects.len());
+        if !down.is_empty() {
+            text.state(self.describe_lost(down));
+        }
+        if suspects.iter().all(|instance| instance.is_starting()) {
+            text.state(format!("{ids} {} starting.", is_or_are(count)));
+            text.state(format!("If {} no requests yet, {effect}.", agree(count, "it takes", "they take")));
+            return;
+        }
+        let are_unresponsive = suspects.iter().all(|instance| instance.connection_failure().is_some());
+        let state = if are_unresponsive { not_responding_text(count) } else { "may be down" };
+        if self.log_failures.do_requests_fail() {
+            text.state(self.describe_subset(suspects, state));
+            text.state(format!("{}.", capitalize(effect)));
+            return;
+        }
+        let it_is = agree(count, "it is", "they are");
+        let conjunction = if is_harmful { "If" } else { "Even if" };
+        if down.is_empty() {
+            text.state(self.describe_subset(suspects, state));
+            text.state(format!("{conjunction} {it_is} down, {effect}."));
+        } else {
+            text.state(format!("{ids} {state}. {conjunction} {it_is} also down, {effect}."));
+        }
+        // Only a request would show whether it is hung.
+        if !are_unresponsive {
+            text.state(format!("If {it_is} hung, queries time out."));
+        }
+    }
+
+    /// Gives the evidence that these ingesters are lost, and says what happens next.
+    pub(super) fn explain_losses(&self, text: &mut Finding, lost: &[&InstanceEvidence]) {
+        for instance in lost.iter().take(MAX_NAMES) {
+            let evidence = describe_down_evidence(instance);
+            text.explain(match self.format_time_to_unhealthy(instance) {
+                Some(time_left) => format!("{evidence}; the ring marks it UNHEALTHY in {time_left}."),
+                None => format!("{evidence}."),
+            });
+            if instance.down_evidence.contains(&DownEvidence::Leaving) {
+                text.explain("With unregister_on_shutdown off, its entry stays.");
+            }
+        }
+        let (unhealthy, others): (Vec<&InstanceEvidence>, _) =
+            lost.iter().partition(|it| it.is_marked_unhealthy());
+        let active = others.iter().filter(|instance| instance.state == InstanceState::Active);
+        if let count @ 1.. = active.filter_map(|instance| instance.logged_connection_failure()).count() {
+            let it_shows = agree(count, "it still shows", "they still show");
+            text.explain(format!("Until then {it_shows} as ACTIVE, because the ring only sees heartbeats."));
+        }
+        // A pod that merely can't be reached from here must not be restarted, so it has to be UNHEALTHY too.
+        let hung: Vec<_> =
+            unhealthy.iter().filter(|it| it.connection_failure() == Some(RequestError::TimedOut)).collect();
+        if hung.is_empty() {
+            return;
+        }
+        let condition = if hung.iter().all(|instance| self.background.census.is_running(&instance.id)) {
+            format!("Kubernetes shows {} as running, so", format_names(&hung))
+        } else {
+            format!("If Kubernetes shows {} as running,", format_names(&hung))
+        };
+        let it_is = agree(hung.len(), "it’s", "they’re");
+        let pods = agree(hung.len(), "that pod", "those pods, one at a time");
+        text.explain(format!(
+            "{condition} {it_is} probably hung or cut off: check the network first, then restart only \
+             {pods}."
+        ));
+    }
+}
+
+/// Describes the evidence that an ingester is down: `loki-3 refuses connections and is gone from memberlist`.
+fn describe_down_evidence(instance: &InstanceEvidence) -> String {
+    let heartbeat_age = instance.late_heartbeat_age().map(format_age);
+    let other_evidence = instance.down_evidence.iter().filter(|evidence| match evidence {
+        DownEvidence::LateHeartbeat(_) | DownEvidence::Leaving => false,
+        // The log adds nothing if the request for the ring was refused as well.
+        DownEvidence::ConnectionsFail(true) => instance.connection_failure() != Some(RequestError::Refused),
+        _ => true,
+    });
+    let phrases: Vec<_> = other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect();
+    let (id, was_leaving) = (&instance.id, instance.down_evidence.contains(&DownEvidence::Leaving));
+    let sentence = match (was_leaving, phrases.is_empty()) {
+        (true, true) => Some(format!("{id} was shutting down")),
+        (true, false) => Some(format!("{id} was shutting down. Now it {}", format_list(&phrases))),
+        (false, true) => None,
+        (false, false) => Some(format!("{id} {}", format_list(&phrases))),
+    };
+    match (sentence, heartbeat_age) {
+        (None, Some(age)) => format!("{id} sent its last heartbeat {age} ago, so the next one is overdue"),
+        (Some(sentence), Some(age)) => {
+            format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue")
+        }
+        (sentence, None) => sentence.unwrap_or_default(),
+    }
+}
+
+/// Describes one piece of evidence as the predicate of a sentence, such as `refuses connections`.
+fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> String {
+    match evidence {
+        DownEvidence::Unresponsive(_) if let Some(pod) = &instance.down_pod => {
+            format!("is down ({})", down_reason(pod))
+        }
+        DownEvidence::Unresponsive(RequestError::Refused) => "refuses connections".to_owned(),
+        DownEvidence::Unresponsive(_) => "isn’t responding".to_owned(),
+        DownEvidence::ScaledAway => "isn’t in the list of pods".to_owned(),
+        DownEvidence::ConnectionsFail(_) if instance.may_only_lack_grpc_port() => {
+            "served its ring before connections to its gRPC port failed (see the log), so it may be running \
+             behind a closed port"
+                .to_owned()
+        }
+        DownEvidence::ConnectionsFail(true) => "refuses connections (see the log)".to_owned(),
+        DownEvidence::ConnectionsFail(false) => "doesn’t accept connections (see the log)".to_owned(),
+        DownEvidence::Stopping => "is stopping".to_owned(),
+        DownEvidence::Starting => "is starting".to_owned(),
+        DownEvidence::Leaving => "was shutting down".to_owned(),
+        DownEvidence::NotInMemberlist => "is gone from memberlist".to_owned(),
+        DownEvidence::LateHeartbeat(age) | DownEvidence::Unhealthy(age) => {
+            format!("sent its last heartbeat {} ago", format_age(*age))
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! What can't be decided yet, because it depends on processes that weren't queried or on settings that no
+//! `/ring` response contains.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::base::text::{capitalize, format_short_percent};
+use crate::base::time::{DurationStyle, format_age};
+use crate::cluster::command::Action;
+use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::process_outcome;
+use crate::doctor::rings::facts::process_outcome::RequestOutcome;
+use crate::doctor::rings::pods::next_step::step_for_lost_instance;
+use crate::doctor::rings::requests::assessment::are_all_stopping;
+use crate::doctor::rings::wording::{
+    FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
+    fetch_all_rings_step, fetch_command, format_names, not_responding_text, staleness_caveat,
+};
+use crate::dskit::ring::RingConfig;
+use crate::loki::service::Availability;
+
+pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let ([instance], false) = (&evidence.instances[..], evidence.assumptions.is_factor_known) else {
+        return None;
+    };
+    let command = fetch_command(evidence.views.first().map(|view| view.process), Action::ReplicationFactor);
+    let step = Step::new("See the replication factor", command);
+    Some(Diagnostic::new(Kind::SingleIngester, Verdict::CantTell, step).describe(|text| {
+        text.state(format!("{} is the only ingester.", instance.id));
+        text.state("That’s fine with replication_factor 1. With 3, all pushes and queries fail.");
+        text.explain("A ring page doesn’t show the replication factor.");
+    }))
+}
+
+/// Whether there are several zones, and it isn't known whether zone awareness is on.
+pub(super) fn zones_may_matter(evidence: &ClusterEvidence<'_>) -> bool {
+    let zones = evidence.views.iter().flat_map(|view| view.page.zones());
+    !evidence.assumptions.is_awareness_known && zones.into_iter().collect::<BTreeSet<_>>().len() > 1
+}
+
+pub(super) fn unknown_zone_awareness<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    if !zones_may_matter(evidence) {
+        return None;
+    }
+    // The outcomes with and without zone awareness, if they differ.
+    let differing_outcomes = |is_lost: fn(&InstanceEvidence) -> bool| {
+        let outcome_with = |zone_awareness_enabled: bool| {
+            let config = RingConfig { zone_awareness_enabled, ..evidence.assumptions.ring.clone() };
+            let worst = evidence.worst_outcome(|view| {
+                process_outcome::outcome_if_down(view, &config, &evidence.instances, is_lost)
+            });
+            worst.map(|worst| worst.outcome)
+        };
+        let (aware, unaware) = (outcome_with(true)?, outcome_with(false)?);
+        // Ignore a difference that is too small to show in a percentage.
+        let is_same = (aware.push, aware.query) == (unaware.push, unaware.query)
+            && (aware.failing_share - unaware.failing_share).abs() < 0.000_5;
+        (!is_same).then_some((aware, unaware))
+    };
+    let down = evidence.instances_where(InstanceEvidence::is_down);
+    let (suspects, (aware, unaware)) = match differing_outcomes(InstanceEvidence::is_down) {
+        Some(outcomes) if !down.is_empty() => (Vec::new(), outcomes),
+        _ => {
+            let (aware, unaware) = differing_outcomes(InstanceEvidence::may_be_unreachable)?;
+            let suspects = evidence.instances_where(|instance| !instance.is_down() && instance.may_be_down());
+            // Ingesters that are only suspected to be down matter if requests would then fail.
+            if aware.worst().min(unaware.worst()) != Availability::Fails
+                || suspects.iter().all(|instance| instance.is_starting())
+            {
+                return None;
+            }
+            (suspects, (aware, unaware))
+        }
+    };
+    let step = step_for_lost_instance(suspects.first().or(down.first())?);
+    let lost = [&*down, &*suspects].concat();
+    let verdict = aware.worst().min(unaware.worst()).into();
+    Some(Diagnostic::new(Kind::ZoneAwarenessUnknown, verdict, step).about(&lost).describe(move |text| {
+        let (on, off) = (describe_requests(&aware), describe_requests(&unaware));
+        let either_way = describe_either_way(&aware, &unaware);
+        if suspects.is_empty() {
+            text.state(evidence.describe_lost(&down));
+            text.state(match either_way {
+                Some(effect) => format!("{}.", capitalize(&effect)),
+                None => format!("If zone awareness is on, {on}. If it’s off, {off}."),
+            });
+        } else {
+            let effect = either_way.unwrap_or_else(|| {
+                format!("what works depends on zone awareness. If it’s on, {on}. If it’s off, {off}")
+            });
+            evidence.state_suspects(text, &down, &suspects, &effect, true);
+        }
+        evidence.explain_losses(text, &lost);
+        text.explain("To see whether zone awareness is on, check zone_awareness_enabled on /config.");
+        text.warn(FORGET_WARNING);
+    }))
+}
+
+/// The effect on requests, if zone awareness only changes how many pushes fail.
+fn describe_either_way(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
+    let mut shares = [aware.failing_share, unaware.failing_share];
+    shares.sort_by(f64::total_cmp);
+    let [min, max] = shares.map(|share| format_short_percent(share * 100.0));
+    let pushes = format!("pushes fail for {min} to {max} of the streams");
+    (shares[0] > 0.0 && aware.is_share_known && aware.query == unaware.query).then(|| match aware.query {
+        Availability::Fails => format!("queries fail, and {pushes}"),
+        Availability::NoSpare => format!("{pushes}. Queries work, but one more loss breaks them"),
+        Availability::Works => format!("{pushes}, but queries work"),
+    })
+}
+
+/// Reports ingesters that weren't queried, if it would matter that they are down: requests would fail, or
+/// one more loss would break them.
+pub(super) fn unverified_ingesters<'a>(
+    evidence: &'a ClusterEvidence<'a>,
+    current_availability: Availability,
+) -> Option<Diagnostic<'a>> {
+    let unverified = evidence.instances_where(InstanceEvidence::is_unverified);
+    if unverified.is_empty() {
+        return None;
+    }
+    let worst_case = evidence.worst_if_down(|instance| !instance.is_responding)?.outcome.worst();
+    if worst_case >= current_availability {
+        return None;
+    }
+    let (missing, presumed_alive) = evidence
+        .instances
+        .iter()
+        .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
+    let max_age_secs = presumed_alive.iter().filter_map(|instance| evidence.heartbeat_age(instance)).max()?;
+    let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
+    let last_seen = move |subject: &str| {
+        let source = match &evidence.views[..] {
+            [view] => view.name.clone(),
+            views => format!("{} ring pages", views.len()),
+        };
+        let age = format_age(Duration::from_secs(max_age_secs.max(0) as u64));
+        let verb = agree(presumed_alive.len(), "was", "were");
+        format!("{subject} {verb} alive {age} ago, according to {source}.")
+    };
+    let lost = [&*down, &*unresponsive].concat();
+    let are_stopping = are_all_stopping(&lost);
+    let (verdict, step) = match lost.first() {
+        None => (Verdict::CantTell, fetch_all_rings_step()),
+        Some(first) if are_stopping => (Verdict::Wait, step_for_lost_instance(first)),
+        Some(first) => (Verdict::NoSpare, step_for_lost_instance(first)),
+    };
+    Some(Diagnostic::new(Kind::Unverified, verdict, step).about(&lost).describe(move |text| {
+        let (names, count, total) = (format_names(&unverified), unverified.len(), evidence.instances.len());
+        if are_stopping {
+            text.explain(LEAVING_EXPLANATION);
+        }
+        let timeout = DurationStyle::Exact.format(evidence.assumptions.ring.heartbeat_timeout);
+        text.explain(format!(
+            "A ring takes {timeout} to notice that an ingester is down. Pushes and queries may fail before \
+             that."
+        ));
+        let no_page = match count {
+            1 => format!("There’s no ring page from {names}"),
+            _ => format!("The ring pages of {names} are missing"),
+        };
+        if !lost.is_empty() {
+            if !down.is_empty() {
+                text.state(evidence.describe_lost(&down));
+            }
+            if !unresponsive.is_empty() {
+                text.state(evidence.describe_subset(&unresponsive, not_responding_text(unresponsive.len())));
+            }
+            text.state(last_seen(agree(total - lost.len(), "The other", "The others")));
+            if current_availability == Availability::NoSpare
+                && let Some(worst) = evidence.worst_if_down(InstanceEvidence::may_be_unreachable)
+                && !worst.harms_requests()
+            {
+                text.state(format!("If that still holds, {}.", worst.describe()));
+            }
+            text.explain(format!("To be sure, also paste /ring of {names}."));
+        } else if worst_case == Availability::Fails {
+            // If most ingesters responded, name those that weren't queried.
+            if count * 2 < total {
+                text.state(format!("{no_page}, which may be down."));
+            }
+            text.state(last_seen(&all_instances_subject(total, "ingester", "ingesters")));
+            text.state(staleness_caveat(total, "ingester"));
+        } else {
+            let subject = agree(count, "it is", "they are");
+            text.state("Nothing in the ring stops pushes or queries.");
+            text.state(format!("{no_page}. If {subject} down, one more loss breaks pushes and queries."));
+        }
+    }))
+}
