@@ -7,6 +7,9 @@ inputs:
   args:
     description: More options for `ringside plan`, separated by spaces, such as `--chart charts/loki`.
     default: ""
+  loki:
+    description: "`true` lets each workload's own image verify its configuration, in Docker. Needs manifests or `--chart`."
+    default: "false"
   fail-on:
     description: "`worse` fails the job for what the change makes worse, `any` also for what every restart costs."
     default: worse
@@ -26,6 +29,7 @@ runs:
       env:
         VALUES: ${{ inputs.values }}
         ARGS: ${{ inputs.args }}
+        LOKI: ${{ inputs.loki }}
         FAIL_ON: ${{ inputs.fail-on }}
         PULL_REQUEST: ${{ github.event.pull_request.number }}
         GH_TOKEN: ${{ inputs.token }}

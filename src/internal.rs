@@ -8,5 +8,8 @@ pub use crate::doctor::case::live::{add_found_file, has_unread_input};
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
 pub use crate::figure::explainer::drawing::Drawing;
 pub use crate::figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
+pub use crate::plan::context::{MissingOld, PlanContext};
+pub use crate::plan::kubernetes::launch::{Launch, read_launches};
+pub use crate::plan::review_in_context;
 pub use crate::simulator::share::outage_picture::paint_lanes;
 pub use crate::whatif::compare::comparison_as_markdown;

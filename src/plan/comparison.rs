@@ -2,6 +2,7 @@
 
 use super::PlanError;
 use super::concerns::doubt::Doubt;
+use super::context::PlanContext;
 use super::deployment::{
     DeployedCluster, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, members_from_page, resize_members,
 };
@@ -11,7 +12,6 @@ use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
 use super::settings::PlanSettings;
 use super::tolerance::{LoadChange, LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
-use super::values::facts::Effect;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
@@ -25,15 +25,15 @@ pub(crate) struct ClusterComparison {
     /// The cluster before the change; `None` if only one file was given.
     pub(super) old: Option<DeployedCluster>,
     pub(super) new: DeployedCluster,
-    pub(super) changes: Vec<ConfigChange>,
     /// A description of the first difference between the files that the plan can't analyze.
     pub(super) unanalyzed_change: Option<String>,
-    /// What Kubernetes does; `None` unless two sets of manifests are compared.
-    pub(super) transition: Option<Transition>,
+    /// What Kubernetes does: by its rules for manifests, and estimated for values.
+    pub(super) transition: Transition,
     /// What the changed values do; empty unless two files of values or configurations are compared.
     pub(super) effects: ValueEffects,
     pub(super) settings: PlanSettings,
     pub(super) gate: Gate,
+    pub(super) context: PlanContext,
     /// Why the values don't settle the plan.
     pub(super) doubts: Vec<Doubt>,
     /// The other files of a diff that seem to have nothing to do with Loki.
@@ -62,21 +62,21 @@ impl ClusterComparison {
         settings: PlanSettings,
         ring_page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
-        let installations =
-            old.as_ref().and_then(|old| old.installation.as_ref()).zip(new.installation.as_ref());
-        let transition = installations.map(|(old, new)| Transition::between(old, new, &settings.recreated));
-        let (changes, unanalyzed_change) = match (&transition, &old) {
-            (Some(transition), _) => (transition.changes.clone(), None),
-            (None, Some(old)) => diff_files(old, &new),
-            (None, None) => (Vec::new(), None),
-        };
-        let old_values = old.as_ref().filter(|_| transition.is_none());
-        let effects = old_values.map(|old| ValueEffects::between(old, &new, &changes)).unwrap_or_default();
-        let upgrade = match transition.as_ref().zip(old.as_ref()) {
-            Some((transition, old)) => Upgrade::from_transition(old, &new, transition),
-            None => Upgrade::between(old.as_ref(), &new, &effects),
+        let (mut effects, mut unanalyzed_change) = Default::default();
+        let transition = match (&old, &new.installation) {
+            (None, _) => Transition::restart(&new),
+            (Some(DeployedCluster { installation: Some(old), .. }), Some(new)) => {
+                Transition::between(old, new, &settings.recreated)
+            }
+            (Some(old), _) => {
+                let changes;
+                (changes, unanalyzed_change) = diff_files(old, &new);
+                effects = ValueEffects::between(old, &new, &changes);
+                Transition::estimate(old, &new, changes, &effects)
+            }
         };
         let current = old.as_ref().unwrap_or(&new);
+        let upgrade = Upgrade::from_transition(current, &new, &transition);
         let real_members = ring_page.as_ref().map(members_from_page);
         if real_members.as_ref().is_some_and(|members| members.iter().all(|member| member.tokens.is_empty()))
         {
@@ -116,12 +116,12 @@ impl ClusterComparison {
         Ok(Self {
             old,
             new,
-            changes,
             unanalyzed_change,
             transition,
             effects,
             settings,
             gate: Gate::default(),
+            context: PlanContext::default(),
             doubts: Vec::new(),
             unrelated_files: Vec::new(),
             ring_page,
@@ -142,10 +142,7 @@ impl ClusterComparison {
 
     /// Whether the files describe the cluster well enough to show figures about it.
     pub(super) fn is_cluster_known(&self) -> bool {
-        let describes_nothing = |doubt: &Doubt| {
-            matches!(doubt, Doubt::Blind(_) | Doubt::Kafka | Doubt::MixedModes | Doubt::CountChanges)
-        };
-        !self.doubts.iter().any(describes_nothing)
+        !self.doubts.iter().any(Doubt::hides_cluster)
     }
 
     /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
@@ -156,7 +153,7 @@ impl ClusterComparison {
     /// Whether a plain restart of today's cluster makes at least as many requests fail as this upgrade.
     pub(super) fn fails_like_any_restart(&self) -> bool {
         let (current, new) = (self.current(), &self.new);
-        let restart = Upgrade::between(None, current, &ValueEffects::default());
+        let restart = Upgrade::from_transition(current, current, &Transition::restart(current));
         let (usual, this) = (Self::worst_impact(&restart, current), self.worst_impact_during_upgrade(new));
         let is_no_worse =
             this.unwritable_share <= usual.unwritable_share && (usual.queries_fail || !this.queries_fail);
@@ -222,28 +219,12 @@ impl ClusterComparison {
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
     /// yet.
     pub(super) fn loses_volumes(&self) -> bool {
-        let current = self.current();
-        !current.flushes_on_shutdown() && self.loses_wal()
+        !self.current().flushes_on_shutdown() && self.transition.loses_wal
     }
 
-    /// Whether a restarting ingester doesn't find its WAL again.
-    pub(super) fn loses_wal(&self) -> bool {
-        let from_values = !(self.current().is_persistent() && self.new.is_persistent());
-        self.transition.as_ref().map_or(from_values, |transition| transition.loses_wal)
-    }
-
-    /// Whether the pods of this target restart.
-    pub(super) fn restarts(&self, target: Target) -> bool {
-        match &self.transition {
-            Some(transition) => transition.restarted_targets.contains(&target),
-            None => self.old.is_none() || self.effects.restarts(|restarted| restarted == target),
-        }
-    }
-
-    /// Whether any pod restarts, of Loki or not.
-    pub(super) fn restarts_any_pod(&self) -> bool {
-        let from_values = || self.effects.iter().any(|(_, effect)| *effect > Effect::Nothing);
-        self.transition.as_ref().map_or_else(from_values, |transition| transition.restarts_any_pod)
+    /// The old cluster, if values or configurations are compared.
+    pub(super) fn old_values(&self) -> Option<&DeployedCluster> {
+        self.old.as_ref().filter(|old| old.installation.is_none())
     }
 
     /// Whether the effective value of `key` changes.

@@ -3,15 +3,19 @@
 use std::sync::Arc;
 
 use super::PlanError;
+use super::concerns::values_alone::is_whole;
 use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
+use super::values::facts::AUTOSCALERS;
 use crate::base::text::plural_without_separators;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config;
+use crate::doctor::config::ChartValues;
 use crate::doctor::config::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, DeploymentMode, EffectiveValue,
     RequestPath, RolloutSettings, Severity, ValueOrigin, ZoneMigration,
 };
+use crate::dskit::ring::push_quorum;
 use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
 use crate::sim::{Options, PodGroup, Target};
 
@@ -68,17 +72,48 @@ impl DeployedCluster {
         if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
             options.groups.retain(|group| !group.target.has_ingester());
         }
-        assume_ingesters(&mut options, assumed_ingesters.filter(|_| !has_replica_count));
         let request_path = RequestPath::read(&text, &report);
-        Ok(Self {
-            file_name: name.to_owned(),
-            text,
-            installation: None,
-            report,
-            options,
-            has_replica_count,
-            request_path,
-        })
+        let file_name = name.to_owned();
+        let mut cluster =
+            Self { file_name, text, installation: None, report, options, has_replica_count, request_path };
+        if !has_replica_count {
+            let count = assumed_ingesters.or_else(|| cluster.autoscaler_minimum());
+            assume_ingesters(&mut cluster.options, count);
+        }
+        Ok(cluster)
+    }
+
+    /// The fewest ingesters that the values let an autoscaler run. Each StatefulSet has its own.
+    pub(super) fn autoscaler_minimum(&self) -> Option<usize> {
+        let values = ChartValues::parse(&self.text)?;
+        let sections = AUTOSCALERS.map(|name| format!("{}.{name}", self.ingester_component()));
+        let section = sections.iter().find(|section| values.is_truthy(&format!("{section}.enabled")))?;
+        let minimum: u8 = values.text_at(&format!("{section}.minReplicas"))?.parse().ok()?;
+        (minimum > 0).then(|| usize::from(minimum) * self.stateful_sets().count())
+    }
+
+    /// Whether pushes work while all ingesters are up; `None` if the file doesn't show it.
+    pub(super) fn has_quorum(&self) -> Option<bool> {
+        let is_known = matches!(self.report.value(REPLICATION_FACTOR_KEY), Some(ConfigValue::Int(_)))
+            && self.rollout_settings().is_some()
+            && self.ingester_count() > 0
+            && is_whole(self);
+        let copies = if self.is_zoned() && self.migration().is_none() {
+            self.zone_count()
+        } else {
+            self.ingester_count()
+        };
+        let is_enough = copies >= push_quorum(self.options.replication_factor);
+        // An autoscaler may run more.
+        (is_known && (is_enough || self.has_replica_count)).then_some(is_enough)
+    }
+
+    /// Such as `2 ingesters` or `a whole zone`.
+    pub(super) fn describe_loss(&self, count: usize) -> String {
+        match (self.is_zoned(), count) {
+            (true, 1) => "a whole zone".to_owned(),
+            (is_zoned, _) => plural_without_separators(count, if is_zoned { "zone" } else { "ingester" }),
+        }
     }
 
     /// Builds the cluster from manifests. `assumed_ingesters` only applies if an autoscaler decides.
@@ -238,11 +273,18 @@ impl DeployedCluster {
             }
             (None, flavour, _) => parts.push(flavour.title()),
         }
-        let zones = self.stateful_sets().flat_map(|set| &set.zones).filter(|zone| *zone != "zone-default");
-        let zone_count = zones.collect::<std::collections::BTreeSet<_>>().len();
-        let zones = if self.is_zoned() { format!(" in {zone_count} zones") } else { String::new() };
-        parts.push(format!("{}{zones}", plural_without_separators(self.ingester_count(), "ingester")));
+        parts.push(self.describe_ingesters());
         parts.join(" · ")
+    }
+
+    fn zone_count(&self) -> usize {
+        let zones = self.stateful_sets().flat_map(|set| &set.zones).filter(|zone| *zone != "zone-default");
+        zones.collect::<std::collections::BTreeSet<_>>().len()
+    }
+
+    pub(super) fn describe_ingesters(&self) -> String {
+        let ingesters = plural_without_separators(self.ingester_count(), "ingester");
+        if self.is_zoned() { format!("{ingesters} in {} zones", self.zone_count()) } else { ingesters }
     }
 }
 

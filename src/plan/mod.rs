@@ -6,10 +6,11 @@
 
 mod comparison;
 mod concerns;
+pub(crate) mod context;
 mod deployment;
 mod example_runs;
 mod gate;
-mod kubernetes;
+pub(crate) mod kubernetes;
 mod patch;
 mod remedy;
 mod report;
@@ -28,6 +29,7 @@ use comparison::ClusterComparison;
 use concerns::doubt::Doubt;
 use concerns::guessed_version::find_version_doubt;
 use concerns::values_alone::find_doubts;
+use context::PlanContext;
 use deployment::{DeployedCluster, examine_for_chart};
 pub use gate::{FailOn, Gate};
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
@@ -134,21 +136,7 @@ impl PlanRequest {
 
     /// The complete plan, and which of its findings `gate` lets pass.
     pub fn review(&self, gate: &Gate) -> Result<PlanReview, PlanError> {
-        let mut comparison = match self.build_comparison() {
-            Ok(comparison) => comparison,
-            Err(error) => return self.review_unreadable(error, gate),
-        };
-        comparison.gate = gate.clone();
-        comparison.simulate();
-        let concerns = concerns::find_concerns(&comparison);
-        // A fix is an edit of the user's file, which manifests aren't.
-        let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
-        let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
-        let link = comparison.new.installation.is_none().then(|| self.to_link()).flatten();
-        let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
-        let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
-        // A single file is only explained, so its concerns don't decide the verdict.
-        Ok(PlanReview::new(plan, steps, if comparison.old.is_some() { &concerns } else { &[] }, gate))
+        review_in_context(self, gate, PlanContext::default())
     }
 
     /// Answers "can't tell" if `error` is about a valid way to deploy Loki that has too little to compare.
@@ -217,14 +205,19 @@ impl PlanRequest {
     }
 
     fn build_comparison(&self) -> Result<ClusterComparison, PlanError> {
-        let Patched { before, after, related_files, unrelated_files } = self.resolve_diff()?;
+        self.compare(&Gate::default(), PlanContext::default())
+    }
+
+    fn compare(&self, gate: &Gate, mut context: PlanContext) -> Result<ClusterComparison, PlanError> {
+        let Patched { before, after, mut related_files, unrelated_files } = self.resolve_diff()?;
+        related_files.append(&mut context.other_files);
         let mut comparison = self.compare_texts(before, after)?;
+        comparison.gate = gate.clone();
         comparison.doubts = find_doubts(&comparison);
         let version_doubt = find_version_doubt(&comparison);
         comparison.doubts.extend(version_doubt);
         comparison.doubts.extend((!related_files.is_empty()).then_some(Doubt::OtherFiles(related_files)));
-        comparison.unrelated_files = unrelated_files;
-        Ok(comparison)
+        Ok(ClusterComparison { context, unrelated_files, ..comparison })
     }
 
     fn compare_texts(&self, old: String, new: String) -> Result<ClusterComparison, PlanError> {
@@ -263,6 +256,27 @@ impl PlanRequest {
         let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
         ClusterComparison::new(Some(old), new, settings, page)
     }
+}
+
+pub fn review_in_context(
+    request: &PlanRequest,
+    gate: &Gate,
+    context: PlanContext,
+) -> Result<PlanReview, PlanError> {
+    let mut comparison = match request.compare(gate, context) {
+        Ok(comparison) => comparison,
+        Err(error) => return request.review_unreadable(error, gate),
+    };
+    comparison.simulate();
+    let mut concerns = concerns::find_concerns(&comparison);
+    // A fix is an edit of the user's file, which manifests aren't.
+    let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
+    let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
+    let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
+    let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
+    let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
+    concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
+    Ok(PlanReview::new(plan, steps, &concerns, gate))
 }
 
 fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {

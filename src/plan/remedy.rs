@@ -55,7 +55,7 @@ fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> 
         let changed = fix.apply(text);
         let mut with_fix = comparison.with_new_file(&changed)?;
         let is_safe = evaluate_plan(&with_fix, &ring_concerns(&with_fix)).0 == PlanVerdict::Safe;
-        let reverts_change = with_fix.old.is_some() && with_fix.changes.is_empty();
+        let reverts_change = with_fix.old.is_some() && with_fix.transition.changes.is_empty();
         if reverts_change || !is_safe {
             return None;
         }

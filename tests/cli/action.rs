@@ -14,7 +14,7 @@ echo "$4 $5" >> requests.log
 cp "${7#body=@}" comment.md
 "#;
 
-fn git(folder: &Path, arguments: &[&str]) {
+pub(crate) fn git(folder: &Path, arguments: &[&str]) {
     let git_config =
         ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
     let output = Command::new("git").current_dir(folder).args(git_config).args(arguments).output().unwrap();
@@ -57,8 +57,7 @@ fn run_action(folder: &Path) -> (Option<i32>, String) {
         ("PULL_REQUEST", "12"),
     ];
     let output = run_script(folder, include_str!("../../.github/action/plan.sh"), &variables);
-    let comment = fs::read_to_string(folder.join("comment.md"));
-    (output.status.code(), comment.unwrap_or_else(|_| panic!("{output:?}")))
+    (output.status.code(), fs::read_to_string(folder.join("comment.md")).unwrap_or_default())
 }
 
 #[test]
@@ -95,4 +94,35 @@ fn the_example_for_gitlab_fails_the_job_and_keeps_the_plan() {
     assert!(
         fs::read_to_string(folder.join("plan.md")).unwrap().contains("| Ingesters you may lose for pushes |")
     );
+}
+
+fn commit_all(folder: &Path) {
+    git(folder, &["add", "loki"]);
+    git(folder, &["commit", "-q", "-m", "change"]);
+}
+
+#[test]
+fn the_action_follows_a_renamed_file() {
+    let folder = create_repository("renamed");
+    git(&folder, &["rm", "-q", "--cached", "loki/values.yaml"]);
+    fs::write(folder.join("loki/before.yaml"), VALUES).unwrap();
+    git(&folder, &["add", "loki/before.yaml"]);
+    git(&folder, &["commit", "-q", "-m", "base"]);
+    fs::remove_file(folder.join("loki/before.yaml")).unwrap();
+    commit_all(&folder);
+    let (status, comment) = run_action(&folder);
+    assert!(status == Some(1) && comment.contains("(was 3)"), "{comment}");
+}
+
+#[test]
+fn the_action_is_silent_unless_a_file_of_loki_changes() {
+    let folder = create_repository("silent");
+    fs::write(folder.join("loki/grafana.yaml"), "replicas: 2").unwrap();
+    commit_all(&folder);
+    assert_eq!(run_action(&folder), (Some(0), String::new()));
+
+    fs::write(folder.join("loki/Chart.yaml"), "dependencies: [{name: loki, version: 18.11.0}]").unwrap();
+    commit_all(&folder);
+    let (status, comment) = run_action(&folder);
+    assert!(status == Some(3) && comment.contains("loki/Chart.yaml"), "{comment}");
 }

@@ -14,7 +14,7 @@ fn folder_with(name: &str, files: &[(&str, &str)]) -> PathBuf {
     folder
 }
 
-fn plan(folder: &Path, arguments: &[&str]) -> Command {
+pub(crate) fn plan(folder: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
     command.current_dir(folder).args(["plan", "old.yaml", "new.yaml"]).args(arguments);
     command
@@ -113,17 +113,17 @@ fn a_missing_helm_is_named() {
 
 /// Puts a script called `helm` into `folder`, and returns a PATH that finds it first.
 #[cfg(unix)]
-fn path_with_fake_helm(folder: &Path, script: &str) -> String {
+pub(crate) fn path_with_fake(folder: &Path, program: &str, script: &str) -> String {
     use std::os::unix::fs::PermissionsExt as _;
 
     // A child writes it: a file that this process has open for writing while it forks can't be run.
     let mut write = Command::new("sh");
     assert_answer(
-        write.current_dir(folder).args(["-c", "printf '#!/bin/sh\\n%s\\n' \"$0\" > helm", script]),
+        write.current_dir(folder).args(["-c", "printf '#!/bin/sh\\n%s\\n' \"$0\" > $1", script, program]),
         0,
         "",
     );
-    fs::set_permissions(folder.join("helm"), fs::Permissions::from_mode(0o755)).unwrap();
+    fs::set_permissions(folder.join(program), fs::Permissions::from_mode(0o755)).unwrap();
     format!("{}:{}", folder.display(), std::env::var("PATH").unwrap())
 }
 
@@ -131,7 +131,7 @@ fn path_with_fake_helm(folder: &Path, script: &str) -> String {
 #[cfg(unix)]
 fn a_hanging_helm_is_stopped() {
     let folder = folder_with("hanging", &[("old.yaml", "copies: 3"), ("new.yaml", "copies: 1")]);
-    let path = path_with_fake_helm(&folder, "exec sleep 60");
+    let path = path_with_fake(&folder, "helm", "exec sleep 60");
     assert_answer(
         plan(&folder, &["--chart", CHART, "--helm-timeout", "200ms"]).env("PATH", path),
         2,
@@ -144,7 +144,7 @@ fn a_hanging_helm_is_stopped() {
 fn helm_only_downloads_when_it_is_asked_for() {
     let source = "{apiVersion: v1, kind: OCIRepository, spec: {url: 'oci://registry.example/loki', ref: {tag: 1.0.0}}}";
     let folder = folder_with("download", &[("old.yaml", source), ("new.yaml", source)]);
-    let path = path_with_fake_helm(&folder, "echo \"$@\" > called; echo Error: no route >&2; exit 1");
+    let path = path_with_fake(&folder, "helm", "echo \"$@\" > called; echo Error: no route >&2; exit 1");
     plan(&folder, &[]).env("PATH", &path).output().unwrap();
     assert!(!folder.join("called").exists());
     assert_answer(
@@ -153,4 +153,54 @@ fn helm_only_downloads_when_it_is_asked_for() {
         "can’t download oci://registry.example/loki 1.0.0: no route",
     );
     assert!(fs::read_to_string(folder.join("called")).unwrap().starts_with("pull --version=1.0.0 "));
+}
+
+#[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
+fn a_repair_of_values_that_helm_refuses_passes_unless_the_new_ones_fail() {
+    for (new, status, phrase) in [("copies: 3", 0, "This repairs"), ("replicas: 1", 1, "all pushes fail")] {
+        let folder = folder_with("repair", &[("old.yaml", "copies: 7"), ("new.yaml", new)]);
+        assert_answer(&mut plan(&folder, &["--chart", CHART]), status, phrase);
+    }
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
+fn a_change_in_any_layer_is_found_in_the_base_and_never_called_nothing_without_it() {
+    use crate::action::git;
+
+    let kustomization = "helmCharts: [{name: loki, version: 1.0.0, valuesFile: named.yaml}]";
+    let folder =
+        folder_with("trees", &[("values.yaml", "size: 10Gi"), ("kustomization.yaml", kustomization)]);
+    fs::create_dir_all(folder.join("logs/charts")).unwrap();
+    std::os::unix::fs::symlink(CHART, folder.join("logs/charts/loki")).unwrap();
+    fs::write(folder.join("logs/Chart.yaml"), "{apiVersion: v2, name: logs, version: 1.0.0}").unwrap();
+    let write_layers = |setting: &str| {
+        fs::write(folder.join("layer.yaml"), setting).unwrap();
+        fs::write(folder.join("named.yaml"), setting).unwrap();
+        fs::write(folder.join("logs/values.yaml"), format!("loki: {{{setting}}}")).unwrap();
+    };
+    let ask = |line: &str, status, phrase| {
+        let arguments = line.split(' ').map(|word| if word == "CHART" { CHART } else { word });
+        let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
+        assert_answer(command.current_dir(&folder).arg("plan").args(arguments), status, phrase)
+    };
+    write_layers("password: a");
+    fs::copy(folder.join("logs/values.yaml"), folder.join("before.yaml")).unwrap();
+    for step in [&["init", "-q"][..], &["add", "."], &["commit", "-q", "-m", "base"]] {
+        git(&folder, step);
+    }
+    for (setting, phrase) in [("replicas: 1", "all pushes fail"), ("copies: 1", "losing 1 ingester")] {
+        write_layers(setting);
+        ask("values.yaml --base HEAD --chart CHART --overlay layer.yaml", 1, phrase);
+        ask("values.yaml --base HEAD --chart CHART -f layer.yaml", 1, phrase);
+        ask("kustomization.yaml --base HEAD --chart CHART", 1, phrase);
+        ask("logs/values.yaml --base HEAD --chart ./logs", 1, phrase);
+        ask("before.yaml logs/values.yaml --chart ./logs", 1, phrase);
+    }
+    assert_eq!(ask("values.yaml --base HEAD --chart CHART", 0, ""), "");
+    ask("values.yaml values.yaml --chart CHART --overlay layer.yaml", 3, "the same layer.yaml");
+    fs::write(folder.join("logs/kustomization.yaml"), kustomization).unwrap();
+    ask("logs/kustomization.yaml kustomization.yaml --chart CHART", 3, "the same named.yaml");
 }

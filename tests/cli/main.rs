@@ -10,6 +10,7 @@ mod check;
 mod command;
 mod config;
 mod credentials;
+mod gate;
 mod helm;
 #[cfg(unix)]
 mod install;

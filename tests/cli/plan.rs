@@ -36,7 +36,7 @@ fn the_exit_status_says_whether_to_merge() {
     fs::write(folder.join("old.yaml"), VALUES).unwrap();
     let templated = "  useTestSchema: true\n  commonConfig: {replication_factor: \"${FACTOR}\"}";
     for (new_values, status, expected) in [
-        (format!("# Why\n{VALUES}"), 0, "Safe to merge: nothing changes in the cluster."),
+        (format!("# Why\n{VALUES}"), 0, "No worse than today: nothing changes in the cluster."),
         (
             VALUES.replace("write:\n  replicas: 3", "write:\n  replicas: 2"),
             1,
@@ -64,7 +64,7 @@ fn the_gate_lets_the_cost_of_every_restart_pass_but_not_a_change_that_causes_it(
     fs::write(folder.join("one-copy.yaml"), one_copy).unwrap();
     for (arguments, status, expected) in [
         ("one-copy.yaml -", 1, "  restart-outage (every restart): "),
-        ("one-copy.yaml - --fail-on worse", 0, "No worse than any restart: "),
+        ("one-copy.yaml - --fail-on worse", 0, "No worse than today: "),
         ("one-copy.yaml - --accept restart-outage --json", 0, "\"passes\":true"),
         ("three-copies.yaml - --fail-on worse --accept restart-outage", 1, "  outage (worse): "),
         ("three-copies.yaml - --accept outage --markdown", 1, "- `less-tolerance` (worse): "),

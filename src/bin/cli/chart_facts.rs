@@ -9,8 +9,8 @@ use clap::Args;
 use ringside::plan::{ChartRelease, MAX_MANIFEST_BYTES, derive_chart_facts};
 
 use crate::CommandOutcome;
-use crate::helm::Helm;
 use crate::input::{self, InputError};
+use crate::plan::helm::Helm;
 
 const HELM_TIMEOUT: Duration = Duration::from_secs(120);
 

@@ -8,7 +8,6 @@ mod doctor;
 mod figure;
 #[path = "../site/hashed.rs"]
 mod hashed;
-mod helm;
 mod input;
 mod kubernetes;
 mod listen;

@@ -22,6 +22,8 @@ pub(in crate::plan) struct Concern {
     pub(in crate::plan) can_simulate: bool,
     /// Whether the problem is inherent in the change, so that no order of steps avoids it.
     pub(in crate::plan) is_unavoidable: bool,
+    /// Whether it also counts for a single file, which is otherwise only explained.
+    pub(in crate::plan) is_fatal: bool,
 }
 
 /// Creates a concern with the verdict that the change makes the cluster worse.
@@ -41,6 +43,7 @@ pub(in crate::plan) fn regression(
         steps: Vec::new(),
         can_simulate: true,
         is_unavoidable: false,
+        is_fatal: false,
     }
 }
 
@@ -68,6 +71,10 @@ impl Concern {
     pub(in crate::plan) fn with_steps(mut self, steps: &[&str]) -> Self {
         self.steps.extend(steps.iter().copied().map(Step::from));
         self
+    }
+
+    pub(in crate::plan) fn fatal(self) -> Self {
+        Self { is_fatal: true, ..self }
     }
 
     pub(in crate::plan) fn without_simulation(self) -> Self {

@@ -34,6 +34,10 @@ pub(in crate::plan) enum Doubt {
 }
 
 impl Doubt {
+    pub(in crate::plan) const fn hides_cluster(&self) -> bool {
+        matches!(self, Self::Blind(_) | Self::Kafka | Self::MixedModes | Self::CountChanges)
+    }
+
     /// Whether a finding of this scope may be wrong because of the doubt.
     pub(in crate::plan) fn undermines(&self, scope: Scope) -> bool {
         match self {

@@ -1,6 +1,7 @@
 //! Checks whether the answer depends on a chart version that the plan had to guess.
 
 use super::find_concerns;
+use super::questions::to_question;
 use super::values_alone::{find_doubts, is_excerpt, touches_loki};
 use crate::doctor::config::ChartValues;
 use crate::plan::comparison::ClusterComparison;
@@ -11,12 +12,13 @@ use crate::plan::values::ValueEffects;
 
 /// Repeats the comparison, without a simulation, for each chart version that the cluster may run.
 pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt> {
-    let (old, new) = (comparison.old.as_ref().filter(|_| comparison.transition.is_none())?, &comparison.new);
+    let (old, new) = (comparison.old_values()?, &comparison.new);
     let is_guessed = !old.rollout_settings()?.is_named && !new.rollout_settings()?.is_named;
+    let is_open = |doubt: &Doubt| to_question(doubt).is_none_or(|it| !comparison.gate.accepts(it.key));
     if !is_guessed
         || is_excerpt(old)
         || !touches_loki(comparison)
-        || comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Change))
+        || comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Change) && is_open(doubt))
     {
         return None;
     }
@@ -32,7 +34,8 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
         };
         let Some(old) = deploy(old).filter(is_accepted) else { continue };
         let Some(new) = deploy(new) else { continue };
-        let behaviour = behaviour(&old, &new, ValueEffects::between(&old, &new, &comparison.changes));
+        let behaviour =
+            behaviour(&old, &new, ValueEffects::between(&old, &new, &comparison.transition.changes));
         if compared.contains(&behaviour) {
             continue;
         }
@@ -42,6 +45,7 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
         else {
             continue;
         };
+        other.gate = comparison.gate.clone();
         other.doubts = find_doubts(&other);
         let (is_change_safe, is_safe) = safety(&other);
         if is_change_safe != assumed.0 {
@@ -56,7 +60,8 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
 /// Whether the change itself is safe, and whether it is with the costs of every restart. Versions that only
 /// disagree on why it isn't lead to the same decision.
 fn safety(comparison: &ClusterComparison) -> (bool, bool) {
-    let concerns = find_concerns(comparison);
+    let mut concerns = find_concerns(comparison);
+    concerns.retain(|concern| !comparison.gate.accepts(concern.key));
     (concerns.iter().all(|concern| concern.scope == Scope::Restart), concerns.is_empty())
 }
 

@@ -57,7 +57,8 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
         comparison.upgrade.leaving_grace.unwrap_or(current.options.deployment.termination_grace_period).0;
     let flush = Duration::from_secs(comparison.settings.count("flush")? as u64);
     let restarts = comparison.upgrade.restarts_pods();
-    let stops_for_good = restarts && comparison.loses_wal() || !comparison.removed_members.is_empty();
+    let stops_for_good =
+        restarts && comparison.transition.loses_wal || !comparison.removed_members.is_empty();
     if !(current.flushes_on_shutdown() && flush > grace && stops_for_good) {
         return None;
     }

@@ -21,24 +21,22 @@ use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
 };
-use super::kubernetes::transition::Transition;
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use super::rollout::RolloutStrategy;
-use super::step::Step;
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{CHART_KEY, ConfigChange, ConfigFinding, ConfigValue, compare};
+use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, compare};
 use crate::dskit::ring::DisplayedState;
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
     questions::apply_doubts(&mut concerns, &comparison.doubts, |key| comparison.gate.accepts(key));
     // What wasn't read stays a question, however little is known about the rest.
-    if !concerns.iter().any(|concern| matches!(concern.key, "unread" | "template")) {
+    if !concerns.iter().any(|concern| concern.key == "template") || comparison.gate.accepts("template") {
         concerns.extend(unanalyzed_difference(comparison));
     }
-    concerns
+    [comparison.context.concerns(!comparison.transition.changes.is_empty()), concerns].concat()
 }
 
 /// The concerns about the cluster as the plan understands it.
@@ -53,12 +51,12 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
             return found;
         }
     }
-    found.extend(manifest_hazards(comparison));
+    found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
         return found;
     }
     let concerns = [
-        immutable_field_changed(comparison),
+        no_quorum(comparison),
         ingesters_not_active(comparison),
         old_and_new_pods_split(comparison),
         stateful_sets_replaced(comparison),
@@ -73,18 +71,21 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         pods_unreachable(comparison),
         mixed_settings_fail(comparison),
         ring_mismatch(comparison),
-        templated_values(comparison).or_else(|| unanalyzed_difference(comparison)),
+        templated_values(comparison),
         load_increased(comparison),
     ];
     found.extend(concerns.into_iter().flatten());
     found
 }
 
-/// What Kubernetes' rules say about two sets of manifests.
-fn manifest_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Concern> {
-    comparison.transition.iter().flat_map(Transition::describe_hazards).map(|mut concern| {
+/// What Kubernetes' rules say about the change.
+fn kubernetes_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Concern> {
+    comparison.transition.describe_hazards().map(|mut concern| {
         // A user who accepts a hazard deals with it, and then the rollout happens.
         concern.can_simulate |= comparison.gate.accepts(concern.key);
+        if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
+            concern.steps.insert(1, FLUSH_STEP.into());
+        }
         concern
     })
 }
@@ -98,38 +99,27 @@ fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
     let to_concern = |finding: &ConfigFinding| {
         let concern =
             regression(finding.rule, &*finding.what, join_sentences([&*finding.why, &*finding.advice]));
-        Concern { is_summary_a_sentence: true, ..concern.without_simulation() }
+        Concern { is_summary_a_sentence: true, ..concern.without_simulation().fatal() }
     };
     comparison.new.blocking_findings().filter(is_new).map(to_concern).collect()
 }
 
-/// A change to a StatefulSet field that Kubernetes treats as immutable.
-fn immutable_field_changed(comparison: &ClusterComparison) -> Option<Concern> {
-    let (key, sets) =
-        comparison.effects.refusal().filter(|_| comparison.upgrade.strategy != RolloutStrategy::Replaced)?;
-    // The table has the names of a release that isn't renamed.
-    let is_renamed = comparison.current().rollout_settings()?.prefix != "loki";
-    let names = if is_renamed { vec!["STATEFULSET"] } else { sets.iter().map(String::as_str).collect() };
-    let concern = regression(
-        "refused",
-        format!("Helm can’t apply {}", if key == CHART_KEY { "this version of the chart" } else { key }),
-        "Kubernetes refuses to change the volumes, the service or the pod management of a StatefulSet that exists.",
-    ).with_step(Step::orphan_pods(None, &names));
-    let field = key.rsplit('.').next().unwrap_or(key);
-    let removes_volumes = comparison.current().is_persistent() && !comparison.new.is_persistent();
-    let may_add_claim =
-        matches!(field, "enabled" | "volumeClaimsEnabled" | "claims" | "extraVolumeClaimTemplates")
-            && !removes_volumes;
-    let merge_step = if may_add_claim {
-        "Merge. Kubernetes never updates a pod that lacks its volume, so delete the pods one at a time, each when the one before is Ready."
-    } else {
-        "Merge. The new StatefulSets take over the pods and update them."
-    };
-    let has_ingesters = is_renamed || comparison.new.stateful_sets().any(|set| sets.contains(&set.name));
-    Some(if has_ingesters && comparison.loses_volumes() {
-        concern.with_steps(&[FLUSH_STEP, merge_step])
-    } else {
-        concern.with_steps(&[merge_step])
+/// Requests fail even while all ingesters are up.
+fn no_quorum(comparison: &ClusterComparison) -> Option<Concern> {
+    let new = &comparison.new;
+    // The configuration's rules may have said it in their own words.
+    if new.has_quorum()? || !blocking_findings(comparison).is_empty() {
+        return None;
+    }
+    let ingesters = plural_without_separators(new.ingester_count(), "ingester");
+    let explanation = format!(
+        "With {ingesters} and replication factor {}, no quorum is reached.",
+        new.options.replication_factor
+    );
+    Some(match comparison.old.as_ref().and_then(DeployedCluster::has_quorum) {
+        Some(false) => regression("", "all pushes fail, as they do today", explanation)
+            .on_every_restart("still-no-quorum"),
+        _ => regression("no-quorum", "afterwards, all pushes fail", explanation).fatal(),
     })
 }
 
@@ -239,7 +229,11 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let explanation = cause.map_or_else(String::new, |cause| format!("The reason is {cause}."));
     let summary = match describe_loss(loss) {
         Some(_) => format!("afterwards, losing 1 {unit} stops {}", describe_failing_requests(loss)),
-        None => format!("afterwards, you may lose 1 {unit} instead of a whole zone"),
+        None => {
+            let [now, then] = [(before, old), (after, new)]
+                .map(|([pushes, queries], cluster)| cluster.describe_loss(pushes.min(queries).unwrap_or(0)));
+            format!("afterwards, you may lose {then} instead of {now}")
+        }
     };
     Some(regression("less-tolerance", summary, explanation))
 }
@@ -254,7 +248,7 @@ fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern
         comparison.new.effective_value(key).map(|effective| effective.value.to_string()).unwrap_or_default()
     };
     let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
-    let changed_key = comparison.changes.iter().find(is_timeout).map(|change| change.key.as_str());
+    let changed_key = comparison.transition.changes.iter().find(is_timeout).map(|change| change.key.as_str());
     Some(regression(
         "short-timeout",
         format!(
@@ -289,7 +283,7 @@ fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
 /// Relevant values that are unknown because they come from a template.
 fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let keys = comparison.templated_keys();
-    let key = keys.first().filter(|_| comparison.transition.is_none())?;
+    let key = keys.first().filter(|_| comparison.new.installation.is_none())?;
     let is_changed = comparison
         .old
         .as_ref()

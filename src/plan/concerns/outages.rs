@@ -52,6 +52,9 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         _ if new.options.replication_factor == 1 => {
             "Each stream has only 1 copy, so a restart interrupts its ingester’s streams."
         }
+        _ if (new_count, new.options.replication_factor) == (2, 3) => {
+            "There is no spare ingester while one restarts. A third one cures that."
+        }
         _ => "There is no spare ingester while one restarts.",
     };
     // A single ingester can't be restarted without an outage.

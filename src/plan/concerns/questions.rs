@@ -40,6 +40,10 @@ pub(super) fn apply_doubts(
             Some(question) => {
                 concerns.retain(|concern| !doubt.undermines(concern.scope));
                 questions.push(Concern { can_simulate: !doubt.undermines(Scope::Restart), ..question });
+                // The others can wait until this one is settled or accepted.
+                if doubt.hides_cluster() {
+                    break;
+                }
             }
             None => concerns
                 .iter_mut()
@@ -69,8 +73,8 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
         ),
         Doubt::OtherFiles(names) => (
             OTHER_FILES_KEY,
-            format!("the diff also changes {}", format_short_list(names, 3)),
-            "The plan read one file of the diff, and the others may belong to the same cluster.",
+            format!("this also changes {}", format_short_list(names, 3)),
+            "The plan didn’t read that, and it may belong to the same cluster.",
             WITH_MANIFESTS,
         ),
         Doubt::Kafka => (

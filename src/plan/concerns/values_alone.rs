@@ -13,16 +13,16 @@ use crate::plan::values::facts::Effect;
 use crate::sim::Target;
 
 pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
-    let Some(old) = comparison.old.as_ref().filter(|_| comparison.transition.is_none()) else {
+    let Some(old) = comparison.old_values() else {
         return Vec::new();
     };
-    if comparison.changes.is_empty() && comparison.unanalyzed_change.is_none() {
+    if comparison.transition.changes.is_empty() && comparison.unanalyzed_change.is_none() {
         return Vec::new();
     }
     let new = &comparison.new;
     let (old_values, new_values) = (ChartValues::parse(&old.text), ChartValues::parse(&new.text));
     let blind_spot = [&new_values, &old_values].into_iter().flatten().find_map(ChartValues::blind_spot);
-    let lacks_values = !comparison.settings.completes_excerpts && is_excerpt(old);
+    let lacks_values = !comparison.settings.completes_excerpts && (is_excerpt(old) || is_excerpt(new));
     let blind_spot = blind_spot.or(lacks_values.then_some(BlindSpot::Overlay));
     let uses_kafka = [&old_values, &new_values]
         .into_iter()
@@ -30,23 +30,18 @@ pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt>
         .any(|values| values.is_switched_on("ingester.kafka_ingestion.enabled"));
     let stops_ingesters =
         comparison.upgrade.strategy != RolloutStrategy::NoRestart || !comparison.removed_members.is_empty();
-    match blind_spot {
-        Some(spot) if spot == BlindSpot::OtherChart || touches_loki(comparison) => {
-            return vec![Doubt::Blind(spot)];
-        }
-        _ if uses_kafka && stops_ingesters => return vec![Doubt::Kafka],
-        _ if new.report.flavour != ConfigFlavour::Helm || !touches_loki(comparison) => return Vec::new(),
-        _ => {}
+    let blind_spot = blind_spot.filter(|spot| *spot == BlindSpot::OtherChart || touches_loki(comparison));
+    let mut doubts =
+        vec![blind_spot.map(Doubt::Blind), (uses_kafka && stops_ingesters).then_some(Doubt::Kafka)];
+    if new.report.flavour == ConfigFlavour::Helm && touches_loki(comparison) {
+        doubts.extend([
+            unknown_ingesters(comparison, old),
+            new_values.as_ref().and_then(|values| recreate_job(comparison, values)),
+            unknown_keys(comparison),
+            chart_upgrade(comparison),
+            new_values.as_ref().and_then(|values| unread_setting(comparison, values)),
+        ]);
     }
-    if let Some(doubt) = unknown_ingesters(comparison, old) {
-        return vec![doubt];
-    }
-    let doubts = [
-        new_values.as_ref().and_then(|values| recreate_job(comparison, values)),
-        unknown_keys(comparison),
-        chart_upgrade(comparison),
-        new_values.as_ref().and_then(|values| unread_setting(comparison, values)),
-    ];
     doubts.into_iter().flatten().collect()
 }
 
@@ -62,6 +57,11 @@ pub(in crate::plan) fn is_excerpt(cluster: &DeployedCluster) -> bool {
     ChartValues::parse(&cluster.text).zip(version).is_some_and(|(values, version)| values.is_overlay(version))
 }
 
+/// Whether nothing suggests that the cluster has more values than the file.
+pub(in crate::plan) fn is_whole(cluster: &DeployedCluster) -> bool {
+    !is_excerpt(cluster) && ChartValues::parse(&cluster.text).and_then(|values| values.blind_spot()).is_none()
+}
+
 fn unknown_ingesters(comparison: &ClusterComparison, old: &DeployedCluster) -> Option<Doubt> {
     let new = &comparison.new;
     let mixes_modes = |cluster: &DeployedCluster| {
@@ -71,7 +71,9 @@ fn unknown_ingesters(comparison: &ClusterComparison, old: &DeployedCluster) -> O
             .as_ref()
             .is_some_and(|topology| topology.mode == DeploymentMode::Between && !topology.pods.is_empty())
     };
-    let is_count_given = comparison.ring_page.is_some() || comparison.settings.count("ingesters").is_some();
+    let is_count_given = comparison.ring_page.is_some()
+        || comparison.settings.count("ingesters").is_some()
+        || new.autoscaler_minimum().is_some();
     if mixes_modes(old) || mixes_modes(new) {
         Some(Doubt::MixedModes)
     } else if old.has_replica_count != new.has_replica_count {
@@ -85,6 +87,10 @@ fn unknown_ingesters(comparison: &ClusterComparison, old: &DeployedCluster) -> O
 fn unknown_keys(comparison: &ClusterComparison) -> Option<Doubt> {
     let unknown =
         comparison.effects.iter().filter(|(key, effect)| **effect == Effect::Unclear && *key != CHART_KEY);
+    // Values that Helm refuses for lack of buckets have stored no logs that could move.
+    let lacked_buckets =
+        comparison.current().blocking_findings().any(|finding| finding.rule == "CHART-BUCKETS");
+    let unknown = unknown.filter(|(key, _)| !(lacked_buckets && key.starts_with("loki.storage.bucketNames")));
     let keys: Vec<_> = unknown.map(|(key, _)| key.to_owned()).collect();
     (!keys.is_empty()).then_some(Doubt::UnknownKeys(keys))
 }

@@ -55,7 +55,10 @@ pub(super) fn object_changes(old: &Installation, new: &Installation, ids: &[&Obj
                 diff(&format!("{id}, spec"), before.get("spec"), after.get("spec"), &mut changes);
             }
             // New labels, as from every version of a chart, would drown the rest.
-            Some((before, after)) if have_same_content(before, after) => {}
+            Some((before, after)) if have_same_content(before, after) => {
+                let [before, after] = [before, after].map(|object| object.at("metadata.annotations"));
+                diff(&format!("{id}, annotations"), before, after, &mut changes);
+            }
             _ => {
                 let state = |text: &str| Some(if before.is_some() { "…" } else { text }.to_owned());
                 let (was, is) = (before.and(state("")), after.and(state("added")));

@@ -80,9 +80,13 @@ impl Installation {
     /// Where the ingesters' workloads differ, the one that is worst for a rollout counts.
     fn to_rollout_settings(&self, report: &ConfigReport) -> RolloutSettings {
         let has_operator = self.ingesters().any(|set| self.is_run_by_operator(set));
-        // Without zones, the operator restarts pods as Kubernetes would.
+        // Without zones, the operator restarts pods as Kubernetes would. So it does in separate rollout groups.
+        let groups =
+            self.ingesters().map(|set| self.objects[&set.id].text_at("metadata.labels.rollout-group"));
+        let groups = groups.filter(|group| !group.is_empty());
+        let is_coordinated = self.has_zones() && groups.clone().min() == groups.max();
         let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete)
-            && (self.has_zones() || !has_operator);
+            && (is_coordinated || !has_operator);
         let strategy = ConfigValue::Text(if is_on_delete { "OnDelete" } else { "RollingUpdate" }.to_owned());
         let batch_percent =
             |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();

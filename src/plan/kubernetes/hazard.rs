@@ -7,6 +7,10 @@ use super::object::ObjectId;
 pub(super) enum Hazard {
     /// The API server refuses the new manifests of these objects.
     Refused(Vec<(ObjectId, Refusal)>),
+    /// This object, or section of the values, is invalid whatever runs today.
+    Invalid(String, Flaw),
+    /// The first ordinal changes, so pods get other names and other claims.
+    Renumbered(ObjectId),
     /// A job recreates the StatefulSet with another claim, which its adopted pods never get.
     PodsLackClaim(ObjectId),
     /// The image doesn't have the workload's target.
@@ -45,6 +49,8 @@ pub(super) enum Hazard {
 pub(super) enum UnknownRing {
     Settings(RingProblem),
     NoIngesters,
+    /// The manifests have two different objects with this identity.
+    Repeated(ObjectId),
     Kafka,
     UnknownPodCount(ObjectId),
     /// Distributors and queriers disagree about zones, or an ingester's zone is a variable.
@@ -84,6 +90,19 @@ pub(super) enum Refusal {
     /// The strategy has `rollingUpdate` settings, but another type.
     StrayRollingUpdate,
     SelectorMismatch,
+    /// A release of the chart changes one of the immutable fields.
+    ByRelease,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Flaw {
+    RequestAboveLimit(&'static str),
+    MountWithoutVolume,
+    BadLabel,
+    MinAboveMax,
+    TwoBudgets,
+    /// The strategy becomes `Recreate`, and server-side apply keeps the default `rollingUpdate`.
+    DefaultRollingUpdate,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -28,6 +28,8 @@ const SHARED_KEYS: [&str; 4] = [
 #[derive(Debug)]
 pub(crate) struct Installation {
     pub(super) objects: Objects,
+    /// An object of which there are two different manifests.
+    pub(super) repeated: Option<ObjectId>,
     pub(super) workloads: BTreeMap<ObjectId, Workload>,
     pub(super) services: BTreeMap<ObjectId, Service>,
     /// The ingesters' configuration; `None` if it isn't in the manifests or can't be read.
@@ -103,7 +105,7 @@ fn too_many_workloads(side: &'static str) -> PlanError {
 }
 
 impl Installation {
-    fn new(objects: Objects, side: &'static str) -> Result<Self, PlanError> {
+    fn new((objects, repeated): (Objects, Option<ObjectId>), side: &'static str) -> Result<Self, PlanError> {
         let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect();
         let workloads = objects.iter().filter(|(id, _)| object::is_workload_kind(&id.kind));
         let workloads: BTreeMap<_, _> = workloads
@@ -120,6 +122,7 @@ impl Installation {
         let mut installation = Self {
             config_objects: config_files.map(|(id, _)| id).collect(),
             objects,
+            repeated,
             workloads,
             services,
             config: None,
@@ -291,7 +294,11 @@ fn read_autoscaler((id, object): (&ObjectId, &Node)) -> Option<(ObjectId, Autosc
     };
     let (spec, target) = (object.get("spec"), object.at("spec.scaleTargetRef"));
     let min = spec.get(min_key).count().unwrap_or(1).max(1);
-    let autoscaler = Autoscaler { min, max: spec.get(max_key).count().unwrap_or(100).max(min) };
+    let autoscaler =
+        match object.at("metadata.annotations").get("autoscaling.keda.sh/paused-replicas").count() {
+            Some(count) => Autoscaler { min: count, max: count },
+            None => Autoscaler { min, max: spec.get(max_key).count().unwrap_or(100).max(min) },
+        };
     Some((
         id.sibling(target.get("kind").text().unwrap_or("Deployment"), target.get("name").text()?),
         autoscaler,

@@ -8,8 +8,10 @@
 mod changes;
 pub(super) mod chart;
 pub(super) mod cluster;
+mod estimate;
 mod hazard;
 pub(super) mod installation;
+pub(crate) mod launch;
 pub(super) mod object;
 #[cfg(feature = "cli")]
 pub(super) mod observation;
@@ -18,6 +20,7 @@ pub(super) mod settings;
 #[cfg(test)]
 mod tests;
 pub(super) mod transition;
+mod validation;
 mod wording;
 mod workload;
 mod yaml;

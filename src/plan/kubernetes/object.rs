@@ -57,7 +57,7 @@ pub(crate) fn mentions_workload(text: &str) -> bool {
 /// `max_workloads`.
 pub(super) fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
     let mut workload_count = 0;
-    let documents = parse_until(text, &mut |entries| {
+    let documents = parse_until(&without_helm_output(text), &mut |entries| {
         // A reference to a workload also has its kind, but no metadata.
         let kind = entries.get("kind").and_then(Node::text);
         workload_count += usize::from(kind.is_some_and(is_workload_kind) && entries.contains_key("metadata"));
@@ -70,20 +70,35 @@ pub(super) fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option
     Ok((workload_count <= max_workloads).then(|| documents.into_iter().flat_map(unpack).collect()))
 }
 
+/// Blanks what Helm prints around manifests: warnings, and the other sections of `--dry-run`.
+fn without_helm_output(text: &str) -> String {
+    const NOISE: [&str; 6] = ["WARNING:", "coalesce.go:", "walk.go:", "level=", "Pulled: ", "Digest: "];
+    let mut is_inside = !text.lines().any(|line| line == "MANIFEST:");
+    let lines = text.lines().map(|line| {
+        if matches!(line, "HOOKS:" | "MANIFEST:" | "NOTES:") {
+            is_inside = line != "NOTES:";
+            return "---";
+        }
+        if is_inside && !NOISE.iter().any(|start| line.starts_with(start)) { line } else { "" }
+    });
+    lines.flat_map(|line| [line, "\n"]).collect()
+}
+
 /// The namespace of the first workload that names one.
 pub(super) fn first_namespace(documents: &[Node]) -> Option<String> {
     let workloads = documents.iter().filter(|document| is_workload_kind(document.text_at("kind")));
     workloads.filter_map(|document| document.at("metadata.namespace").text()).next().map(str::to_owned)
 }
 
-/// Indexes the documents, without what the API server adds to them. Of two manifests of one object the last
-/// wins, as with `kubectl apply`. Documents that aren't objects get the kind `Document`.
-pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> Objects {
+/// Indexes the documents, without what the API server adds to them. Documents that aren't objects get the kind
+/// `Document`. Also returns an object of which there are two different manifests.
+pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> (Objects, Option<ObjectId>) {
     const SERVER_METADATA: [&str; 6] =
         ["namespace", "creationTimestamp", "generation", "managedFields", "resourceVersion", "uid"];
 
     let mut objects = Objects::new();
     let mut unnamed_count = 0;
+    let mut repeated = None;
     for mut document in documents.into_iter().filter(|document| !hook_events(document).contains("test")) {
         let name = document.at("metadata.name").text().map_or_else(
             || {
@@ -100,9 +115,13 @@ pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> Objects {
         if is_workload_kind(&kind) || matches!(&*kind, "Service" | "ConfigMap" | "Secret" | "Job") {
             document.prune();
         }
-        objects.insert(ObjectId { name, kind, namespace }, document);
+        let id = ObjectId { name, kind, namespace };
+        if objects.get(&id).is_some_and(|other| *other != document) {
+            repeated = Some(id.clone());
+        }
+        objects.insert(id, document);
     }
-    objects
+    (objects, repeated)
 }
 
 /// The events at which Helm or Argo CD runs this object as a hook; empty for an ordinary object.

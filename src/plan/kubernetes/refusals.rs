@@ -42,9 +42,10 @@ pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refu
         "Deployment" | "DaemonSet" => changed("selector"),
         "Job" => changed("template"),
         "Service" => {
-            let is_headless = |spec: &Node| spec.text_at("clusterIP") == "None";
+            let [before, after] = [old_spec, spec].map(|spec| spec.text_at("clusterIP"));
             // Without the field, the API server keeps what the Service has.
-            (is_headless(spec) && !is_headless(old_spec)).then_some(Refusal::Immutable("clusterIP"))
+            let is_other = after == "None" || !before.is_empty() && !after.is_empty();
+            (is_other && before != after).then_some(Refusal::Immutable("clusterIP"))
         }
         _ => None,
     }

@@ -434,3 +434,146 @@ fn a_removed_key_is_found_in_a_configuration_with_as_many_sections_as_the_chart_
     let new = edit(&old, &[RESTART, ("    common:", "    querier: {query_timeout: 5m}\n    common:")]);
     assert_plan(&request(&old, &new), PlanVerdict::Worse, "querier.query_timeout");
 }
+
+#[test]
+fn an_object_that_kubernetes_finds_invalid_blocks_the_change() {
+    let image = "- image: grafana/loki:3.5.1";
+    let resources = |request: &str| {
+        format!("{image}\n          resources: {{requests: {{memory: {request}}}, limits: {{memory: 1Gi}}}}")
+    };
+    assert_change(&[(image, &resources("1.1G"))], PlanVerdict::Worse, "memory is above its limit");
+    assert_change(&[(image, &resources("1024Mi"))], PlanVerdict::Safe, "--dry-run=server");
+    assert_change(
+        &[("{name: data, mountPath", "{name: date, mountPath")],
+        PlanVerdict::Worse,
+        "names no volume",
+    );
+    assert_change(
+        &[("{labels: {app: writer}", "{labels: {app: writer, team: a b}")],
+        PlanVerdict::Worse,
+        "A label’s value",
+    );
+    assert_change(
+        &[("replicas: 2", "replicas: 2\n  strategy: {type: Recreate}")],
+        PlanVerdict::Worse,
+        "server-side apply",
+    );
+    for (kind, old, new, phrase) in [
+        (
+            "HorizontalPodAutoscaler",
+            "minReplicas: 2, maxReplicas: 3",
+            "minReplicas: 4, maxReplicas: 3",
+            "above the maximum",
+        ),
+        ("PodDisruptionBudget", "maxUnavailable: 1", "maxUnavailable: 1, minAvailable: 1", "not both"),
+        ("Service", "clusterIP: 10.0.0.1", "clusterIP: 10.0.0.2", "spec.clusterIP"),
+    ] {
+        let with = |spec| format!("{}---\n{{kind: {kind}, metadata: {{name: x}}, spec: {{{spec}}}}}", base());
+        assert_plan(&request(&with(old), &with(new)), PlanVerdict::Worse, phrase);
+    }
+}
+
+#[test]
+fn a_changed_field_of_the_ingesters_or_their_autoscaler_is_understood_or_a_question() {
+    assert_change(
+        &[("replicas: 3", "replicas: 3\n  ordinals: {start: 3}")],
+        PlanVerdict::Worse,
+        "ordinals.start",
+    );
+    assert_change(
+        &[("replicas: 3", "replicas: 3\n  reserveOrdinals: [1]")],
+        PlanVerdict::Unknown,
+        "StatefulSet writer",
+    );
+    let keda = edit(AUTOSCALER, &[("HorizontalPodAutoscaler", "ScaledObject"), ("Replicas", "ReplicaCount")]);
+    let paused =
+        ("{name: writer}", "{name: writer, annotations: {autoscaling.keda.sh/paused-replicas: '0'}}");
+    let idle = ("minReplicaCount", "idleReplicaCount: 0, minReplicaCount");
+    for (change, verdict, phrase) in
+        [(paused, PlanVerdict::Worse, "no ingester"), (idle, PlanVerdict::Unknown, "ScaledObject writer")]
+    {
+        assert_plan(&request(&(base() + &keda), &(base() + &edit(&keda, &[change]))), verdict, phrase);
+    }
+}
+
+#[test]
+fn zones_in_separate_rollout_groups_restart_together() {
+    let operator = "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: operator}, spec: {template: {spec: {containers: [{image: rollout-operator}]}}}}\n";
+    let cluster = |groups: [&str; 3]| {
+        let zones = groups.iter().enumerate().map(|(zone, group)| {
+            edit(
+                WRITER,
+                &[
+                    (
+                        "{name: writer,",
+                        &format!("{{name: writer-{zone}, labels: {{rollout-group: {group}}},"),
+                    ),
+                    ("replicas: 3", "replicas: 1\n  updateStrategy: {type: OnDelete}"),
+                    ("-target=write", &format!("-target=write, -ingester.availability-zone=z{zone}")),
+                ],
+            )
+        });
+        let config = edit(
+            CONFIG,
+            &[("factor: 3", "factor: 3, ring: {zone_awareness_enabled: true, kvstore: {store: memberlist}}")],
+        );
+        let old = config + READER + operator + &zones.collect::<String>();
+        request(&old, &edit(&old, &[RESTART]))
+    };
+    assert_plan(&cluster(["a", "a", "a"]), PlanVerdict::Safe, "one zone after the other");
+    assert_plan(&cluster(["a", "b", "c"]), PlanVerdict::Worse, "at the same time");
+}
+
+#[test]
+fn an_ingress_may_get_other_annotations_but_not_another_class() {
+    let with = |annotation| {
+        format!("{}---\n{{kind: Ingress, metadata: {{name: x, annotations: {{{annotation}}}}}}}", base())
+    };
+    assert_plan(&request(&with("owner: a"), &with("owner: b")), PlanVerdict::Safe, "Ingress x");
+    assert_plan(
+        &request(&with("owner: a"), &with("kubernetes.io/ingress.class: b")),
+        PlanVerdict::Unknown,
+        "Ingress x",
+    );
+}
+
+/// Every combination of the changes.
+#[test]
+fn no_change_of_replicas_zones_copies_ordinals_or_volumes_is_called_nothing() {
+    let in_manifests = [
+        ("replicas: 3", "replicas: 4"),
+        ("-target=write", "-target=write, -ingester.availability-zone=a"),
+        ("factor: 3", "factor: 2"),
+        ("serviceName:", "ordinals: {start: 1}\n  serviceName:"),
+        ("10Gi", "20Gi"),
+    ];
+    let in_values = [
+        ("replicas: 4", "replicas: 5"),
+        ("enabled: false", "enabled: true"),
+        ("factor: 3", "factor: 2"),
+        ("10Gi", "20Gi"),
+    ];
+    let mut forms = vec![(base(), &in_manifests[..])];
+    for (mode, component) in
+        [("Monolithic", "singleBinary"), ("SimpleScalable", "write"), ("Distributed", "ingester")]
+    {
+        let values = format!(
+            "deploymentMode: {mode}\nloki: {{useTestSchema: true, commonConfig: {{replication_factor: 3}}}}\n{component}: {{replicas: 4, zoneAwareReplication: {{enabled: false}}, persistence: {{size: 10Gi}}}}"
+        );
+        let flux = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nspec:\n chart: {spec: {chart: loki}}\n values:";
+        for wrapper in ["", "loki:", flux] {
+            let text =
+                format!("# helm.sh/chart: loki-18.11.0\n{wrapper}\n  {}\n", values.replace('\n', "\n  "));
+            forms.push((text, &in_values));
+        }
+    }
+    for (old, changes) in forms {
+        for subset in 1..1_u32 << changes.len() {
+            let chosen = changes.iter().enumerate().filter(|(index, _)| subset >> index & 1 == 1);
+            let new = edit(&old, &chosen.map(|(_, change)| *change).collect::<Vec<_>>());
+            let (from, to) = if subset.count_ones() % 2 == 0 { (&new, &old) } else { (&old, &new) };
+            let plan = request(from, to).preliminary_plan().unwrap();
+            assert!(!plan.headline.contains("nothing changes"), "{from}\n{to}");
+        }
+    }
+}

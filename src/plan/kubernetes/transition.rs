@@ -8,6 +8,7 @@ use super::installation::Installation;
 use super::object::{ObjectId, hook_events, is_workload_kind};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
 use super::settings::is_risky_setting;
+use super::validation::check_object;
 use super::workload::{Replicas, UpdateStrategy, Workload};
 use super::yaml::Node;
 use crate::doctor::config::{ConfigChange, ConfigValue};
@@ -40,7 +41,13 @@ const HARMLESS_KINDS: [&str; 21] = [
 /// The kinds that can't disturb a running installation by being created.
 const HARMLESS_ADDITIONS: [&str; 5] = ["HTTPRoute", "Ingress", "Namespace", "PersistentVolumeClaim", "Route"];
 
-#[derive(Debug, Clone)]
+/// The fields of a workload's or an autoscaler's `spec` that are read, or that only decide when something happens.
+const KNOWN_FIELDS: &str = "cooldownPeriod maxReplicaCount maxReplicas metrics minReadySeconds minReplicaCount \
+    minReplicas ordinals persistentVolumeClaimRetentionPolicy podManagementPolicy pollingInterval \
+    progressDeadlineSeconds replicas revisionHistoryLimit scaleTargetRef selector serviceName strategy \
+    template triggers updateStrategy volumeClaimTemplates";
+
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Transition {
     pub(crate) changes: Vec<ConfigChange>,
     /// The ingesters' workloads whose pods get a new template, by name.
@@ -85,8 +92,12 @@ impl Transition {
         });
         sides.updated = updated;
         let mut changes = config_changes(old, new);
-        let hazards =
-            if sides.changed.is_empty() { Vec::new() } else { sides.find_hazards(&changes, recreated) };
+        let repeated = new.repeated.clone().or_else(|| old.repeated.clone());
+        let mut hazards: Vec<_> =
+            repeated.map(UnknownRing::Repeated).map(Hazard::UnknownRing).into_iter().collect();
+        if !sides.changed.is_empty() {
+            hazards.extend(sides.find_hazards(&changes, recreated));
+        }
         changes.extend(object_changes(old, new, &sides.changed));
         let restarted = || sides.updated.iter().map(|(_, after)| *after);
         let loses_wal = |(before, after): (&Workload, &Workload)| {
@@ -199,7 +210,7 @@ impl<'a> Sides<'a> {
     fn find_hazards(&self, config_changes: &[ConfigChange], recreated: &[String]) -> Vec<Hazard> {
         let mut hazards = self.refusals(recreated);
         hazards.extend(self.lost_roles());
-        hazards.extend(self.scaling_hazards());
+        hazards.extend(self.scaling_hazards().into_iter().flatten());
         hazards.extend(self.ring_hazards());
         hazards.extend(self.kafka_hazard());
         hazards.extend(self.restart_hazards());
@@ -215,6 +226,11 @@ impl<'a> Sides<'a> {
         let (mut refused, mut hazards) = (Vec::new(), Vec::new());
         for &id in self.changed.iter().filter(|id| self.new.objects.contains_key(id)) {
             let (before, after) = (object(self.old, id), object(self.new, id));
+            // A flaw that the running object has too is made good by something else, such as a patch.
+            hazards.extend(
+                check_object(id, before, after)
+                    .filter(|flaw| check_object(id, before, before).as_ref() != Some(flaw)),
+            );
             let Some(refusal) = find_refusal(id, before, after) else { continue };
             let component = after.at("metadata.labels").get("app.kubernetes.io/component").text();
             let has_job = recreated.iter().any(|name| *name == id.name || Some(&**name) == component);
@@ -260,32 +276,37 @@ impl<'a> Sides<'a> {
         roles.into_iter().find(|(_, is_gone)| *is_gone).map(|(role, _)| Hazard::RoleGone(role))
     }
 
-    fn scaling_hazards(&self) -> Option<Hazard> {
-        if let Some(set) =
-            self.old.ingesters().chain(self.new.ingesters()).find(|set| set.replicas == Replicas::Unknown)
-        {
-            return Some(Hazard::UnknownRing(UnknownRing::UnknownPodCount(set.id.clone())));
-        }
+    fn scaling_hazards(&self) -> [Option<Hazard>; 4] {
+        let uncounted =
+            self.old.ingesters().chain(self.new.ingesters()).find(|set| set.replicas == Replicas::Unknown);
+        let start =
+            |side, set: &Workload| object(side, &set.id).at("spec.ordinals.start").count().unwrap_or(0);
+        let renumbered =
+            self.lasting_ingesters().find(|(set, _)| start(self.old, set) != start(self.new, set));
         let is_dropped = |(before, after): &(&Workload, &Workload)| {
             matches!(before.replicas, Replicas::Fixed(_))
                 && before.max_pod_count() > 1
                 && after.replicas == Replicas::Unset
         };
         let dropped: Vec<_> = self.lasting_ingesters().filter(is_dropped).map(|(before, _)| before).collect();
-        if !dropped.is_empty() {
-            let pod_count = dropped.iter().map(|set| set.pod_count()).fold(0, usize::saturating_add);
-            return Some(Hazard::ReplicasDropped {
-                sets: dropped.iter().map(|set| set.id.clone()).collect(),
-                pod_count,
-            });
-        }
+        let pod_count = dropped.iter().map(|set| set.pod_count()).fold(0, usize::saturating_add);
+        let sets = dropped.iter().map(|set| set.id.clone()).collect();
         let total = |count: fn((&Workload, &Workload)) -> usize| {
             self.lasting_ingesters().map(count).fold(0, usize::saturating_add)
         };
         let (min, max) =
             (total(|(before, _)| before.pod_count()), total(|(before, _)| before.max_pod_count()));
         let new_max = total(|(_, after)| after.max_pod_count());
-        (min < max && new_max < max).then_some(Hazard::Open(Question::CeilingLowered { min, max, new_max }))
+        [
+            uncounted.map(|set| Hazard::UnknownRing(UnknownRing::UnknownPodCount(set.id.clone()))),
+            renumbered.map(|(set, _)| Hazard::Renumbered(set.id.clone())),
+            (!dropped.is_empty()).then_some(Hazard::ReplicasDropped { sets, pod_count }),
+            (min < max && new_max < max).then_some(Hazard::Open(Question::CeilingLowered {
+                min,
+                max,
+                new_max,
+            })),
+        ]
     }
 
     fn ring_hazards(&self) -> Option<Hazard> {
@@ -486,7 +507,20 @@ impl<'a> Sides<'a> {
 
     fn is_understood(&self, id: &ObjectId) -> bool {
         let (before, after) = (object(self.old, id), object(self.new, id));
+        let scaled = after.text_at("spec.scaleTargetRef.name");
+        if self.new.ingesters().any(|set| set.id == *id || set.id.name == scaled) && !before.is_null() {
+            let (old, new) = (before.get("spec"), after.get("spec"));
+            let mut fields = old.entries().chain(new.entries()).map(|(field, _)| field);
+            return fields.all(|field| {
+                old.get(field) == new.get(field) || KNOWN_FIELDS.split(' ').any(|it| it == field)
+            });
+        }
         match &*id.kind {
+            "Ingress" if have_same_content(before, after) => {
+                let class =
+                    |ingress: &'a Node| ingress.at("metadata.annotations").get("kubernetes.io/ingress.class");
+                class(before) == class(after)
+            }
             kind if is_workload_kind(kind) || HARMLESS_KINDS.contains(&kind) => true,
             kind if before.is_null() && HARMLESS_ADDITIONS.contains(&kind) => true,
             "ConfigMap" | "Secret" => {

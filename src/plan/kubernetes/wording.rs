@@ -1,5 +1,6 @@
 //! Words the hazards of a transition.
 
+use super::hazard::Flaw;
 use super::hazard::{Hazard, Question, Refusal, Role, UnknownRing};
 use super::installation::RingProblem;
 use super::object::ObjectId;
@@ -37,6 +38,13 @@ const DELETE_PODS_STEP: &str = "Delete the pods one at a time, each when the one
 fn describe(hazard: &Hazard) -> Concern {
     match hazard {
         Hazard::Refused(refusals) => describe_refusals(refusals).without_simulation(),
+        Hazard::Invalid(place, flaw) => regression("invalid", format!("Kubernetes refuses {place}"), describe_flaw(*flaw)),
+        Hazard::Renumbered(id) => regression(
+            "renumbered",
+            format!("spec.ordinals.start replaces pods of {id}"),
+            "The old ones stop without waiting, and the new ones get empty volumes.",
+        )
+        .without_simulation(),
         Hazard::PodsLackClaim(id) => regression(
             "pods-lack-claim",
             format!("the rollout of {id} gets stuck"),
@@ -108,6 +116,21 @@ fn describe(hazard: &Hazard) -> Concern {
     }
 }
 
+fn describe_flaw(flaw: Flaw) -> String {
+    match flaw {
+        Flaw::RequestAboveLimit(resource) => format!("The request for {resource} is above its limit."),
+        Flaw::MountWithoutVolume => "A volume mount names no volume.".into(),
+        Flaw::BadLabel => "A label’s value may only have 63 letters, digits and inner - _ or dots.".into(),
+        Flaw::MinAboveMax => "The minimum of replicas is above the maximum.".into(),
+        Flaw::TwoBudgets => "A budget may have minAvailable or maxUnavailable, but not both.".into(),
+        Flaw::DefaultRollingUpdate => {
+            "With server-side apply, as in Helm 4, the default rollingUpdate stays beside \
+            Recreate. Change the strategy with kubectl patch first."
+                .into()
+        }
+    }
+}
+
 /// Words a question that leaves the ring itself unknown.
 fn describe_unknown_ring(question: &UnknownRing) -> Concern {
     match question {
@@ -122,6 +145,9 @@ fn describe_unknown_ring(question: &UnknownRing) -> Concern {
             "They differ in their namespace, or in the ring’s store, label, members, replication factor or timeout. \
              Compare one installation at a time.",
         ),
+        UnknownRing::Repeated(id) => {
+            open_question("repeated", format!("{id} occurs twice"), "Compare one environment at a time.")
+        }
         UnknownRing::NoIngesters => open_question(
             "no-ingesters",
             "the old manifests run no ingester",
@@ -200,6 +226,7 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> Concern {
         reasons.push(match refusal {
             Refusal::Immutable(field) => format!("spec.{field} of {id} can’t be changed."),
             Refusal::ClaimAdded => format!("spec.volumeClaimTemplates of {id} can’t be changed."),
+            Refusal::ByRelease => format!("This version of the chart changes an immutable field of {id}."),
             Refusal::StrayRollingUpdate => {
                 format!("The strategy of {id} has rollingUpdate beside another type: set it to null.")
             }
@@ -215,7 +242,7 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> Concern {
     // Only then does a new StatefulSet adopt the pods of the old one.
     let can_adopt = |(id, refusal): &(ObjectId, Refusal)| {
         id.kind == "StatefulSet"
-            && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded)
+            && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded | Refusal::ByRelease)
             && *refusal != Refusal::Immutable("selector")
     };
     let Some(first) = ids.first().filter(|_| refusals.iter().all(can_adopt)) else { return concern };

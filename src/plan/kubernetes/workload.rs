@@ -70,6 +70,8 @@ pub(super) struct LokiContainer {
     /// Whether a `preStop` hook makes the ingester flush and leave the ring.
     pub(super) has_shutdown_hook: bool,
     mounts: Vec<Mount>,
+    /// `None` for an excerpt.
+    pub(super) container: Option<Node>,
 }
 
 #[derive(Debug, Clone)]
@@ -229,6 +231,7 @@ impl LokiContainer {
         Some(Self {
             targets: parse_targets(flags.get("target").map_or("all", String::as_str)),
             flags,
+            container: Some(container.clone()),
             version: numbers.next().and_then(Result::ok).zip(numbers.next().and_then(Result::ok)),
             has_shutdown_hook: hook.contains("/ingester/shutdown") && !hook.contains("flush=false"),
             mounts: container.get("volumeMounts").items().iter().take(MAX_MOUNTS).map(to_mount).collect(),

@@ -292,6 +292,7 @@ impl Builder {
             self.spend(child.weight, child.node.line)?;
             self.anchors.insert(anchor, child.clone());
         }
+        let is_top_level = self.stack.len() == 1;
         let Some(OpenCollection { measured: parent, entries, pending_key, .. }) = self.stack.last_mut()
         else {
             self.documents.push(child.node);
@@ -302,6 +303,14 @@ impl Builder {
             (Content::List(items), _) => items.push(child.node),
             (Content::Map(_), Some(key)) if key == "<<" => merge(entries, &child.node),
             (Content::Map(_), Some(key)) => {
+                // Helm takes values with repeated keys, but these mean that an object would be lost.
+                if is_top_level
+                    && matches!(&*key, "apiVersion" | "kind" | "metadata" | "spec" | "data")
+                    && entries.contains_key(&key)
+                {
+                    let message = format!("{key} is there twice: put a line with --- between two manifests");
+                    return Err(ConfigError::Syntax { line: child.node.line, column: 1, message });
+                }
                 entries.insert(key, child.node);
             }
             _ => *pending_key = Some(child.node.text().map_or_else(|| child.node.to_yaml(), str::to_owned)),

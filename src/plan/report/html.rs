@@ -68,7 +68,7 @@ fn render_findings(plan: &Plan, site_url: &str) -> Markup {
         }
         (render_comparison_table(plan))
         @if let [file] = plan.files.as_slice() { (render_key_settings(&file.changes)) }
-        @if !plan.unknown.is_empty() { p class="note" { (plan.unknown.join(" ")) } }
+        @if !plan.unknown.is_empty() { p class="note" { "Not checked: " (plan.unknown.join(" ")) } }
         @if !plan.is_first { (render_action_buttons(plan, site_url)) }
     }
 }

@@ -72,7 +72,7 @@ impl HelmObstacle {
 }
 
 /// A message as one line, without credentials.
-fn quote(message: &str) -> String {
+pub(in crate::plan) fn quote(message: &str) -> String {
     let line = redact(message).split_whitespace().collect::<Vec<_>>().join(" ");
     let chars: Vec<_> = line.chars().filter(|c| !c.is_control()).collect();
     // The cause of an error in a template comes after the chain of its callers.

@@ -16,7 +16,6 @@ use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::gate::Gate;
-use crate::plan::kubernetes::transition::Transition;
 use crate::plan::remedy::Remedy;
 use crate::plan::rollout::{RolloutStrategy, service_gaps};
 use crate::plan::step::Step;
@@ -105,7 +104,8 @@ const ESTIMATE_NOTE: [&str; 3] = [
     "ringside plan OLD NEW --chart CHART",
     ".",
 ];
-const LIMITS_NOTE: &str = "The limits of your nodes, object storage and service mesh aren’t checked.";
+const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl apply --dry-run=server -f \
+    MANIFESTS), and the limits of your nodes, object storage and service mesh.";
 
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
@@ -115,10 +115,12 @@ impl Plan {
         let side_effects = if can_simulate { describe_side_effects(comparison) } else { String::new() };
         let reason = join_sentences([&*reason, &*side_effects]);
         let order = manual_steps(comparison, &concerns, fix.as_ref()).iter().map(Step::to_string).collect();
-        let template_notes =
-            comparison.templated_keys().into_iter().map(|key| format!("{key} is a template."));
+        let template_notes = comparison
+            .templated_keys()
+            .into_iter()
+            .map(|key| format!("The value of {key}, which is a template."));
         let unanalyzed_note =
-            comparison.unanalyzed_change.iter().map(|part| format!("The change in {part} wasn’t read."));
+            comparison.unanalyzed_change.iter().map(|part| format!("The change in {part}."));
         let unrelated_note =
             Some(&comparison.unrelated_files).filter(|names| !names.is_empty()).map(|names| {
                 format!(
@@ -145,9 +147,10 @@ impl Plan {
             assumed: collect_assumptions(comparison),
             unknown: template_notes
                 .chain(unanalyzed_note)
-                .chain(comparison.transition.iter().flat_map(Transition::notes))
+                .chain(comparison.transition.notes())
                 .chain(unrelated_note)
                 .chain(simulation_note)
+                .chain(comparison.context.notes())
                 .chain([LIMITS_NOTE.to_owned()])
                 .collect(),
             link: None,
@@ -180,7 +183,24 @@ impl Plan {
     /// Renders the plan as a comment for a pull request. `site_url` must end with a slash, or be empty to
     /// leave out all links.
     pub fn to_markdown(&self, site_url: &str) -> String {
+        self.markdown_opening() + &self.markdown_body(site_url) + &self.markdown_ending(site_url)
+    }
+
+    /// The verdict, and what changed.
+    pub(super) fn markdown_opening(&self) -> String {
         let mut text = format!("### {}\n\n", markdown::escape(&self.headline));
+        if let [_, file] = &self.files[..]
+            && !file.changes.is_empty()
+        {
+            let changes: Vec<_> =
+                file.changes.iter().map(|it| markdown::inline_code(&it.describe())).collect();
+            let _ = write!(text, "Changed: {}.\n\n", format_short_list(&changes, MAX_LISTED_CHANGES));
+        }
+        text
+    }
+
+    pub(super) fn markdown_body(&self, site_url: &str) -> String {
+        let mut text = String::new();
         if !self.reason.is_empty() {
             let _ = write!(text, "{}\n\n", markdown::escape(&self.reason));
         }
@@ -210,15 +230,17 @@ impl Plan {
             let _ =
                 write!(text, "<details><summary>What stays the same</summary>\n\n{table}\n</details>\n\n");
         }
-        if let Some(file) = self.files.last().filter(|file| self.files.len() > 1 && !file.changes.is_empty())
-        {
-            let changes: Vec<_> =
-                file.changes.iter().map(|change| markdown::inline_code(&change.describe())).collect();
-            let _ = write!(text, "Changed: {}.\n\n", format_short_list(&changes, MAX_LISTED_CHANGES));
-        }
+
         if !self.assumed.is_empty() {
             let _ = writeln!(text, "Assumed: {}", markdown::escape(&self.format_assumptions()));
-            let _ = writeln!(text, "\nNot known: {}", markdown::escape(&self.unknown.join(" ")));
+        }
+        text
+    }
+
+    pub(super) fn markdown_ending(&self, site_url: &str) -> String {
+        let mut text = String::new();
+        if !self.unknown.is_empty() {
+            let _ = writeln!(text, "\nNot checked: {}", markdown::escape(&self.unknown.join(" ")));
         }
         if let Some(link) = self.link.as_ref().filter(|_| !site_url.is_empty()) {
             let _ = writeln!(text, "\n[Change that, or ask again]({site_url}whatif/plan.html#{link})");
@@ -342,7 +364,7 @@ fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
     };
     match &comparison.old {
         Some(old) => {
-            let changes = comparison.changes.iter().map(to_value_change).collect();
+            let changes = comparison.transition.changes.iter().map(to_value_change).collect();
             vec![to_plan_file(old, Vec::new()), to_plan_file(&comparison.new, changes)]
         }
         None => vec![to_plan_file(&comparison.new, key_settings(&comparison.new))],

@@ -57,9 +57,6 @@ impl PlanReview {
 
     /// The verdict without the findings that the gate lets pass. It decides the exit status.
     pub fn gated_verdict(&self) -> PlanVerdict {
-        if self.findings.is_empty() {
-            return self.plan.verdict;
-        }
         worst_verdict(self.findings.iter().filter(|finding| !finding.passes).map(|finding| finding.verdict))
     }
 
@@ -94,7 +91,7 @@ impl PlanReview {
 
     /// See `Plan::to_markdown`.
     pub fn to_markdown(&self, site_url: &str) -> String {
-        let mut text = self.plan.to_markdown(site_url);
+        let mut text = self.plan.markdown_body(site_url);
         if !self.findings.is_empty() {
             text.push_str("\nFindings (`--accept KEY` lets one pass):\n\n");
         }
@@ -102,6 +99,13 @@ impl PlanReview {
             let summary = markdown::escape(&finding.summary);
             let _ = writeln!(text, "- `{}` ({}): {summary}", finding.key, finding.label());
         }
-        text
+        // It is the same on most pull requests.
+        if let Some(first) = self.findings.first()
+            && self.findings.iter().all(|finding| finding.passes && finding.scope == Scope::Restart)
+        {
+            let summary = maud::html! { summary { "Like every restart, " (first.summary) "." } }.0;
+            text = format!("<details>{summary}\n\n{text}\n</details>\n");
+        }
+        self.plan.markdown_opening() + &text + &self.plan.markdown_ending(site_url)
     }
 }

@@ -37,7 +37,7 @@ impl Plan {
         if !self.assumed.is_empty() {
             document.blank_line();
             document.styled([Style::Plain.span("Assumed: ")], self.assumption_spans());
-            document.item("Not known: ", self.unknown.join(" "));
+            document.item("Not checked: ", self.unknown.join(" "));
         }
         document
     }

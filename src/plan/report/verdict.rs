@@ -1,8 +1,9 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
+use crate::plan::context::MissingOld;
 use ringside_engine::internal::format_whole_percent;
 
-use super::side_effects::{describe_availability, describe_client_retries};
+use super::side_effects::describe_client_retries;
 use super::table;
 use crate::base::text::{capitalize, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
@@ -13,6 +14,8 @@ use crate::plan::deployment::DeployedCluster;
 use crate::plan::gate::{Gate, Scope, worst_verdict};
 use crate::plan::rollout::RolloutStrategy;
 
+const NO_WORSE: &str = "No worse than today";
+
 /// Returns the verdict, the headline and the reason.
 pub(crate) fn evaluate_plan(
     comparison: &ClusterComparison,
@@ -22,18 +25,32 @@ pub(crate) fn evaluate_plan(
         return evaluate_single_file(comparison, concerns);
     }
     let Some(main_concern) = main_concern(concerns, &comparison.gate) else {
-        let (headline, reason) = describe_safe_change(comparison);
+        let (summary, reason) = describe_safe_change(comparison);
+        let is_available = comparison.new.has_quorum() == Some(true)
+            && !comparison.transition.changes.is_empty()
+            && comparison.rings_after.query_tolerance().is_some();
+        let claim = if is_available { "The ring stays available" } else { NO_WORSE };
+        let notes = [ineffective_store_note(comparison), describe_client_retries(comparison)];
         return (
             PlanVerdict::Safe,
-            headline,
-            join_sentences([
-                &*reason,
-                &*ineffective_store_note(comparison),
-                &*describe_client_retries(comparison),
-            ]),
+            format!("{claim}: {summary}."),
+            join_sentences([&*reason, &notes[0], &notes[1]]),
         );
     };
-    judge_concerns(main_concern, concerns, &comparison.gate)
+    let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
+    let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
+    if concerns.iter().all(is_usual)
+        && comparison.new.has_quorum() != Some(false)
+        && !comparison.gate.accepts(main_concern.key)
+    {
+        let pods = if comparison.upgrade.restarts_pods() { "the ingesters" } else { "some pods" };
+        return (
+            verdict,
+            format!("{NO_WORSE}: {pods} restart."),
+            format!("{}. {reason}", capitalize(&main_concern.summary)),
+        );
+    }
+    (verdict, headline, reason)
 }
 
 /// The concern for the headline: the first of those that matter most to the gate.
@@ -55,7 +72,7 @@ pub(in crate::plan) fn judge_concerns(
 ) -> (PlanVerdict, String, String) {
     let prefix = match main_concern.verdict {
         _ if gate.accepts(main_concern.key) => "Accepted",
-        _ if gate.lets_pass(main_concern.key, main_concern.scope) => "No worse than any restart",
+        _ if gate.lets_pass(main_concern.key, main_concern.scope) => NO_WORSE,
         PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
@@ -77,74 +94,58 @@ pub(in crate::plan) fn judge_concerns(
     )
 }
 
-/// Returns the headline and the reason for a change that raises no concerns.
+/// Returns the end of the headline, and the reason, for a change that raises no concerns.
 fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
-    let duration = comparison.simulation.as_ref().map(|run| DurationStyle::Words.format(run.outcome.lasts));
-    let tolerance_note = describe_tolerance_gain(comparison);
-    match comparison.upgrade.strategy {
+    let ClusterComparison { new, transition, upgrade, .. } = comparison;
+    let (old_count, new_count) = upgrade.ingester_counts;
+    let gain = describe_tolerance_gain(comparison);
+    let unaffected = if transition.restarts_any_pod { "ingester" } else { "pod" };
+    let changes_replicas = transition.changes.iter().any(|change| change.key == comparison.replicas_key());
+    let (summary, reason) = match upgrade.strategy {
         RolloutStrategy::NoRestart if new_count > old_count => {
-            let moved_percent = format_whole_percent(comparison.load_change().moved_copies * 100.0);
-            let (new_ingesters, verb) = (
-                plural_without_separators(new_count - old_count, "new ingester"),
-                if new_count - old_count == 1 { "gets" } else { "get" },
+            let share = format_whole_percent(comparison.load_change().moved_copies * 100.0);
+            let added = plural_without_separators(new_count - old_count, "new ingester");
+            let verb = if new_count - old_count == 1 { "gets" } else { "get" };
+            return (
+                format!("{added} {verb} {share} of all new logs"),
+                join_sentences([&*format!("No {unaffected} restarts."), &gain]),
             );
-            (
-                format!("Safe to merge: {new_ingesters} {verb} {moved_percent} of all new logs."),
-                format!("No {} restarts. {tolerance_note}", unaffected_noun(comparison))
-                    .trim_end()
-                    .to_owned(),
-            )
         }
         RolloutStrategy::NoRestart if new_count < old_count => {
-            ("Safe to merge: no request fails while ingesters leave.".into(), tolerance_note)
+            ("no request fails while ingesters leave".into(), "")
         }
-        RolloutStrategy::NoRestart if comparison.changes.is_empty() && comparison.transition.is_some() => (
-            "Safe to merge: nothing changes in the cluster.".into(),
-            "The objects differ at most in their metadata.".into(),
+        RolloutStrategy::NoRestart if transition.changes.is_empty() => (
+            "nothing changes in the cluster".into(),
+            match new.installation {
+                Some(_) => "The objects differ at most in their metadata.",
+                None => "All of Loki’s values are the same.",
+            },
         ),
-        RolloutStrategy::NoRestart if comparison.changes.is_empty() => {
-            ("Safe to merge: nothing changes in the cluster.".into(), "All values are the same.".into())
-        }
-        RolloutStrategy::NoRestart
-            if comparison.changes.iter().any(|change| change.key == comparison.replicas_key())
-                && comparison.new.is_zoned() =>
-        {
-            (
-                format!("You still get {new_count} ingesters, {} in each zone.", new_count / 3),
-                "The chart rounds up, so that all zones have the same size. That is safe to merge.".into(),
-            )
-        }
-        RolloutStrategy::NoRestart => (
-            format!("Safe to merge: no {} restarts.", unaffected_noun(comparison)),
-            "The ring and its ingesters stay as they are.".into(),
+        RolloutStrategy::NoRestart if changes_replicas && new.is_zoned() => (
+            format!("you still get {new_count} ingesters, {} in each zone", new_count / 3),
+            "The chart rounds up, so that all zones have the same size.",
         ),
+        RolloutStrategy::NoRestart => {
+            (format!("no {unaffected} restarts"), "The ring and its ingesters stay as they are.")
+        }
         RolloutStrategy::Manual => (
-            "Safe to merge, but ingesters keep what they run until you delete their pods.".into(),
-            "Their update strategy is OnDelete, and no rollout operator deletes them.".into(),
+            "ingesters keep what they run until you delete their pods".into(),
+            "Their update strategy is OnDelete, and no rollout operator deletes them.",
         ),
-        _ => {
-            let duration_clause =
-                duration.map(|duration| format!(", and the upgrade takes {duration}")).unwrap_or_default();
-            let strategy_note = match comparison.upgrade.strategy {
-                RolloutStrategy::Operator => "The rollout operator restarts one zone after the other.",
-                _ if comparison.new.sets_missing_from(comparison.current()).next().is_some() => {
-                    "The current ingesters stay and restart one at a time, and the new ones join their ring."
-                }
-                _ => "Ingesters restart one at a time, and the others have enough copies of every stream.",
+        strategy => {
+            let lasts =
+                comparison.simulation.as_ref().map(|run| DurationStyle::Words.format(run.outcome.lasts));
+            let reason = if strategy == RolloutStrategy::Operator {
+                "The rollout operator restarts one zone after the other."
+            } else if new.sets_missing_from(comparison.current()).next().is_some() {
+                "The current ingesters stay and restart one at a time, and the new ones join their ring."
+            } else {
+                "Ingesters restart one at a time, and the others have enough copies of every stream."
             };
-            let outcome = describe_availability(comparison);
-            (
-                format!("Safe to merge: {outcome}{duration_clause}."),
-                join_sentences([&*comparison.restart_reason(), strategy_note, &*tolerance_note]),
-            )
+            (lasts.map_or("the ingesters restart".into(), |time| format!("the upgrade takes {time}")), reason)
         }
-    }
-}
-
-/// The noun for "No … restarts": `ingester` if other pods restart, and `pod` if none does.
-fn unaffected_noun(comparison: &ClusterComparison) -> &'static str {
-    if comparison.restarts_any_pod() { "ingester" } else { "pod" }
+    };
+    (summary, join_sentences([&*comparison.restart_reason(), reason, &gain]))
 }
 
 /// Returns a warning if the change sets a new key-value store but the ring stays in the old one, and an empty
@@ -155,7 +156,8 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> String {
     let store =
         |cluster: &DeployedCluster| cluster.effective_value(STORE_KEY).map(|store| store.value.to_string());
     let (old_store, new_store) = (store(comparison.current()), store(&comparison.new));
-    let store_change = comparison.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
+    let store_change =
+        comparison.transition.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
     match (store_change.and_then(|change| Some((&change.key, change.is.as_ref()?))), new_store) {
         (Some((key, requested)), Some(effective))
             if old_store.as_ref() == Some(&effective) && *requested != effective =>
@@ -177,9 +179,7 @@ fn describe_tolerance_gain(comparison: &ClusterComparison) -> String {
     if table::tolerance_rank(after, new) <= table::tolerance_rank(before, current) {
         return String::new();
     }
-    let ingesters = plural_without_separators(after.unwrap_or(0), "ingester");
-    let loss = if new.is_zoned() { "a whole zone" } else { &ingesters };
-    format!("Afterwards, you may lose {loss} and nothing fails.")
+    format!("Afterwards, you may lose {} and nothing fails.", new.describe_loss(after.unwrap_or(0)))
 }
 
 /// Returns the verdict, the headline and the reason when there is no old file to compare with.
@@ -188,8 +188,13 @@ fn evaluate_single_file(
     concerns: &[Concern],
 ) -> (PlanVerdict, String, String) {
     let new = &comparison.new;
-    let ingesters = plural_without_separators(new.ingester_count(), "ingester");
-    let zones = if new.is_zoned() { " in 3 zones" } else { "" };
+    let context = &comparison.context;
+    let fatal: Vec<_> = concerns.iter().filter(|concern| concern.is_fatal).cloned().collect();
+    if (context.loki_error.is_some() || context.missing_old.is_some())
+        && let Some(main) = main_concern(&fatal, &comparison.gate)
+    {
+        return judge_concerns(main, &fatal, &comparison.gate);
+    }
     let tolerances = comparison.rings_after.push_tolerance().zip(comparison.rings_after.query_tolerance());
     let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {
         None => "Every push or query fails".to_owned(),
@@ -197,10 +202,14 @@ fn evaluate_single_file(
         Some(_) if new.is_zoned() => "You may lose a whole zone and nothing fails".to_owned(),
         Some(tolerated) => format!("You may lose {tolerated} and nothing fails"),
     };
-    let headline = format!("{ingesters}{zones}. {tolerance_text}.");
+    let repair = if context.missing_old == Some(MissingOld::Repaired) {
+        "This repairs values that Helm refuses: "
+    } else {
+        ""
+    };
+    let headline = format!("{repair}{}. {tolerance_text}.", new.describe_ingesters());
     let summaries =
         concerns.iter().map(|concern| format!("{}.", capitalize(concern.summary.trim_end_matches('.'))));
     let reason = summaries.take(2).collect::<Vec<_>>().join(" ");
-    let has_blocking_finding = new.report.max_severity() == Some(crate::doctor::config::Severity::Act);
-    (if has_blocking_finding { PlanVerdict::Worse } else { PlanVerdict::Safe }, headline, reason)
+    (worst_verdict(fatal.iter().map(|concern| concern.verdict)), headline, reason)
 }

@@ -13,10 +13,9 @@ use super::deployment::{DeployedCluster, request_path_groups};
 use super::example_runs::{link_with_clients, new_scenario, step_at};
 use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
-use super::values::ValueEffects;
-use crate::doctor::config::{CHART_KEY, ConfigValue};
+use crate::doctor::config::ConfigValue;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome, RolloutRun};
-use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, WorkloadChange};
+use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, WorkloadChange};
 
 /// When the upgrade starts in the simulation.
 const UPGRADE_START_SECS: u64 = 5;
@@ -76,31 +75,6 @@ pub(super) struct Upgrade {
 }
 
 impl Upgrade {
-    /// Without an old file, the upgrade is assumed to only restart the ingesters.
-    pub(super) fn between(
-        old: Option<&DeployedCluster>,
-        new: &DeployedCluster,
-        effects: &ValueEffects,
-    ) -> Self {
-        let counts = (old.unwrap_or(new).ingester_count(), new.ingester_count());
-        let is_replaced = old.is_some_and(|old| {
-            let is_migrating = old.migration().or(new.migration()).is_some();
-            old.sets_missing_from(new).count() == old.stateful_sets().count() && !is_migrating && counts.0 > 0
-        });
-        // Another version of the chart may change the pods of a feature that the table wasn't made with.
-        let restarts_pods = old.is_none()
-            || effects.restarts(Target::has_ingester)
-            || effects.iter().any(|(key, _)| key == CHART_KEY);
-        let added_sets = old.into_iter().flat_map(|old| new.sets_missing_from(old));
-        Self {
-            strategy: RolloutStrategy::choose(new, is_replaced, restarts_pods),
-            ingester_counts: counts,
-            leaving_grace: None,
-            idle_sets: added_sets.map(|set| set.name.clone()).collect(),
-        }
-    }
-
-    /// The upgrade between two sets of manifests, in which nothing has to be guessed from keys.
     pub(super) fn from_transition(
         old: &DeployedCluster,
         new: &DeployedCluster,

@@ -105,11 +105,8 @@ fn lasting_components(
 }
 
 fn is_restarted(comparison: &ClusterComparison, component: &ServingComponent) -> bool {
-    if component.target.has_ingester() {
-        let is_updated = comparison.transition.is_none() || comparison.restarts(component.target);
-        return comparison.upgrade.strategy == RolloutStrategy::Rolling && is_updated;
-    }
-    comparison.restarts(component.target)
+    comparison.transition.restarted_targets.contains(&component.target)
+        && (!component.target.has_ingester() || comparison.upgrade.strategy == RolloutStrategy::Rolling)
 }
 
 fn has_one_pod(before: &ServingComponent, after: &ServingComponent) -> bool {

@@ -113,6 +113,13 @@ impl<'a> Side<'a> {
         self.values.text_at(key).is_some() || self.values.is_truthy(key)
     }
 
+    fn may_lack_volume(&self, component: &str) -> bool {
+        let volumes =
+            [component, "global", "defaults"].map(|it| self.values.names_at(&format!("{it}.extraVolumes")));
+        let mounts = self.values.names_at(&format!("{component}.extraVolumeMounts"));
+        mounts.iter().any(|mount| volumes.iter().all(|names| !names.contains(mount)))
+    }
+
     /// Whether a section around `key` is switched off.
     fn hides(&self, key: &str) -> bool {
         key_and_sections(key).skip(1).any(|section| {
@@ -137,6 +144,19 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         ["ingester", ..] if key == new.cluster.rollout_settings()?.strategy.key => Effect::Nothing,
         // Kubernetes refuses some combinations of a strategy's fields, and the table only tried those that are listed.
         [_, field, ..] if field.to_lowercase().ends_with("strategy") => Effect::Unclear,
+        // Whether Kubernetes takes these depends on the chart's defaults, or on what runs.
+        [.., "clusterIP"] | [_, "podDisruptionBudget", "minAvailable"] => Effect::Unclear,
+        [component, scaler, "minReplicas"] if !new.has(&format!("{component}.{scaler}.maxReplicas")) => {
+            Effect::Unclear
+        }
+        [component, "extraVolumeMounts" | "extraVolumes", ..] if new.may_lack_volume(component) => {
+            Effect::Unclear
+        }
+        ["ingress", "annotations", ..] | ["gateway", "ingress", "annotations", ..]
+            if !key.contains("ingress.class") =>
+        {
+            Effect::Nothing
+        }
         ["rollout_operator", ..] => Effect::OtherPods,
         [component, "replicas"]
             if component == ingesters || component == old.cluster.ingester_component() =>

@@ -14,7 +14,7 @@ pub(super) const OTHER_KEYS: &str = "*";
 /// The keys that turn the section that holds them on or off.
 pub(super) const SWITCHES: [&str; 2] = ["enabled", "volumeClaimsEnabled"];
 /// The sections that let an autoscaler decide the number of pods. The table leaves them out.
-pub(super) const AUTOSCALERS: [&str; 2] = ["autoscaling", "kedaAutoscaling"];
+pub(in crate::plan) const AUTOSCALERS: [&str; 2] = ["autoscaling", "kedaAutoscaling"];
 /// The key whose default is the version of Loki that a release deploys.
 pub(super) const IMAGE_TAG_KEY: &str = "loki.image.tag";
 

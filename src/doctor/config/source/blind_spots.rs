@@ -72,6 +72,12 @@ impl BlindSpot {
 pub(crate) struct ChartValues<'a>(ConfigFile<'a>);
 
 impl<'a> ChartValues<'a> {
+    /// The `name` of each item in the list at `path`.
+    pub(crate) fn names_at(&self, path: &str) -> std::collections::BTreeSet<&str> {
+        let items = helm::get_scalar(self.0.values(), path).into_iter().flat_map(Node::items);
+        items.filter_map(|item| self.0.tree.own_text(item.node, "name")).collect()
+    }
+
     pub(crate) fn parse(text: &'a str) -> Option<Self> {
         ConfigFile::parse(text).ok().map(Self)
     }

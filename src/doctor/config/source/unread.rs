@@ -83,14 +83,26 @@ fn find_change_outside_root(
         if differ.changes.is_empty() {
             return Some(format!("document {}", number_in(new, new_root)));
         }
-        let key =
-            &differ.changes.iter().find(|change| !is_flux_bookkeeping(new, *new_root, &change.key))?.key;
+        let mut keys = differ.changes.iter().map(|change| &change.key);
+        let key = keys.find(|key| {
+            !is_flux_bookkeeping(new, *new_root, key)
+                && (has_several_documents || !is_for_other_subchart(new, key))
+        })?;
         Some(if has_several_documents {
             format!("{key} in document {}", number_in(new, new_root))
         } else {
             key.clone()
         })
     })
+}
+
+/// Of a wrapper chart's values, only its own section and `global` reach Loki. It may also need the store.
+fn is_for_other_subchart(file: &ConfigFile<'_>, key: &str) -> bool {
+    let is_wrapper = file.flavour == ConfigFlavour::Helm && file.root_path == "loki";
+    is_wrapper
+        && key.split_once('.').is_some_and(|(section, _)| {
+            !matches!(section, "global" | "minio" | "tags") && !section.contains("loki")
+        })
 }
 
 /// Whether `key` only tells Flux when and how patiently to run Helm, and not what to render.

@@ -1,14 +1,23 @@
 //! The `plan` command: predicts how a change to Loki's Helm values affects the cluster.
 
+mod base;
+pub(crate) mod helm;
+mod loki;
+mod process;
+
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use ringside::base::document::Document;
+use ringside::base::go::duration;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::internal::{MissingOld, PlanContext, review_in_context};
 use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
 
+use self::base::{Base, resolve};
+use self::helm::{HelmArgs, RenderFailure};
 use crate::CommandOutcome;
-use crate::helm::{HelmArgs, RenderFailure};
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 use crate::terminal::Progress;
@@ -17,15 +26,24 @@ use crate::terminal::Progress;
 ///
 /// With only values files, the result is an estimate. Rendered manifests, or values with --chart, show what Kubernetes gets.
 ///
-/// Exit status: 0 safe, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
+/// Exit status: 0 passes, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
     /// The current file; `-` reads standard input. Alone, it is explained
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new file, or a diff
-    #[arg(value_name = "NEW")]
+    #[arg(value_name = "NEW", group = "other_side")]
     new: Option<PathBuf>,
+    /// Compare the one file, its layers and a local chart with their state in this commit of git. Prints nothing if none of them changed
+    #[arg(long, value_name = "REF", group = "other_side")]
+    base: Option<String>,
+    /// Let Loki verify each workload's configuration: its binary, or docker or podman to run the workload's own image
+    #[arg(long, value_name = "COMMAND")]
+    loki: Option<String>,
+    /// How long each run of Loki may take
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse, default_value = "2m")]
+    loki_timeout: Duration,
     /// The cluster's /ring, saved as JSON
     #[arg(long, value_name = "PAGE")]
     ring: Option<PathBuf>,
@@ -75,15 +93,30 @@ impl PlanCommand {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
         let read_values = |path: &Path| input::read(path, MAX_MANIFEST_BYTES);
+        let base = self.base.as_deref().map(Base::open).transpose()?;
+        let old_path = match &base {
+            Some(base) => base.old_path(&self.old)?,
+            None => new_path.map(|_| self.old.clone()),
+        };
         let request = PlanRequest {
-            old: if new_path.is_some() { read_values(&self.old)? } else { String::new() },
+            old: old_path.as_deref().map(read_values).transpose()?.unwrap_or_default(),
             new: read_values(new_path.unwrap_or(&self.old))?,
             old_name: input::display_name(&self.old),
             new_name: input::display_name(new_path.unwrap_or(&self.old)),
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let plan = self.review(request)?;
+        let has_two_versions =
+            self.helm.has_old_chart() || request.settings.get("old_chart") != request.settings.get("chart");
+        let is_same_file = new_path.map(resolve) == Some(resolve(&self.old)) && !has_two_versions;
+        let context = PlanContext {
+            missing_old: (base.is_some() && old_path.is_none()).then_some(MissingOld::NotInBase),
+            shared_file: is_same_file.then(|| request.new_name.clone()),
+            ..PlanContext::default()
+        };
+        let Some(plan) = self.review(request, context, base.as_ref())? else {
+            return Ok((Document::default(), CommandOutcome::Healthy));
+        };
         let outcome = match plan.gated_verdict() {
             PlanVerdict::Safe => CommandOutcome::Healthy,
             PlanVerdict::Worse => CommandOutcome::Unhealthy,
@@ -100,19 +133,39 @@ impl PlanCommand {
         Ok((text, outcome))
     }
 
-    fn review(&self, mut request: PlanRequest) -> Result<PlanReview, InputError> {
-        let renders = self.helm.is_requested() && !request.needs_other_files(&self.gate());
-        if let Some(new_path) = self.new.as_deref().filter(|_| renders) {
-            request = match self.helm.render(request, [&self.old, new_path]) {
-                Ok(rendered) => rendered,
-                Err(RenderFailure::Obstacle(obstacle)) => return Ok(obstacle.review(&self.gate())),
+    /// `None` if nothing that belongs to Loki differs from `base`.
+    fn review(
+        &self,
+        mut request: PlanRequest,
+        mut context: PlanContext,
+        base: Option<&Base>,
+    ) -> Result<Option<PlanReview>, InputError> {
+        let gate = self.gate();
+        let mut obstacle = None;
+        if self.helm.is_requested() && !request.needs_other_files(&gate) {
+            let paths = [&*self.old, self.new.as_deref().unwrap_or(&self.old)];
+            match self.helm.render(request.clone(), paths, base, &mut context) {
+                Ok(rendered) => request = rendered,
+                Err(RenderFailure::Obstacle(found)) => obstacle = Some(found.review(&gate)),
                 Err(RenderFailure::Input(error)) => return Err(error),
-            };
+            }
+        }
+        if let Some(base) = base {
+            context.other_files = base.related_files(&self.old);
+            if !base.was_any_change_read() && context.other_files.is_empty() && !self.helm.has_old_chart() {
+                return Ok(None);
+            }
+        }
+        // An accepted obstacle must not hide what the values alone show.
+        if obstacle.as_ref().is_some_and(|review| review.gated_verdict() != PlanVerdict::Safe) {
+            return Ok(obstacle);
+        }
+        if let Some(command) = &self.loki {
+            loki::verify(command, self.loki_timeout, &request, &mut context)?;
         }
         let _progress = Progress::showing("Comparing the files and simulating the rollout");
-        request
-            .review(&self.gate())
-            .map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
+        let review = review_in_context(&request, &gate, context).or_else(|error| obstacle.ok_or(error));
+        review.map(Some).map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
     }
 
     /// Replaces the `PlanRequest` field name (`old`, `new` or `ring`) at the start of `error` with the name

@@ -2,26 +2,27 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::time::Duration;
 
 use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::redact;
 use ringside::doctor::config::MAX_BYTES;
-use ringside::plan::{HelmInput, HelmObstacle, MAX_MANIFEST_BYTES, MissingInput, PlanRequest, ValuesLayer};
+use ringside::internal::{MissingOld, PlanContext};
+use ringside::plan::{HelmInput, HelmObstacle, MissingInput, PlanRequest, ValuesLayer};
 
+use super::base::{Base, copy_folder, resolve};
+use super::process::Scratch;
 use crate::input::{self, InputError};
-use crate::terminal::Progress;
 
 const VERSION_PLACEHOLDER: &str = "{version}";
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 #[derive(Args)]
 #[command(next_help_heading = "Render with Helm")]
-#[command(group = clap::ArgGroup::new("rendering").args(["chart", "helm"]).multiple(true).requires("new"))]
+#[command(group = clap::ArgGroup::new("rendering").args(["chart", "helm"]).multiple(true).requires("other_side"))]
 pub(crate) struct HelmArgs {
     /// Render both files with this chart: a folder, an archive, or a reference that Helm downloads. {version} in a path is replaced
     #[arg(long, value_name = "CHART")]
@@ -77,8 +78,8 @@ impl From<HelmObstacle> for RenderFailure {
 struct Side {
     input: HelmInput,
     chart: Chart,
-    /// For each input file, the folders in which to look for the files that it names.
-    folders: Vec<Vec<PathBuf>>,
+    /// The values files that the inputs name, each with whether it was only found beside the other side.
+    named_files: Vec<(PathBuf, bool)>,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -92,22 +93,38 @@ impl HelmArgs {
         self.helm || self.chart.is_some()
     }
 
+    pub(super) const fn has_old_chart(&self) -> bool {
+        self.old_chart.is_some() || self.old_version.is_some()
+    }
+
     /// Replaces the files in `request`, which were read from `paths`, with their manifests.
-    pub(crate) fn render(
+    pub(super) fn render(
         &self,
         mut request: PlanRequest,
         paths: [&Path; 2],
+        base: Option<&Base>,
+        context: &mut PlanContext,
     ) -> Result<PlanRequest, RenderFailure> {
         let (old_text, new_text) = request.resolve_texts().map_err(InputError::scenario)?;
         let old_chart = self.old_chart.as_ref().or(self.chart.as_ref());
-        let old_version = self.old_version.as_ref();
-        let old = self.read_side(&old_text, &paths, old_chart, [old_version, self.version.as_ref()])?;
-        let new = self.read_side(
-            &new_text,
-            &[paths[1], paths[0]],
-            self.chart.as_ref(),
-            [self.version.as_ref(), None],
-        )?;
+        let version = self.version.as_ref();
+        let is_new_file = context.missing_old.is_some();
+        let old_source = if is_new_file { &new_text } else { &old_text };
+        let mut old =
+            self.read_side(old_source, paths, old_chart, [self.old_version.as_ref(), version], base)?;
+        let new =
+            self.read_side(&new_text, [paths[1], paths[0]], self.chart.as_ref(), [version, None], None)?;
+        if base.is_none() {
+            let shared =
+                old.named_files.iter().find(|(path, _)| new.named_files.iter().any(|it| it.0 == *path));
+            context.is_borrowed = shared.is_some_and(|(_, is_borrowed)| *is_borrowed);
+            // With equal files, the change can only be in one that both sides got.
+            if context.is_borrowed || old_text == new_text && !self.has_old_chart() {
+                let shared = shared.map(|(path, _)| path).or(self.overlays.first()).or(self.layers.first());
+                context.shared_file =
+                    shared.map(|path| input::display_name(path)).or(context.shared_file.take());
+            }
+        }
         let identity = |input: &HelmInput| {
             (
                 input.chart.as_ref().and_then(|chart| chart.rsplit('/').next()).map(str::to_owned),
@@ -118,8 +135,21 @@ impl HelmArgs {
             return Err(HelmObstacle::OneChartForTwoVersions.into());
         }
         let mut helm = Helm::new(self.helm_timeout)?;
-        request.old = self.template(&mut helm, &old)?.map_err(HelmObstacle::OldRefused)?;
-        request.new = self.template(&mut helm, &new)?.map_err(HelmObstacle::NewRefused)?;
+        let is_same_chart = old.chart == new.chart;
+        if is_same_chart && let Chart::Local(chart) = &mut old.chart {
+            *chart = self.chart_as_it_was(&helm, chart, paths[1], base)?;
+        }
+        (request.old, request.new) = match (self.template(&mut helm, &old)?, self.template(&mut helm, &new)?)
+        {
+            (_, Ok(new)) if is_new_file => (String::new(), new),
+            (Ok(old), new) => (old, new.map_err(HelmObstacle::NewRefused)?),
+            // Another chart may only have been kinder to the same incomplete values.
+            (Err(_), Ok(new)) if is_same_chart => {
+                context.missing_old = Some(MissingOld::Repaired);
+                (String::new(), new)
+            }
+            (Err(message), _) => return Err(HelmObstacle::OldRefused(message).into()),
+        };
         for name in [&mut request.old_name, &mut request.new_name] {
             name.push_str(", rendered");
         }
@@ -130,17 +160,51 @@ impl HelmArgs {
         Ok(request)
     }
 
+    /// A local chart may change with the values, and a wrapper chart may hold the new ones as its defaults.
+    fn chart_as_it_was(
+        &self,
+        helm: &Helm,
+        chart: &Path,
+        new_values: &Path,
+        base: Option<&Base>,
+    ) -> Result<PathBuf, RenderFailure> {
+        if let Some(base) = base {
+            let old = base.old_path(chart)?.ok_or(HelmObstacle::NoChart)?;
+            let version = |chart: &Path| dependency_of(chart).map(|input| input.version);
+            // Helm would render whichever version was downloaded into charts/.
+            if version(&old) != version(chart) && !base.differs(&chart.join("charts")) {
+                if !self.helm {
+                    return Err(HelmObstacle::OneChartForTwoVersions.into());
+                }
+                helm.run(&["dependency".into(), "update".into(), old.clone().into()])?
+                    .map_err(HelmObstacle::OldRefused)?;
+            }
+            return Ok(old);
+        }
+        if resolve(&chart.join("values.yaml")) != resolve(new_values) {
+            return Ok(chart.to_owned());
+        }
+        let copy = helm.scratch.0.join("old-chart");
+        copy_folder(chart, &copy)
+            .and_then(|()| fs::remove_file(copy.join("values.yaml")))
+            .map_err(temporary_file_error)?;
+        Ok(copy)
+    }
+
     /// `paths` has this side's file first. The version is the first of `versions`, or the one in the files,
     /// or the last of `versions`.
     fn read_side(
         &self,
         text: &str,
-        paths: &[&Path; 2],
+        paths: [&Path; 2],
         chart: Option<&String>,
         versions: [Option<&String>; 2],
+        base: Option<&Base>,
     ) -> Result<Side, RenderFailure> {
-        let read =
-            |paths: &[PathBuf]| paths.iter().map(|path| read_values(path)).collect::<Result<Vec<_>, _>>();
+        let locate = |path: &Path| base.map_or_else(|| Ok(Some(path.to_owned())), |base| base.old_path(path));
+        let read_one =
+            |path: &PathBuf| locate(path)?.map_or_else(|| Ok(String::new()), |path| read_values(&path));
+        let read = |paths: &[PathBuf]| paths.iter().map(read_one).collect::<Result<Vec<_>, _>>();
         let texts = [read(&self.layers)?, vec![text.to_owned()], read(&self.overlays)?].concat();
         let alone = |path| vec![PathBuf::as_path(path)];
         let files =
@@ -152,9 +216,22 @@ impl HelmArgs {
             return Err(HelmObstacle::Missing(missing.clone()).into());
         }
         input.version = versions[0].cloned().or(input.version.take()).or(versions[1].cloned());
-        let folder_of = |path: &&Path| path.parent().unwrap_or(Path::new("")).to_owned();
-        let folders = files.iter().map(|paths| paths.iter().map(folder_of).collect()).collect();
-        Ok(Side { chart: choose_chart(chart, &input)?, input, folders })
+        // A wrapper chart takes its values as they are, with the level for Loki's chart.
+        if input.release_name.is_none() && chart.is_some_and(|chart| is_wrapper(Path::new(chart))) {
+            input.layers = texts.into_iter().map(ValuesLayer::Yaml).collect();
+        }
+        let mut named_files = Vec::new();
+        for layer in &mut input.layers {
+            let ValuesLayer::File { path, input } = layer else { continue };
+            let candidates = files[*input].iter().map(|file| locate(&file.with_file_name(&path)));
+            let candidates: Vec<_> = candidates.collect::<Result<_, _>>()?;
+            let found = candidates.into_iter().flatten().enumerate().find(|(_, path)| path.is_file());
+            let (index, path) =
+                found.ok_or_else(|| HelmObstacle::Missing(MissingInput::Values(path.clone())))?;
+            *layer = ValuesLayer::Yaml(read_values(&path)?);
+            named_files.push((path, index > 0));
+        }
+        Ok(Side { chart: choose_chart(chart, &input)?, input, named_files })
     }
 
     /// The manifests of `side`, or the message with which Helm refuses it.
@@ -165,34 +242,33 @@ impl HelmArgs {
             arguments.push(format!("--namespace={namespace}").into());
         }
         for layer in &side.input.layers {
-            let values = match layer {
-                ValuesLayer::Set(assignment) => {
-                    arguments.push(format!("--set={assignment}").into());
-                    continue;
-                }
+            match layer {
+                ValuesLayer::Set(assignment) => arguments.push(format!("--set={assignment}").into()),
                 ValuesLayer::SetString(assignment) => {
-                    arguments.push(format!("--set-string={assignment}").into());
-                    continue;
+                    arguments.push(format!("--set-string={assignment}").into())
                 }
-                ValuesLayer::Yaml(text) => text.clone(),
-                ValuesLayer::File { path, input } => {
-                    let found = side.folders[*input]
-                        .iter()
-                        .map(|folder| folder.join(path))
-                        .find(|path| path.is_file());
-                    read_values(
-                        &found.ok_or_else(|| HelmObstacle::Missing(MissingInput::Values(path.clone())))?,
-                    )?
+                ValuesLayer::Yaml(values) => {
+                    arguments.extend(["--values".into(), helm.write_values(arguments.len(), values)?.into()])
                 }
-            };
-            let path = helm.write_values(arguments.len(), &values)?;
-            arguments.extend(["--values".into(), path.into()]);
+                ValuesLayer::File { .. } => unreachable!("read_side has read it"),
+            }
         }
         let release = self.release.as_deref().or(side.input.release_name.as_deref()).unwrap_or("loki");
         // Names from the files must not be taken for options.
         arguments.extend(["--".into(), release.into(), helm.local_path(&side.chart)?.into()]);
         Ok(helm.run(&arguments)?.map(|manifests| manifests + &side.input.other_objects))
     }
+}
+
+/// What the Chart.yaml in a folder says about Loki's chart, if it depends on it.
+fn dependency_of(chart: &Path) -> Option<HelmInput> {
+    HelmInput::read(&[&read_values(&chart.join("Chart.yaml")).ok()?])
+        .ok()
+        .filter(|input| input.chart.is_some())
+}
+
+fn is_wrapper(chart: &Path) -> bool {
+    dependency_of(chart).is_some() || chart.join("charts/loki").is_dir()
 }
 
 fn read_values(path: &Path) -> Result<String, InputError> {
@@ -231,25 +307,22 @@ fn temporary_file_error(error: std::io::Error) -> InputError {
 
 /// Runs Helm, with a temporary folder for its input and output.
 pub(crate) struct Helm {
-    folder: PathBuf,
+    scratch: Scratch,
     timeout: Duration,
     downloads: BTreeMap<Chart, PathBuf>,
 }
 
 impl Helm {
     pub(crate) fn new(timeout: Duration) -> Result<Self, InputError> {
-        let nanos = std::time::UNIX_EPOCH.elapsed().unwrap_or_default().subsec_nanos();
-        let folder = std::env::temp_dir().join(format!("ringside-{}-{nanos}", std::process::id()));
-        let builder = &mut fs::DirBuilder::new();
-        // Values and manifests hold credentials.
-        #[cfg(unix)]
-        std::os::unix::fs::DirBuilderExt::mode(builder, 0o700);
-        builder.create(&folder).map_err(temporary_file_error)?;
-        Ok(Self { folder, timeout, downloads: BTreeMap::new() })
+        Ok(Self {
+            scratch: Scratch::new().map_err(temporary_file_error)?,
+            timeout,
+            downloads: BTreeMap::new(),
+        })
     }
 
     pub(crate) fn write_values(&self, index: usize, values: &str) -> Result<PathBuf, InputError> {
-        let path = self.folder.join(format!("values-{index}.yaml"));
+        let path = self.scratch.0.join(format!("values-{index}.yaml"));
         fs::write(&path, values).map_err(temporary_file_error)?;
         Ok(path)
     }
@@ -264,7 +337,7 @@ impl Helm {
         if let Some(path) = self.downloads.get(chart) {
             return Ok(path.clone());
         }
-        let folder = self.folder.join(format!("chart-{}", self.downloads.len()));
+        let folder = self.scratch.0.join(format!("chart-{}", self.downloads.len()));
         fs::create_dir(&folder).map_err(temporary_file_error)?;
         let mut arguments: Vec<OsString> = vec![
             "pull".into(),
@@ -290,47 +363,29 @@ impl Helm {
         Ok(self.run(&arguments)?.is_ok_and(|values| values.contains("statefulSetRecreateJob:")))
     }
 
-    /// Helm's output, or its message if it fails. Both go to files, because a full pipe would block it.
+    /// Helm's output, or its message if it fails.
     pub(crate) fn run(&self, arguments: &[OsString]) -> Result<Result<String, String>, InputError> {
-        let [output, messages] = ["output", "messages"].map(|name| self.folder.join(name));
-        let create = |path: &Path| File::create(path).map_err(temporary_file_error);
-        let mut command = Command::new("helm");
-        command.args(arguments).stdin(Stdio::null()).stdout(create(&output)?).stderr(create(&messages)?);
-        let cannot_run = |error: std::io::Error| match error.kind() {
-            std::io::ErrorKind::NotFound => InputError::scenario(
-                "helm isn’t on the PATH: install it (https://helm.sh/docs/intro/install/), or give two files of rendered manifests",
-            ),
-            _ => InputError::scenario(format!("helm can’t be run: {error}")),
-        };
-        let progress = Progress::new();
-        let action = arguments.first().map(|action| action.to_string_lossy()).unwrap_or_default();
-        let (mut child, mut waited) = (command.spawn().map_err(cannot_run)?, Duration::ZERO);
-        let status = loop {
-            if let Some(status) = child.try_wait().map_err(cannot_run)? {
-                break status;
-            }
-            if waited > self.timeout {
-                let _ = child.kill().and_then(|()| child.wait());
-                return Err(InputError::scenario(format!(
-                    "helm didn’t finish within {} and was stopped: check that it can reach the chart, or raise --helm-timeout",
-                    duration::format(self.timeout)
-                )));
-            }
-            progress.set(&format!("Waiting for helm {action}: {} s", waited.as_secs()));
-            std::thread::sleep(POLL_INTERVAL);
-            waited += POLL_INTERVAL;
-        };
-        match status.code() {
-            Some(0) => Ok(Ok(input::read(&output, MAX_MANIFEST_BYTES)?)),
-            Some(_) => Ok(Err(error_message(&input::read(&messages, MAX_BYTES)?))),
-            None => Err(InputError::scenario(format!("helm was ended from outside ({status})"))),
+        let output =
+            self.scratch.run(Command::new("helm").args(arguments), self.timeout).map_err(|error| {
+                InputError::scenario(match error.kind() {
+                    std::io::ErrorKind::NotFound => {
+                        "helm isn’t on the PATH: install it (https://helm.sh/docs/intro/install/), or give \
+                         two files of rendered manifests"
+                            .to_owned()
+                    }
+                    std::io::ErrorKind::TimedOut => format!(
+                        "helm didn’t finish within {} and was stopped: check that it can reach the chart, \
+                         or raise --helm-timeout",
+                        duration::format(self.timeout)
+                    ),
+                    _ => format!("helm can’t be run: {error}"),
+                })
+            })?;
+        match output.status.code() {
+            Some(0) => Ok(Ok(output.stdout)),
+            Some(_) => Ok(Err(error_message(&output.stderr))),
+            None => Err(InputError::scenario(format!("helm was ended from outside ({})", output.status))),
         }
-    }
-}
-
-impl Drop for Helm {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.folder);
     }
 }
 

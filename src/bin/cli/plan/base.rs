@@ -1,0 +1,142 @@
+//! `--base`: reads the old side of a change from git.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use ringside::doctor::config::MAX_BYTES;
+
+use super::process::Scratch;
+use crate::input::{self, InputError};
+
+/// How the working tree differs from a commit.
+pub(super) struct Base {
+    commit: String,
+    root: PathBuf,
+    /// For each file that differs, its path in the commit; `None` if it was added.
+    changes: BTreeMap<PathBuf, Option<String>>,
+    /// The changes that the plan has asked for.
+    used: RefCell<BTreeSet<PathBuf>>,
+    scratch: Scratch,
+}
+
+fn git(arguments: &[&str]) -> Result<Vec<u8>, InputError> {
+    let output = Command::new("git").args(arguments).output().map_err(failure)?;
+    if output.status.success() {
+        Ok(output.stdout)
+    } else {
+        Err(failure(String::from_utf8_lossy(&output.stderr).trim()))
+    }
+}
+
+fn failure(error: impl std::fmt::Display) -> InputError {
+    InputError::scenario(format!("--base needs git, and a commit that has been fetched: {error}"))
+}
+
+/// Resolves links and dots, also for a file that was deleted.
+pub(super) fn resolve(path: &Path) -> PathBuf {
+    let path = Path::new(".").join(path);
+    let in_folder = || Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?));
+    path.canonicalize().ok().or_else(in_folder).unwrap_or(path)
+}
+
+impl Base {
+    pub(super) fn open(reference: &str) -> Result<Self, InputError> {
+        let text = |arguments: &[&str]| {
+            git(arguments).map(|out| String::from_utf8_lossy(&out).trim_end().to_owned())
+        };
+        let root = resolve(Path::new(&text(&["rev-parse", "--show-toplevel"])?));
+        let commit = text(&["rev-parse", "--verify", "--end-of-options", reference])?;
+        let diff = text(&["diff", "-z", "--name-status", "--no-relative", "--find-renames", &commit, "--"])?;
+        let (mut fields, mut changes) = (diff.split('\0'), BTreeMap::new());
+        while let Some((status, path)) = fields.next().zip(fields.next()) {
+            changes.insert(root.join(path), (status != "A").then(|| path.to_owned()));
+            if status.starts_with('R') {
+                changes.extend(fields.next().map(|renamed| (root.join(renamed), Some(path.to_owned()))));
+            }
+        }
+        Ok(Self {
+            commit,
+            root,
+            changes,
+            used: RefCell::default(),
+            scratch: Scratch::new().map_err(failure)?,
+        })
+    }
+
+    /// Where to read a file or a folder as it was; `None` for a file that was added. What git doesn't track, such
+    /// as a chart's downloaded dependencies, is the same on both sides.
+    pub(super) fn old_path(&self, path: &Path) -> Result<Option<PathBuf>, InputError> {
+        let resolved = resolve(path);
+        if !self.differs(path) {
+            return Ok(Some(path.to_owned()));
+        }
+        let in_scratch =
+            |path: &Path| self.scratch.0.join(path.strip_prefix(&self.root).unwrap_or(Path::new("")));
+        if resolved.is_dir() {
+            copy_folder(&resolved, &in_scratch(&resolved)).map_err(failure)?;
+        }
+        for (file, old) in self.changes.iter().filter(|(file, _)| file.starts_with(&resolved)) {
+            self.used.borrow_mut().extend(old.iter().map(|old| self.root.join(old)).chain([file.clone()]));
+            // A file that moved within the folder must not be there twice.
+            let is_moved_within = |old: PathBuf| old != *file && old.starts_with(&resolved);
+            let copy = in_scratch(file);
+            let _ = fs::remove_file(&copy);
+            if let Some(old) = old.as_ref().filter(|old| !is_moved_within(self.root.join(old))) {
+                let content = git(&["cat-file", "blob", &format!("{}:{old}", self.commit)])?;
+                copy.parent()
+                    .map_or(Ok(()), fs::create_dir_all)
+                    .and_then(|()| fs::write(&copy, content))
+                    .map_err(failure)?;
+            }
+        }
+        Ok(Some(in_scratch(&resolved)).filter(|copy| copy.exists()))
+    }
+
+    pub(super) fn differs(&self, path: &Path) -> bool {
+        let path = resolve(path);
+        self.changes.keys().any(|file| file.starts_with(&path))
+    }
+
+    pub(super) fn was_any_change_read(&self) -> bool {
+        !self.used.borrow().is_empty()
+    }
+
+    /// The changed files that weren't read, but that `values` names, or that give it a chart.
+    pub(super) fn related_files(&self, values: &Path) -> Vec<String> {
+        let values = resolve(values);
+        let read = |path: &Path| input::read(path, MAX_BYTES).unwrap_or_default();
+        let relative = |path: &Path| path.strip_prefix(&self.root).unwrap_or(path).display().to_string();
+        let names = |text: &str, from: &Path, file: &Path| {
+            let words = text.split(|c: char| c.is_whitespace() || "\"',[]{}=".contains(c));
+            let mut paths = words.filter(|word| file.file_name() == Path::new(word).file_name());
+            paths.any(|word| resolve(&from.with_file_name(word)) == file || word.ends_with(&relative(file)))
+        };
+        let own_text = read(&values);
+        let is_related = |file: &&PathBuf| {
+            let text = read(file).to_lowercase();
+            let is_chart_source = file.ends_with("Chart.yaml") || text.contains("ocirepository");
+            names(&own_text, &values, file)
+                || text.contains("loki") && is_chart_source && file.parent() == values.parent()
+                || text.contains("loki") && text.contains("chart") && names(&read(file), file, &values)
+        };
+        let unread = self.changes.keys().filter(|file| !self.used.borrow().contains(*file));
+        let yaml = unread.filter(|file| file.extension().is_some_and(|it| it == "yaml" || it == "yml"));
+        yaml.filter(is_related).map(|file| relative(file)).collect()
+    }
+}
+
+pub(super) fn copy_folder(from: &Path, to: &Path) -> std::io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let name = entry?.file_name();
+        if from.join(&name).is_file() {
+            fs::write(to.join(&name), fs::read(from.join(&name))?)?;
+        } else if name != ".git" {
+            copy_folder(&from.join(&name), &to.join(&name))?;
+        }
+    }
+    Ok(())
+}

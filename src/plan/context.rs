@@ -1,0 +1,62 @@
+//! What the command line knows beyond the two texts: where they came from, and what the real Loki said.
+
+use super::concerns::{Concern, open_question, regression};
+use super::report::obstacle::quote;
+
+#[derive(Debug, Clone, Default)]
+pub struct PlanContext {
+    /// Why a change is judged by its new side alone.
+    pub missing_old: Option<MissingOld>,
+    /// A file that both sides were read from, so that a change in it can't show.
+    pub shared_file: Option<String>,
+    /// Whether the old side has `shared_file` only for lack of its own.
+    pub is_borrowed: bool,
+    /// Files that also change, and may belong to the same cluster.
+    pub other_files: Vec<String>,
+    /// A workload with which Loki doesn't start, and Loki's error.
+    pub loki_error: Option<(String, String)>,
+    /// What Loki couldn't check; `None` if it wasn't asked.
+    pub loki_gaps: Option<Vec<String>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MissingOld {
+    /// Helm refuses the old values, and takes the new ones.
+    Repaired,
+    NotInBase,
+}
+
+impl PlanContext {
+    pub(super) fn concerns(&self, has_changes: bool) -> Vec<Concern> {
+        let mut found = Vec::new();
+        if let Some((workload, error)) = &self.loki_error {
+            let summary = format!("Loki won’t start in {workload}");
+            found.push(regression("loki-refuses", summary, format!("It says: {}", quote(error))).fatal());
+        }
+        if self.missing_old == Some(MissingOld::NotInBase) {
+            let explanation = "If it replaces another file, give both.";
+            found.push(
+                open_question("no-base", "the file is new, so nothing was compared", explanation).fatal(),
+            );
+        }
+        if let Some(name) = &self.shared_file
+            && (self.is_borrowed || !has_changes)
+        {
+            let summary = format!("both sides were read from the same {name}");
+            found.push(open_question(
+                "same-source",
+                summary,
+                "Use --base REF to read all old files from git.",
+            ));
+        }
+        found
+    }
+
+    /// What wasn't checked.
+    pub(super) fn notes(&self) -> Vec<String> {
+        let not_asked = || vec!["Whether Loki accepts its configuration (--loki).".to_owned()];
+        let mut notes = self.loki_gaps.clone().unwrap_or_else(not_asked);
+        notes.extend(self.missing_old.map(|_| "What runs today, and so what changes.".to_owned()));
+        notes
+    }
+}

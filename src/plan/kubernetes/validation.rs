@@ -1,0 +1,82 @@
+//! The few invalid objects that people write daily. A server-side dry run finds the rest.
+
+use std::collections::BTreeSet;
+
+use super::hazard::{Flaw, Hazard};
+use super::object::ObjectId;
+use super::yaml::Node;
+use crate::doctor::config::{ChartValues, ConfigChange};
+
+pub(super) fn check_object(id: &ObjectId, old: &Node, new: &Node) -> Option<Hazard> {
+    let (spec, pod) = (new.get("spec"), new.at("spec.template.spec"));
+    let containers = || pod.get("containers").items().iter().chain(pod.get("initContainers").items());
+    let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.get("metadata"));
+    let volumes: BTreeSet<_> =
+        claims.chain(pod.get("volumes").items()).map(|volume| volume.text_at("name")).collect();
+    let mut mounts = containers().flat_map(|container| container.get("volumeMounts").items());
+    let mut labels = new.at("metadata.labels").entries().chain(spec.at("template.metadata.labels").entries());
+    let old_strategy = old.at("spec.strategy");
+    let flaw = if mounts.any(|mount| !volumes.contains(mount.text_at("name"))) {
+        Flaw::MountWithoutVolume
+    } else if labels.any(|(_, value)| value.text().is_some_and(is_bad_label)) {
+        Flaw::BadLabel
+    } else if spec.text_at("strategy.type") == "Recreate"
+        && !old.is_null()
+        && old_strategy.text_at("type") != "Recreate"
+        && old_strategy.get("rollingUpdate").is_null()
+    {
+        Flaw::DefaultRollingUpdate
+    } else {
+        let mut sections = containers().map(|container| container.get("resources")).chain([spec]);
+        sections.find_map(|section| check_section(|path| section.at(path).text()))?
+    };
+    Some(Hazard::Invalid(id.to_string(), flaw))
+}
+
+/// Checks the sections that the chart copies into its objects.
+pub(super) fn check_values(change: &ConfigChange, values: &ChartValues<'_>) -> Option<Hazard> {
+    let key = &change.key;
+    if key.contains(".podLabels.") && values.text_at(key).is_some_and(is_bad_label) {
+        return Some(Hazard::Invalid(key.clone(), Flaw::BadLabel));
+    }
+    let mut sections = [".resources", ".autoscaling", ".podDisruptionBudget"].into_iter();
+    let section = sections.find_map(|name| key.get(..key.find(name)? + name.len()))?;
+    let flaw = check_section(|path| values.text_at(&format!("{section}.{path}")))?;
+    Some(Hazard::Invalid(section.to_owned(), flaw))
+}
+
+fn check_section<'a>(get: impl Fn(&str) -> Option<&'a str>) -> Option<Flaw> {
+    let quantity = |path: &str| parse_quantity(get(path)?);
+    let exceeds =
+        |low: &str, high: &str| quantity(low).zip(quantity(high)).is_some_and(|(low, high)| low > high);
+    let is_above_limit = |name| exceeds(&format!("requests.{name}"), &format!("limits.{name}"));
+    if let Some(resource) =
+        ["memory", "cpu", "ephemeral-storage"].into_iter().find(|name| is_above_limit(*name))
+    {
+        Some(Flaw::RequestAboveLimit(resource))
+    } else if exceeds("minReplicas", "maxReplicas") || exceeds("minReplicaCount", "maxReplicaCount") {
+        Some(Flaw::MinAboveMax)
+    } else {
+        get("minAvailable").and(get("maxUnavailable")).map(|_| Flaw::TwoBudgets)
+    }
+}
+
+/// A value with a variable may be fine once that is replaced.
+fn is_bad_label(value: &str) -> bool {
+    let is_valid = value.len() <= 63
+        && value.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+        && value.trim_matches(['-', '_', '.']) == value;
+    !is_valid && !value.contains('{')
+}
+
+/// In thousandths, which is Kubernetes' precision.
+fn parse_quantity(text: &str) -> Option<f64> {
+    let (number, suffix) = text.split_at(text.trim_end_matches(char::is_alphabetic).len());
+    let power = ["m", "", "k", "M", "G", "T"].iter().position(|unit| *unit == suffix);
+    let binary_power = ["", "Ki", "Mi", "Gi", "Ti"].iter().position(|unit| *unit == suffix);
+    let factor = match power {
+        Some(power) => 1000_u64.pow(power as u32),
+        None => 1000 << (10 * binary_power?),
+    };
+    Some((number.parse::<f64>().ok()? * factor as f64).round())
+}

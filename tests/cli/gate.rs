@@ -1,0 +1,151 @@
+//! `plan` as a gate: what it blocks, what it lets pass, and what it claims.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::command;
+use crate::plan::empty_folder;
+
+const ALONE: &str = "--fail-on worse --set old_chart=18.11.0 --set chart=18.11.0";
+
+fn case(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/gate").join(name)
+}
+
+#[track_caller]
+fn assert_plan(folder: &Path, arguments: &[&str], status: i32, phrase: &str) -> String {
+    let output = command::run(folder, &[&["plan"], arguments].concat(), "");
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        output.status.code() == Some(status) && text.contains(phrase),
+        "{folder:?} {arguments:?}: {text}"
+    );
+    text
+}
+
+fn words(line: &str) -> Vec<&str> {
+    line.split(' ').collect()
+}
+
+#[test]
+fn values_alone_block_what_is_invalid_and_pass_what_is_harmless() {
+    for (name, status, phrase) in [
+        ("request-above-limit", 1, "memory is above its limit"),
+        ("autoscaler-with-minimum", 0, "4 ingesters"),
+        ("repair-is-blocked", 0, "bucketNames"),
+        ("other-subchart", 0, "All of Loki’s values are the same"),
+        ("ingress-annotation", 0, "gateway.ingress.annotations"),
+        ("schema-moved-to-another-file", 3, "only some of the cluster’s values"),
+    ] {
+        assert_plan(&case(name), &words(&format!("old.yaml new.yaml {ALONE}")), status, phrase);
+    }
+}
+
+#[test]
+fn a_pass_says_that_loki_was_not_asked() {
+    let arguments = format!("old.yaml new-unknown-key.yaml {ALONE}");
+    let text =
+        assert_plan(&case("loki-does-not-start"), &words(&arguments), 0, "Not checked: Whether Loki accepts");
+    assert!(!text.contains("Safe"), "{text}");
+}
+
+#[test]
+fn a_comment_opens_with_the_verdict_and_the_change_and_folds_the_cost_of_a_restart() {
+    let arguments = format!("old.yaml new.yaml --markdown {ALONE}");
+    let text = assert_plan(&case("headline-of-a-pass"), &words(&arguments), 0, "A third one cures that");
+    let (opening, folded) = text.split_once("<details>").unwrap();
+    assert!(opening.starts_with("### No worse than today") && opening.contains("Changed:"), "{text}");
+    assert!(!opening.contains("stops") && folded.starts_with("<summary>Like every restart"), "{text}");
+}
+
+#[test]
+fn no_form_of_manifests_hides_an_outage() {
+    for (arguments, status, phrase) in [
+        ("control-old.yaml control-new.yaml", 1, "all pushes fail"),
+        ("dry-run-old.txt dry-run-new.txt", 1, "all pushes fail"),
+        ("joined-old.yaml joined-new.yaml", 2, "is there twice"),
+        ("twice-old.yaml twice-new.yaml", 3, "occurs twice"),
+        ("control-new.yaml", 1, "Every push or query fails"),
+        ("- control-new.yaml", 1, "Every push or query fails"),
+        ("control-new.yaml dry-run-new.txt", 1, "as they do today"),
+        ("control-new.yaml dry-run-new.txt --fail-on worse", 0, "No worse than today: all pushes fail"),
+        ("control-old.yaml ./control-old.yaml", 3, "both sides were read from the same"),
+    ] {
+        assert_plan(&case("forms"), &words(arguments), status, phrase);
+    }
+}
+
+#[test]
+fn an_accepted_finding_hides_no_other() {
+    let folder = empty_folder("accepted");
+    let with_bucket = |name| {
+        format!(
+            "write: {{replicas: 3}}\nloki: {{structuredConfig: {{storage_config: {{aws: {{bucketnames: {name}}}}}}}}}\n"
+        )
+    };
+    fs::write(folder.join("old.yaml"), with_bucket("c")).unwrap();
+    fs::write(folder.join("new.yaml"), with_bucket("d")).unwrap();
+    for options in ["--accept missing-values", "--helm --accept missing-values,no-chart"] {
+        assert_plan(&folder, &words(&format!("old.yaml new.yaml {options} {ALONE}")), 3, "unknown-key");
+    }
+}
+
+/// Answers as Loki 3.7 does, and notes its arguments.
+const STAND_IN: &str = r#"
+echo "$@" >> calls
+[ "$1" = -version ] && echo 'loki, version 3.7.6 (branch: HEAD)' && exit
+for word; do case $word in -config.file=*) file=${word#*=};; esac; done
+case $(cat "$file") in
+  *slow*) exec sleep 30;;
+  *ca_path*) echo 'level=error msg="validating config" err="open /tls/ca: no such file or directory"';;
+  *typo*) printf 'failed parsing config: yaml: unmarshal errors:\n  line 9: field typo not found near planted-secret\n';;
+  *kind:*) echo "failed parsing config: unknown $(grep kind: "$file")";;
+  *) exit 0;;
+esac >&2
+exit 1
+"#;
+
+/// A folder with the stand-in, and a change that adds `setting` to Loki's configuration.
+fn change_with(name: &str, version: &str, setting: &str) -> PathBuf {
+    let folder = empty_folder(name);
+    let old = include_str!("../fixtures/gate/installation.yaml").replace("3.7.6", version);
+    fs::write(folder.join("new.yaml"), old.replace("# SETTING", setting)).unwrap();
+    fs::write(folder.join("old.yaml"), old).unwrap();
+    fs::write(folder.join("loki.sh"), STAND_IN).unwrap();
+    folder
+}
+
+#[test]
+#[cfg(unix)]
+fn lokis_error_blocks_and_what_it_could_not_check_is_named() {
+    for (version, setting, timeout, status, phrase) in [
+        ("3.7.1", "ruler: {}", "1m", 0, "Not checked: Whether Kubernetes"),
+        ("3.7.1", "ruler: {typo: 1}", "1m", 1, "field typo not found near ***"),
+        ("3.5.0", "ruler: {typo: 1}", "1m", 0, "isn’t the version"),
+        ("3.7.1", "ruler: {ca_path: /tls/ca}", "1m", 0, "needs a mounted file"),
+        ("3.7.1", "ruler: {kind: '${KIND}'}", "1m", 0, "value of a variable"),
+        ("3.7.1", "ruler: {slow: 1}", "200ms", 0, "didn’t answer in time"),
+    ] {
+        let arguments = ["old.yaml", "new.yaml", "--loki", "sh loki.sh", "--loki-timeout", timeout];
+        let text = assert_plan(&change_with("stand-in", version, setting), &arguments, status, phrase);
+        assert!(!text.contains("planted"), "{text}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_container_runs_the_workloads_own_image_without_a_network_and_only_on_request() {
+    let folder = change_with("container", "3.5.0", "ruler: {typo: 1}");
+    let path = crate::helm::path_with_fake(&folder, "docker", STAND_IN);
+    let status =
+        |options: &[&str]| crate::helm::plan(&folder, options).env("PATH", &path).output().unwrap().status;
+    assert!(status(&[]).success() && !folder.join("calls").exists());
+    assert_eq!(status(&["--loki", "docker"]).code(), Some(1));
+    let calls = fs::read_to_string(folder.join("calls")).unwrap();
+    assert!(calls.starts_with("run --rm --network none --volume "), "{calls}");
+    assert!(
+        calls.contains(" grafana/loki:3.5.0 -verify-config ") && calls.contains(" -target=all"),
+        "{calls}"
+    );
+}
