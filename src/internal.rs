@@ -3,6 +3,7 @@
 
 pub use ringside_engine::internal::Trace;
 
+pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
 pub use crate::doctor::case::live::{add_found_file, has_unread_input};
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};

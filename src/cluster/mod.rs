@@ -14,6 +14,7 @@ pub mod pod_list;
 pub mod poller;
 pub mod recording;
 pub mod ring_kind;
+pub(crate) mod services;
 pub mod settings;
 pub(crate) mod traffic;
 pub(crate) mod version;

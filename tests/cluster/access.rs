@@ -55,6 +55,19 @@ fn a_user_without_rights_gets_a_role_that_allows_a_full_check() {
     run(&cluster, arguments).assert_snapshot("no-rights-granted", 0);
 }
 
+#[test]
+fn a_role_without_services_is_enough_for_a_healthy_verdict() {
+    let cluster = Cluster::lock();
+    let _loki = cluster.install("no-services", &situation::healthy());
+    let resources = "pods,pods/proxy,pods/log,events,configmaps,statefulsets";
+    kubectl(&format!("-n no-services create role ringside --verb get,list --resource {resources}"));
+    kubectl("-n no-services create rolebinding ringside --role ringside --user stranger");
+    let arguments = "check -n no-services --context stranger";
+    wait_for("the role to take effect", || run(&cluster, arguments).status == 0);
+    let text = run(&cluster, arguments).stdout;
+    assert!(text.contains("- Services       not read") && !text.contains("kind: Role"), "{text}");
+}
+
 /// Applies the manifest at the end of the output, as an administrator would.
 fn apply_printed_role(check: &Run) {
     let start = check.stdout.find("apiVersion:").expect("a Role is printed");

@@ -1,11 +1,11 @@
 //! What `check -n` says about clusters in various states, and how it finds their pods.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::Read as _;
 use std::process::Stdio;
 
 use flate2::read::GzDecoder;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::cli::{Run, assert_no_secret, ringside, run};
 use crate::harness::api::{kubectl, wait_for};
@@ -104,6 +104,42 @@ fn a_selector_chooses_the_pods_that_are_asked() {
     run(&cluster, "check -n selected -l app.kubernetes.io/component=ingester").assert_snapshot("selector", 0);
     assert!(!cluster.requests().iter().any(|request| request.uri.contains("/pods/loki-querier")));
     run(&cluster, "check -n selected -l app=none").assert_snapshot("selector-without-match", 2);
+}
+
+#[test]
+fn an_archive_has_the_services_for_http_and_notes_a_selector() {
+    let cluster = Cluster::lock();
+    let _loki = cluster.install("services", &situation::prefixed());
+    let loki = json!({ "app.kubernetes.io/name": "loki" });
+    let http = json!({ "name": "http", "port": 80, "targetPort": "http-metrics" });
+    let gossip = json!({ "name": "gossip", "port": 7946 });
+    for (name, spec) in [
+        ("by-name", json!({ "selector": loki, "ports": [http], "publishNotReadyAddresses": true })),
+        ("by-number", json!({ "selector": loki, "ports": [{ "port": 8080 }], "clusterIP": "None" })),
+        ("gossip", json!({ "selector": loki, "ports": [http, gossip], "clusterIP": "None" })),
+        ("grpc", json!({ "selector": loki, "ports": [{ "port": 8080, "targetPort": "grpc" }] })),
+        ("manual", json!({ "ports": [http] })),
+        ("shop", json!({ "selector": { "app": "shop" }, "ports": [http] })),
+    ] {
+        let service =
+            json!({ "apiVersion": "v1", "kind": "Service", "metadata": { "name": name }, "spec": spec });
+        fs::write(file("service.json"), service.to_string()).unwrap();
+        kubectl("-n services create --validate=false --filename service.json");
+    }
+    let pods = ["loki-0", "loki-1", "loki-2"];
+    let services = json!([
+        { "is_headless": false, "publishes_unready": true, "pods": pods },
+        { "is_headless": true, "publishes_unready": false, "pods": pods },
+    ]);
+    for (flags, is_partial) in [("", false), (" -l app.kubernetes.io/name=loki", true)] {
+        let name = format!("services-{is_partial}.tar.gz");
+        run(&cluster, &format!("check -n services --save {name}{flags}")).assert_status(0);
+        let mut archive = tar::Archive::new(GzDecoder::new(File::open(file(&name)).unwrap()));
+        let list: Value =
+            serde_json::from_reader(archive.entries().unwrap().next().unwrap().unwrap()).unwrap();
+        let saved = &list["items"].as_array().unwrap().last().unwrap()["selection"];
+        assert_eq!(*saved, json!({ "is_partial": is_partial, "services": services }));
+    }
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::harness::{Cluster, SECRET_MARKER, cli_path, command};
 /// Everything that the CLI may ask the API server for.
 const ALLOWED_URIS: [&str; 7] = [
     r"/version",
-    r"/api/v1(/namespaces/[\w-]+)?/(pods|events)(\?.*)?",
+    r"/api/v1(/namespaces/[\w-]+)?/(pods|events|services)(\?.*)?",
     r"/apis/apps/v1(/namespaces/[\w-]+)?/statefulsets(\?.*)?",
     r"/api/v1/namespaces/[\w-]+/configmaps/[\w-]+",
     r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+/log\?.*",

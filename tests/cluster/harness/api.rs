@@ -80,7 +80,7 @@ pub(super) fn start() {
     kubectl("create clusterrolebinding operator --clusterrole cluster-admin --user operator");
     // The built-in role `view` stays empty without controllers. These are its rules that matter here.
     kubectl(
-        "create clusterrole viewer --verb get,list,watch --resource pods,pods/log,events,configmaps,statefulsets",
+        "create clusterrole viewer --verb get,list,watch --resource pods,pods/log,events,configmaps,statefulsets,services",
     );
 }
 

@@ -70,6 +70,7 @@ pub(super) enum Listing {
     Pods,
     StatefulSets,
     Events,
+    Services,
 }
 
 /// The part of a container's log that is read.
@@ -106,6 +107,7 @@ impl Request<'_> {
                     Listing::Pods => ("/api/v1", "pods"),
                     Listing::StatefulSets => ("/apis/apps/v1", "statefulsets"),
                     Listing::Events => ("/api/v1", "events"),
+                    Listing::Services => ("/api/v1", "services"),
                 };
                 let scope = match namespace {
                     Some(name) => is_valid_namespace(name).then(|| format!("/namespaces/{name}"))?,
@@ -233,8 +235,12 @@ impl Client {
         namespace: Option<&str>,
         is_wanted: impl Fn(&T) -> bool,
     ) -> Result<Vec<T>, Failure> {
-        // Events don't have the labels of their pods.
-        let selector = self.flags.selector.as_deref().filter(|_| !matches!(listing, Listing::Events));
+        // Events and Services needn't have the labels of their pods.
+        let selector = self
+            .flags
+            .selector
+            .as_deref()
+            .filter(|_| matches!(listing, Listing::Pods | Listing::StatefulSets));
         let (mut objects, mut cursor) = (Vec::new(), String::new());
         loop {
             let request = Request::List { listing, namespace, selector, cursor: &cursor };

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::LiveAccess;
+use ringside::internal::{HttpService, PodSelection};
 use serde_json::{Value, json};
 
 use super::KubernetesError;
 use super::client::{Client, Listing};
-use super::objects::{Pod, StatefulSet};
+use super::objects::{Pod, Service, ServiceSpec, StatefulSet};
 use super::server::{LokiPod, Product, find_container};
-use crate::input;
 use crate::remote::{Budget, Failure};
 
 /// The pods of one Helm release or LokiStack, or else all of Loki's pods in a namespace.
@@ -86,15 +86,39 @@ impl Installation {
         }
     }
 
-    /// Lists this installation's pods again, and returns them with its StatefulSets. There may be none left.
-    pub(crate) async fn refresh(&mut self, client: &Client, budget: &Budget) -> Result<Value, Failure> {
-        let (pods, sets) = tokio::join!(
-            list_pods(client, budget, Some(&self.id.namespace)),
-            self.stateful_sets(client, budget)
-        );
-        let same = group(pods?).into_iter().find(|installation| installation.id == self.id);
+    /// Lists this installation's pods again. There may be none left.
+    pub(super) async fn refresh(&mut self, client: &Client, budget: &Budget) -> Result<(), Failure> {
+        let pods = list_pods(client, budget, Some(&self.id.namespace)).await?;
+        let same = group(pods).into_iter().find(|installation| installation.id == self.id);
         self.pods = same.map(|installation| installation.pods).unwrap_or_default();
-        Ok(self.to_json(sets.iter().flatten().map(StatefulSet::to_json).collect(), input::system_now()))
+        Ok(())
+    }
+
+    pub(super) async fn services(&self, client: &Client, budget: &Budget) -> Result<Vec<Service>, Failure> {
+        client.list(budget, Listing::Services, Some(&self.id.namespace), |_| true).await
+    }
+
+    /// The item that tells the diagnosis how the pods were chosen, and which Services lead to them.
+    pub(super) fn selection(&self, client: &Client, pods: &[LokiPod], services: Option<&[Service]>) -> Value {
+        let services =
+            services.map(|all| all.iter().filter_map(|it| self.http_service(&it.spec, pods)).collect());
+        let selection = PodSelection { is_partial: client.flags.selector.is_some(), services };
+        json!({ "kind": PodSelection::KIND, "metadata": { "name": "selection" }, "selection": selection })
+    }
+
+    fn http_service(&self, service: &ServiceSpec, pods: &[LokiPod]) -> Option<HttpService> {
+        const GOSSIP_PORT: u16 = 7946;
+
+        let ports: BTreeMap<_, _> = pods.iter().map(|pod| (&pod.name, pod.server.port)).collect();
+        let is_headless = service.is_headless();
+        let gets_requests = |pod: &&Pod| {
+            ports.get(&pod.metadata.name).is_some_and(|port| service.leads_to(pod, *port))
+                && !(is_headless && service.leads_to(pod, GOSSIP_PORT))
+        };
+        let pods: Vec<_> =
+            self.pods.iter().filter(gets_requests).map(|pod| pod.metadata.name.clone()).collect();
+        let publishes_unready = service.publish_not_ready_addresses;
+        (!pods.is_empty()).then_some(HttpService { is_headless, publishes_unready, pods })
     }
 
     pub(super) async fn stateful_sets(

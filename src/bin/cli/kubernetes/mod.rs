@@ -20,7 +20,7 @@ pub(crate) use installation::Installation;
 use ringside::base::text::format_short_list;
 use ringside::cluster::platform::is_valid_namespace;
 pub(crate) use server::LokiPod;
-pub(crate) use survey::{locate_pods, read_config};
+pub(crate) use survey::{list_again, locate_pods, read_config};
 
 use crate::remote::{Budget, Failure, Snapshot};
 

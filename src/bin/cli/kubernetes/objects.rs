@@ -225,6 +225,38 @@ pub(super) struct Event {
     series: Value,
 }
 
+#[derive(Deserialize)]
+pub(super) struct Service {
+    pub(super) spec: ServiceSpec,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct ServiceSpec {
+    #[serde(rename = "clusterIP")]
+    cluster_ip: String,
+    pub(super) publish_not_ready_addresses: bool,
+    selector: BTreeMap<String, String>,
+    ports: Vec<Value>,
+}
+
+impl ServiceSpec {
+    pub(super) fn is_headless(&self) -> bool {
+        self.cluster_ip == "None"
+    }
+
+    /// A Service without a selector selects nothing. Its target is the number or the name of a port.
+    pub(super) fn leads_to(&self, pod: &Pod, port: u16) -> bool {
+        let is_port = |target: &Value| {
+            let mut named = pod.spec.containers.iter().flat_map(|container| &container.ports);
+            *target == port || named.any(|it| it.container_port == port && *target == it.name)
+        };
+        !self.selector.is_empty()
+            && self.selector.iter().all(|(label, value)| pod.metadata.labels.get(label) == Some(value))
+            && self.ports.iter().any(|it| is_port(&it["targetPort"]))
+    }
+}
+
 /// The seconds since `time`; 0 if it is missing, so that what has no time isn't taken for old.
 fn age_secs(time: Option<&str>, now: WallTime) -> i64 {
     let time = time.and_then(|time| WallTime::parse_rfc3339(time).ok());

@@ -16,16 +16,18 @@ pub(super) enum Right {
     ListEvents,
     ReadConfigMaps,
     ListStatefulSets,
+    ListServices,
 }
 
 impl Right {
-    pub(super) const ALL: [Self; 6] = [
+    pub(super) const ALL: [Self; 7] = [
         Self::ListPods,
         Self::AskPods,
         Self::ReadLogs,
         Self::ListEvents,
         Self::ReadConfigMaps,
         Self::ListStatefulSets,
+        Self::ListServices,
     ];
 
     /// The API group, the resource and the verb.
@@ -37,6 +39,7 @@ impl Right {
             Self::ListEvents => ("", "events", "list"),
             Self::ReadConfigMaps => ("", "configmaps", "get"),
             Self::ListStatefulSets => ("apps", "statefulsets", "list"),
+            Self::ListServices => ("", "services", "list"),
         }
     }
 }

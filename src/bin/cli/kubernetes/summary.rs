@@ -21,7 +21,11 @@ pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
     let obstacle = survey.find_obstacle();
     let (rights, user) = survey.missing_rights();
     let namespace = &survey.installation.id.namespace;
-    let missing_role = (!rights.is_empty()).then(|| role::manifest(&rights, namespace, user));
+    // A check is complete without Services, so their right alone is no reason to ask an administrator.
+    let missing_role = rights
+        .iter()
+        .any(|right| *right != Right::ListServices)
+        .then(|| role::manifest(&rights, namespace, user));
     let access = survey.installation.access(client, &survey.located.pods);
     // Without any response, the lines about other endpoints would only repeat that about the ring.
     let has_response = survey.has_response();
@@ -30,6 +34,7 @@ pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
         Some(CheckLine::new(CheckStatus::Passed, "Cluster", place)),
         Some(survey.check_pods()),
         survey.check_stateful_sets(),
+        survey.services.as_ref().err().map(|failure| not_read("Services", failure)),
         Some(survey.check_events()),
         check_endpoint(RING_LABEL, Endpoint::RING, &survey.processes),
         survey.check_other_rings(),
@@ -43,7 +48,7 @@ pub(super) fn snapshot(client: &Client, mut survey: Survey) -> Snapshot {
         || survey.located.pods.iter().any(|pod| pod.is_running && !pod.is_ready);
     Snapshot {
         name: survey.installation.name(),
-        files: survey.take_files(),
+        files: survey.take_files(client),
         checks: checks.into_iter().flatten().collect(),
         is_from_kubernetes: true,
         access: Some(access),
@@ -97,11 +102,14 @@ impl Survey {
     }
 
     /// Takes the responses, so that large rings aren't in memory twice.
-    fn take_files(&mut self) -> Vec<(String, String)> {
+    fn take_files(&mut self, client: &Client) -> Vec<(String, String)> {
         let has_response = self.has_response();
         let secrets = &self.located.secrets;
         let sets = self.stateful_sets.iter().flatten().map(StatefulSet::to_json);
-        let others = sets.chain(self.events.iter().flatten().map(Event::to_json)).collect();
+        let selection =
+            self.installation.selection(client, &self.located.pods, self.services.as_deref().ok());
+        let others =
+            sets.chain(self.events.iter().flatten().map(Event::to_json)).chain([selection]).collect();
         let pods = format!("{:#}\n", self.installation.to_json(others, self.now));
         let mut files = vec![("pods.json".to_owned(), secrets.mask(&pods))];
         // If no pod can be reached, the way from the API server is more likely closed than all of them hung.
@@ -179,6 +187,7 @@ impl Survey {
             .chain(log_failures.map(|failure| (Right::ReadLogs, failure)))
             .chain(self.events.as_ref().err().map(|failure| (Right::ListEvents, failure)))
             .chain(self.stateful_sets.as_ref().err().map(|failure| (Right::ListStatefulSets, failure)))
+            .chain(self.services.as_ref().err().map(|failure| (Right::ListServices, failure)))
             .chain(config_file.and_then(|(_, file)| Some((Right::ReadConfigMaps, file.as_ref().err()?))));
         let (mut rights, mut name) = (BTreeSet::new(), None);
         for (right, failure) in failures {

@@ -7,10 +7,11 @@ use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
 use ringside::doctor::config::{FLAGS_COMMENT, mask_config};
+use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
 use super::installation::Installation;
-use super::objects::{ConfigMap, Event, Pod, StatefulSet};
+use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
 use crate::input;
 use crate::remote::{Budget, Endpoint, Failure, ProcessResponses, Response, Secrets, watch_traffic};
@@ -26,6 +27,7 @@ pub(super) struct Survey {
     pub(super) installation: Installation,
     pub(super) located: LocatedPods,
     pub(super) stateful_sets: Result<Vec<StatefulSet>, Failure>,
+    pub(super) services: Result<Vec<Service>, Failure>,
     pub(super) events: Result<Vec<Event>, Failure>,
     /// One for each running pod, in the order of `located.pods`, up to `MAX_DISCOVERED_PODS`.
     pub(super) processes: Vec<ProcessResponses>,
@@ -99,13 +101,42 @@ impl Survey {
             let results = tokio::join!(logs, configs, traffic);
             (located, processes, results)
         };
-        let (stateful_sets, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
+        let (stateful_sets, services, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
             installation.stateful_sets(client, budget),
+            installation.services(client, budget),
             client.list(budget, Listing::Events, namespace, is_recent),
             read_pods,
         );
-        Self { now, installation, located, stateful_sets, events, processes, configs, logs, traffic_file }
+        Self {
+            now,
+            installation,
+            located,
+            stateful_sets,
+            services,
+            events,
+            processes,
+            configs,
+            logs,
+            traffic_file,
+        }
     }
+}
+
+/// Lists an installation's pods again, with its StatefulSets and Services, and locates them.
+pub(crate) async fn list_again(
+    client: &Client,
+    budget: &Budget,
+    installation: &mut Installation,
+) -> Result<(Value, LocatedPods), Failure> {
+    installation.refresh(client, budget).await?;
+    let (sets, services, located) = tokio::join!(
+        installation.stateful_sets(client, budget),
+        installation.services(client, budget),
+        locate_pods(client, budget, installation),
+    );
+    let selection = installation.selection(client, &located.pods, services.as_deref().ok());
+    let others = sets.iter().flatten().map(StatefulSet::to_json).chain([selection]).collect();
+    Ok((installation.to_json(others, input::system_now()), located))
 }
 
 /// Whether an event is about one of the pods or their owners, and not about an earlier pod of the same name.

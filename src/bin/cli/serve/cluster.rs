@@ -87,8 +87,8 @@ impl Cluster {
 
     async fn list_again(&self, listing: &mut Listing) -> Result<Discovery, Failure> {
         let budget = Budget::new(self.timeout.max(MIN_LIST_TIMEOUT));
-        let pods = listing.installation.refresh(&self.client, &budget).await?;
-        let mut located = kubernetes::locate_pods(&self.client, &budget, &listing.installation).await;
+        let (pods, mut located) =
+            kubernetes::list_again(&self.client, &budget, &mut listing.installation).await?;
         if listing.config.as_ref().is_none_or(|(at, _)| at.elapsed() > CONFIG_MAX_AGE) {
             let budget = Budget::new(self.timeout);
             let config = kubernetes::read_config(&self.client, &budget, &mut located, is_ready).await;

@@ -8,6 +8,7 @@ use crate::cluster::command::Environment;
 use crate::cluster::endpoints::response::{self, SavedResponse};
 use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
+use crate::cluster::services::PodSelection;
 use crate::cluster::traffic::{RequestCounts, TrafficSample};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 
@@ -55,6 +56,7 @@ pub(crate) struct PodCensus {
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
     pub(crate) traffic: Option<TrafficSample>,
+    selection: PodSelection,
 }
 
 impl PodCensus {
@@ -72,6 +74,9 @@ impl PodCensus {
             let queried = SavedResponse::parse(response).name.and_then(|name| name.strip_prefix("pod/"));
             self.queried.extend(queried.map(str::to_owned));
             self.replicas.extend(pod_list::stateful_sets(response));
+            if let Some(selection) = PodSelection::parse(response) {
+                self.selection = selection;
+            }
             let pods = pod_list::parse(response).unwrap_or_default();
             // A description, or a list of one, is about a pod that the user picked.
             if pods.len() > 1 || self.is_snapshot() {
@@ -116,6 +121,21 @@ impl PodCensus {
     /// The pushes and the queries that a live check saw.
     pub(crate) fn request_counts(&self) -> [RequestCounts; 2] {
         self.traffic.as_ref().map(TrafficSample::totals).unwrap_or_default()
+    }
+
+    /// Whether the namespace's Services were read.
+    pub(crate) const fn has_services(&self) -> bool {
+        self.selection.services.is_some()
+    }
+
+    /// `None` if no Service is known to lead to the pod's HTTP port.
+    pub(crate) fn gets_requests_while_unready(&self, pod: &str) -> Option<bool> {
+        self.selection.publishes_unready(pod)
+    }
+
+    /// Whether the user's selector chose the pods, so that the installation may have others.
+    pub(crate) const fn is_partial(&self) -> bool {
+        self.selection.is_partial
     }
 
     pub(crate) fn has_list(&self) -> bool {

@@ -154,8 +154,13 @@ impl<'w> ClusterEvidence<'w> {
                 .filter_map(|ready| ready.own_id.as_ref())
                 .all(|own_id| view.page.desc.ingesters.contains_key(own_id))
         };
+        let gets_traffic = |view: &ProcessView<'_>| {
+            !has_ready_view
+                || is_ready(view)
+                || self.background.census.gets_requests_while_unready(&view.name) == Some(true)
+        };
         let is_relevant = |view: &ProcessView<'_>| {
-            !has_ready_view || is_ready(view) || ring_size(view) > max_ready_size && knows_all_ready(view)
+            gets_traffic(view) || ring_size(view) > max_ready_size && knows_all_ready(view)
         };
         let has_current_view = self.views.iter().any(|view| is_relevant(view) && !self.is_lagging(view));
         let all_outcomes: Vec<_> = self.views.iter().map(|view| (view, outcome_for(view))).collect();
@@ -169,7 +174,6 @@ impl<'w> ClusterEvidence<'w> {
         let (_, worst_push) = pushes.iter().min_by_key(|(_, outcome)| outcome.push)?;
         let (_, worst_query) = queries.iter().min_by_key(|(_, outcome)| outcome.query)?;
         let outcome = RequestOutcome { query: worst_query.query, ..*worst_push };
-        let gets_traffic = |view: &ProcessView<'_>| !has_ready_view || is_ready(view);
         let working_outcomes = outcomes.iter().filter(|_| outcome.query != Availability::Fails);
         let failing_queriers = working_outcomes.flat_map(|(view, _)| reachable_queriers(view, &all_outcomes));
         let failing_queriers = failing_queriers
