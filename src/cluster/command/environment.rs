@@ -28,6 +28,8 @@ pub(crate) struct Environment {
     pub(crate) unit: Option<String>,
     /// The pod for commands that don't name one.
     pub(crate) pod: Option<String>,
+    /// The hosts of the ingesters, for a platform that can't list them.
+    pub(crate) hosts: Option<Vec<String>>,
     /// The HTTP port, if it isn't Loki's default.
     pub(crate) port: Option<u16>,
     /// `server.http_path_prefix`.
@@ -93,6 +95,7 @@ impl Environment {
             namespace: self.namespace.or_else(|| other.namespace.clone()),
             unit: self.unit.or_else(|| other.unit.clone()),
             pod: self.pod.or_else(|| other.pod.clone()),
+            hosts: self.hosts.or_else(|| other.hosts.clone()),
             port: self.port.or(other.port),
             path_prefix: self.path_prefix.or_else(|| other.path_prefix.clone()),
             context: self.context.or_else(|| other.context.clone()),

@@ -299,7 +299,7 @@ impl Renderer<'_> {
                 ),
             ),
             Cli::Systemd | Cli::Unknown => (
-                "for pod in HOST1 HOST2 HOST3".to_owned(),
+                format!("for pod in {}", self.hosts()),
                 format!("curl -sS -m 5 {curl_options}http://$pod:{port}/{endpoint}"),
             ),
         };
@@ -335,6 +335,11 @@ impl Renderer<'_> {
     fn resolve(&self, kubernetes_name: &str, other_name: &str) -> Option<String> {
         let name = if matches!(self.cli, Cli::Kubernetes(_)) { kubernetes_name } else { other_name };
         self.in_pod_network(&format!("nslookup {name}"))
+    }
+
+    fn hosts(&self) -> String {
+        let Some(hosts) = &self.environment.hosts else { return "HOST1 HOST2 HOST3".to_owned() };
+        hosts.iter().map(|host| quote(host)).collect::<Vec<_>>().join(" ")
     }
 
     fn host_and_port(&self) -> String {

@@ -125,8 +125,14 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
     {
         sentences.push(format!("{names} responded without a ring, as ingesters do before Loki 3.3."));
     }
-    if background.census.is_snapshot() && background.census.traffic.is_none() {
-        sentences.push("No request counters were read.".to_owned());
+    let census = &background.census;
+    let unread = [
+        census.traffic.is_none().then_some("request counters"),
+        (!census.has_services()).then_some("Services"),
+    ];
+    let unread: Vec<_> = unread.into_iter().flatten().collect();
+    if census.is_snapshot() && !unread.is_empty() {
+        sentences.push(format!("No {} were read.", unread.join(" or ")));
     }
     sentences.join(" ")
 }

@@ -51,10 +51,10 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     })?;
     let empty_set =
         census.replicas.iter().find(|(set, replicas)| **replicas == 0 && component.may_run_in(set));
-    // A selector for the ingesters leaves out all other pods.
-    let has_others = census.listed().any(|pod| !role::may_run(&pod.name, &["ingester", "write"]));
+
     let empty_set = empty_set.map(|(set, _)| set.as_str());
-    if !has_others && empty_set.is_none() {
+    // A selector may leave out the other pods.
+    if census.is_partial() && empty_set.is_none() {
         return None;
     }
     let (name, effect) = match component {

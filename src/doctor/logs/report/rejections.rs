@@ -19,7 +19,7 @@ pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String
 pub(crate) fn divided_rate_limit(text: &str) -> Option<u64> {
     let (_, limit) = text.split_once("(limit: ")?;
     let (bytes, _) = limit.split_once(" bytes/sec)")?;
-    bytes.parse().ok().filter(|bytes| bytes % 1024 != 0)
+    bytes.parse::<u64>().ok().filter(|bytes| bytes % 1024 != 0)
 }
 
 #[cfg(test)]

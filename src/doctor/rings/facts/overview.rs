@@ -12,6 +12,7 @@ use super::view::{self, ProcessView};
 use super::{instances, process_outcome, role};
 use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
+use crate::cluster::access::failure::host_of;
 use crate::cluster::command::Environment;
 use crate::doctor::rings::heartbeats::clock;
 use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
@@ -22,6 +23,8 @@ use crate::doctor::rings::{
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::Availability;
+
+const MAX_HOSTS_IN_COMMAND: usize = 12;
 
 /// The evidence from all processes and logs, combined.
 pub(crate) struct ClusterEvidence<'w> {
@@ -83,7 +86,14 @@ impl<'w> ClusterEvidence<'w> {
                 instance.down_evidence.insert(0, DownEvidence::ScaledAway);
             }
         }
-        let environment = detect_environment(self.processes, &background.census, self.log);
+        let mut environment = detect_environment(self.processes, &background.census, self.log);
+        if (2..=MAX_HOSTS_IN_COMMAND).contains(&self.instances.len()) {
+            let addrs = self
+                .instances
+                .iter()
+                .map(|it| it.addrs.first().filter(|addr| view::is_machine_address(addr)));
+            environment.hosts = addrs.map(|addr| Some(host_of(addr?).to_owned())).collect();
+        }
         Self { background, environment, ..self }
     }
 

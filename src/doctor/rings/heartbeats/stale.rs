@@ -140,6 +140,9 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
         text.state(format!("{ids} {}: either {reasons}{doubt}.", not_responding_text(count)));
         if hung.iter().any(|instance| evidence.is_hung_entry_point(instance)) {
             text.state(format!("Requests that reach {} hang.", agree(count, "it", "them")));
+            if evidence.background.census.gets_requests_while_unready(id) == Some(true) {
+                text.explain(format!("Its Service sends requests to {id} even while it isn’t ready."));
+            }
         } else if !do_pushes_fail {
             text.explain(format!("Pushes don’t wait for {}.", agree(count, "it", "them")));
         }
@@ -158,6 +161,13 @@ impl ClusterEvidence<'_> {
             && self.own_views(instance).any(|view| view.process.readiness == Some(Readiness::NotYet))
     }
 
+    /// Whether the pod isn't ready, and its Services are known to send it no requests then.
+    pub(crate) fn is_out_of_service(&self, name: &str) -> bool {
+        let census = &self.background.census;
+        census.gets_requests_while_unready(name) == Some(false)
+            && census.listed().any(|pod| pod.name == name && pod.is_unready)
+    }
+
     pub(super) fn is_expired_everywhere(&self, instance: &InstanceEvidence) -> bool {
         let timeout = self.assumptions.ring.heartbeat_timeout;
         self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
@@ -168,6 +178,7 @@ impl ClusterEvidence<'_> {
         instance.connection_failure() == Some(RequestError::TimedOut)
             && self.background.census.is_running(&instance.id)
             && role::takes_pushes(&instance.id)
+            && !self.is_out_of_service(&instance.id)
     }
 
     /// How much longer the ring shows a lost ingester as ACTIVE, formatted as a duration.

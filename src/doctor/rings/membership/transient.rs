@@ -57,9 +57,17 @@ pub(crate) fn none_ready<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagno
         Step::new(format!("See what {name} is waiting for"), fetch_command(Some(process), Action::Ready));
     let names = evidence.views.iter().map(|view| &view.name);
     Some(Diagnostic::new(Kind::NoneReady, verdict, step).about(names.clone()).describe(|text| {
-        let state = agree(names.len(), "isn’t ready yet and gets", "aren’t ready yet and get");
-        let until = agree(names.len(), "it is", "they are");
-        text.state(format!("{} {state} no requests until {until}.", format_names(names)));
+        let it = agree(names.len(), "it", "them");
+        text.state(format!(
+            "{} {} ready yet.",
+            format_names(names.clone()),
+            agree(names.len(), "isn’t", "aren’t")
+        ));
+        if names.into_iter().all(|name| evidence.is_out_of_service(name)) {
+            text.state(format!("Until then, no Service sends {it} requests."));
+        } else {
+            text.state(format!("Requests that reach {it} may fail."));
+        }
         if evidence.is_alone_without_quorum() {
             let factor = evidence.assumptions.ring.replication_factor;
             text.state(format!(

@@ -212,7 +212,8 @@ impl ClusterEvidence<'_> {
             let quorum = push_quorum(self.assumptions.ring.replication_factor);
             let alone =
                 self.views.iter().filter(|it| it.takes_pushes && it.page.desc.ingesters.len() < quorum);
-            let alone: Vec<_> = alone.map(|view| &view.name).collect();
+            let alone: Vec<_> =
+                alone.map(|view| &view.name).filter(|name| !self.is_out_of_service(name)).collect();
             let until = if is_passing { "until the rings merge, " } else { "" };
             return text.state(if alone.is_empty() {
                 format!("Pushes work, but {until}each query misses the logs of the other rings.")
