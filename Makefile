@@ -147,11 +147,13 @@ OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --ne
 test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against a real Kubernetes API server; needs Linux
 	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
 
-# These tests mostly wait for timeouts, so they all run at once.
-test-loki: toolchain ## Holds `check` to real Loki processes: LOKI=PATH names your binary of Loki 3.7; needs Linux
+# These tests mostly wait for timeouts, so several run at once.
+test-loki: toolchain ## Holds `check` to real Loki processes, plain and as pods: LOKI=PATH names your binary of Loki 3.7; needs Linux
 	@test -x '$(LOKI)' || { echo 'This needs a binary of Loki: make test-loki LOKI=PATH' >&2; exit 1; }
-	@scripts/install.sh system ip iproute2 iproute2mac
-	LOKI='$(LOKI)' cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=8 $(ARGS)
+	@$(MAKE) --no-print-directory kubernetes
+	@scripts/install.sh system curl curl curl
+	@ln -sf ../kubernetes-server/bin/kube-controller-manager .tools/bin/
+	LOKI="$$(realpath '$(LOKI)')" cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=8 $(ARGS)
 
 # Lints
 

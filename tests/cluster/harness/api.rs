@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::process::Output;
+use std::sync::LazyLock;
 use std::thread;
 use std::time::Duration;
 
@@ -49,7 +50,7 @@ pub(super) fn start() {
     fs::create_dir_all(file("")).unwrap();
     assert!(
         run("ip -oneline address").stdout.is_empty(),
-        "these tests change the network, so they need a namespace of their own: run `make test-cluster`"
+        "these tests change the network, so they need a namespace of their own: run them with `make`"
     );
     run("ip link set lo up");
     // On the loopback interface, this makes every address of the range local.
@@ -122,7 +123,7 @@ fn kubeconfig() -> Value {
 }
 
 /// Statics are never dropped, so the kernel ends the server when the thread that waits for it ends.
-fn spawn_server(line: &'static str) {
+pub(crate) fn spawn_server(line: &'static str) {
     let log = File::create(file(&format!("{}.log", line.split(' ').next().unwrap()))).unwrap();
     let mut server = command("setpriv");
     server.args(["--pdeathsig", "KILL"]).args(line.split_whitespace());
@@ -130,7 +131,7 @@ fn spawn_server(line: &'static str) {
     thread::spawn(move || server.status().unwrap());
 }
 
-fn run(line: &str) -> Output {
+pub(crate) fn run(line: &str) -> Output {
     let mut words = line.split_whitespace();
     let output = command(words.next().unwrap()).args(words).output();
     let output = output.unwrap_or_else(|error| panic!("{line}: {error}"));
@@ -160,7 +161,7 @@ pub(crate) fn http_client() -> Agent {
 }
 
 /// Creates or updates an object in the collection at `path`, and then its status if it has one.
-pub(super) fn apply(path: &str, object: &Value) {
+pub(crate) fn apply(path: &str, object: &Value) {
     let path = format!("{path}/{}", object["metadata"]["name"].as_str().unwrap());
     send("PATCH", &format!("{path}?fieldManager=helm&force=true"), "application/apply-patch+yaml", object);
     if let Some(status) = object.get("status") {
@@ -173,17 +174,42 @@ pub(super) fn apply(path: &str, object: &Value) {
     }
 }
 
+/// Creates a namespace in which the user `viewer` has the role `view`.
+pub(crate) fn create_namespace(name: &str) {
+    apply(
+        "/api/v1/namespaces",
+        &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } }),
+    );
+    let binding = json!({
+        "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": { "name": "viewer" },
+        "roleRef": { "kind": "ClusterRole", "name": "viewer" },
+        "subjects": [{ "kind": "User", "name": "viewer" }],
+    });
+    apply(&format!("/apis/rbac.authorization.k8s.io/v1/namespaces/{name}/rolebindings"), &binding);
+}
+
+#[allow(dead_code, reason = "only the tests with a real Loki read objects")]
+pub(crate) fn get(path: &str) -> Value {
+    static CLIENT: LazyLock<Agent> = LazyLock::new(http_client);
+
+    CLIENT.get(format!("{ADMIN_PROXY}{path}")).call().unwrap().body_mut().read_json().unwrap()
+}
+
 /// Deletes an object or a whole collection, without waiting for a kubelet.
 pub(super) fn delete(path: &str) {
     send("DELETE", path, "application/json", &json!({ "gracePeriodSeconds": 0 }));
 }
 
 fn send(method: &str, path: &str, content_type: &str, body: &Value) {
+    try_send(method, path, content_type, body).unwrap_or_else(|error| panic!("{method} {path}: {error}"));
+}
+
+pub(crate) fn try_send(method: &str, path: &str, content_type: &str, body: &Value) -> Result<(), String> {
     let request = Request::builder().method(method).uri(format!("{ADMIN_PROXY}{path}"));
     let request = request.header("content-type", content_type).body(body.to_string()).unwrap();
     let mut response = http_client().run(request).unwrap();
     let text = response.body_mut().read_to_string().unwrap();
-    assert!(response.status().is_success(), "{method} {path}: {text}");
+    if response.status().is_success() { Ok(()) } else { Err(text) }
 }
 
 pub(super) fn audit_log() -> Vec<AuditedRequest> {

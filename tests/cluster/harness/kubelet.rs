@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::net::{TcpListener, TcpStream};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -15,7 +16,7 @@ use serde_json::json;
 use super::api::{self, NODE_IP};
 use super::file;
 
-pub(super) const NODE_NAME: &str = "node-1";
+pub(crate) const NODE_NAME: &str = "node-1";
 const PORT: u16 = 10250;
 
 #[derive(Clone, Default)]
@@ -30,6 +31,17 @@ static LOGS: Mutex<BTreeMap<String, ContainerLog>> = Mutex::new(BTreeMap::new())
 
 pub(super) fn set_log(container_path: String, log: ContainerLog) {
     LOGS.lock().unwrap().insert(container_path, log);
+}
+
+/// Where a real process writes the log of `NAMESPACE/POD/CONTAINER`.
+pub(crate) fn log_file(container_path: &str, is_previous: bool) -> PathBuf {
+    file(container_path).with_extension(if is_previous { "previous.log" } else { "log" })
+}
+
+fn read_log(container_path: &str, is_previous: bool) -> ContainerLog {
+    let text = fs::read_to_string(log_file(container_path, is_previous));
+    let lines = text.iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
+    ContainerLog { lines, has_restarted: text.is_ok(), latency: Duration::ZERO }
 }
 
 pub(super) fn start() {
@@ -77,10 +89,12 @@ fn serve(stream: StreamOwned<ServerConnection, TcpStream>) -> io::Result<()> {
 fn respond(target: &str) -> (&'static str, String) {
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
     let parameters: BTreeMap<_, _> = query.split('&').filter_map(|pair| pair.split_once('=')).collect();
-    let log =
-        LOGS.lock().unwrap().get(path.trim_start_matches("/containerLogs/")).cloned().unwrap_or_default();
+    let (path, is_previous) =
+        (path.trim_start_matches("/containerLogs/"), parameters.contains_key("previous"));
+    let simulated = LOGS.lock().unwrap().get(path).cloned();
+    let log = simulated.unwrap_or_else(|| read_log(path, is_previous));
     thread::sleep(log.latency);
-    if parameters.contains_key("previous") && !log.has_restarted {
+    if is_previous && !log.has_restarted {
         return ("400 Bad Request", "previous terminated container not found".to_owned());
     }
     let tail = parameters.get("tailLines").map_or(usize::MAX, |count| count.parse().unwrap());

@@ -13,7 +13,6 @@ use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use ringside::base::time::Instant;
 use ringside::sim::{self, Pod, Simulation};
-use serde_json::json;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
@@ -40,17 +39,7 @@ struct Processes {
 
 impl Loki {
     pub(super) fn install(namespace: &str, subnet: u8, situation: &Situation) -> Self {
-        let object = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": namespace } });
-        api::apply("/api/v1/namespaces", &object);
-        let binding = json!({
-            "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": { "name": "viewer" },
-            "roleRef": { "kind": "ClusterRole", "name": "viewer" },
-            "subjects": [{ "kind": "User", "name": "viewer" }],
-        });
-        api::apply(
-            &format!("/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}/rolebindings"),
-            &binding,
-        );
+        api::create_namespace(namespace);
         let processes = Arc::new(Mutex::new(Processes::simulate(situation, subnet)));
         let mut loki = Self { namespace: namespace.to_owned(), subnet, processes, servers: None };
         for pod in objects::other_pods(situation) {

@@ -3,7 +3,7 @@
 //! There is no scheduler, controller or container engine: the harness writes the objects that those would.
 
 pub(crate) mod api;
-mod kubelet;
+pub(crate) mod kubelet;
 mod loki;
 mod objects;
 pub(crate) mod situation;
@@ -29,16 +29,12 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Waits for its turn. The first call starts the servers, which end with this process.
+    /// Waits for its turn.
     pub(crate) fn lock() -> Self {
         static TURN: Mutex<()> = Mutex::new(());
-        static START: Once = Once::new();
 
         let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
-        START.call_once(|| {
-            api::start();
-            kubelet::start();
-        });
+        start();
         Self { _turn: turn, earlier_request_count: api::audit_log().len(), last_subnet: Cell::new(0) }
     }
 
@@ -54,9 +50,19 @@ impl Cluster {
     }
 }
 
+/// The first call starts the servers, which end with this process.
+pub(crate) fn start() {
+    static START: Once = Once::new();
+
+    START.call_once(|| {
+        api::start();
+        kubelet::start();
+    });
+}
+
 /// A file in the folder that has the kubeconfig and the servers' logs. The next run empties that folder.
 pub(crate) fn file(name: &str) -> PathBuf {
-    path::absolute("target/cluster").unwrap().join(name)
+    path::absolute("target").unwrap().join(env!("CARGO_CRATE_NAME")).join(name)
 }
 
 /// A command that knows only the test cluster, and none of the developer's credentials or proxies.

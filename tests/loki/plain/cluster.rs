@@ -2,17 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::path::{Path, PathBuf};
-use std::process::{Child, Command};
-use std::sync::Once;
+use std::process::Child;
 use std::sync::atomic::{AtomicU8, Ordering};
-use std::thread;
-use std::time::Duration;
 
 use crate::client::agent;
+use crate::harness::api::run;
+use crate::referee::{Referee, Report};
+use crate::{loki_path, mortal_command, wait_until};
 
 pub(crate) struct Cluster {
-    pub(crate) folder: PathBuf,
+    pub(crate) referee: Referee,
+    /// The port in the join list of the processes that start from now on.
+    pub(crate) join_port: u16,
     subnet: u8,
     replication_factor: usize,
     is_zoned: bool,
@@ -20,28 +21,22 @@ pub(crate) struct Cluster {
     pub(crate) processes: BTreeMap<usize, Child>,
 }
 
-fn run(command: &str) -> Vec<u8> {
-    let output = Command::new("sh").args(["-c", command]).output().unwrap();
-    assert!(output.status.success(), "{command}: {output:?}");
-    output.stdout
-}
-
 impl Cluster {
     /// Starts one process for each target, and waits until all are ready.
-    pub(crate) fn start(targets: &[&'static str], replication_factor: usize, is_zoned: bool) -> Self {
-        static NETWORK: Once = Once::new();
+    pub(crate) fn start(
+        name: &str,
+        targets: &[&'static str],
+        replication_factor: usize,
+        is_zoned: bool,
+    ) -> Self {
         static SUBNETS: AtomicU8 = AtomicU8::new(1);
-        NETWORK.call_once(|| {
-            assert!(run("ip -oneline address").is_empty(), "run `make test-loki`, for a network namespace");
-            run("ip link set lo up && ip address add 10.244.0.1/16 dev lo");
-        });
-        let folder =
-            Path::new(env!("CARGO_TARGET_TMPDIR")).join("loki").join(thread::current().name().unwrap());
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).unwrap();
+
+        let referee = Referee::new(name);
+        fs::write(referee.folder.join("loki.yaml"), include_str!("loki.yaml")).unwrap();
         let subnet = SUBNETS.fetch_add(1, Ordering::Relaxed);
         let mut cluster = Self {
-            folder,
+            referee,
+            join_port: 7946,
             subnet,
             replication_factor,
             is_zoned,
@@ -67,13 +62,14 @@ impl Cluster {
 
     pub(crate) fn spawn(&mut self, index: usize, flags: &[&str]) {
         let name = self.name(index);
-        let members: Vec<_> = (0..self.targets.len()).map(|other| self.ip(other) + ":7946").collect();
-        let log = File::create(self.folder.join(format!("{name}.log"))).unwrap();
-        let child = Command::new(std::env::var_os("LOKI").expect("LOKI names the binary"))
-            .args(["-config.file=tests/loki/loki.yaml", "-config.expand-env", "-target", self.targets[index]])
+        let members: Vec<_> =
+            (0..self.targets.len()).map(|other| format!("{}:{}", self.ip(other), self.join_port)).collect();
+        let log = File::create(self.referee.folder.join(format!("{name}.log"))).unwrap();
+        let child = mortal_command(loki_path())
+            .current_dir(&self.referee.folder)
+            .args(["-config.file=loki.yaml", "-config.expand-env", "-target", self.targets[index]])
             .args(flags)
-            .env_clear()
-            .env("FOLDER", &self.folder)
+            .env("FOLDER", &self.referee.folder)
             .env("NAME", name)
             .env("IP", self.ip(index))
             .env("MEMBERS", members.join(","))
@@ -83,6 +79,31 @@ impl Cluster {
             .stderr(log)
             .spawn();
         self.processes.insert(index, child.unwrap());
+        self.route();
+    }
+
+    /// The client uses each running process that takes its requests, whether it is ready or not.
+    fn route(&self) {
+        self.referee.client.route(["distributor", "query-frontend"].map(|target| {
+            let serving =
+                self.processes.keys().filter(|index| ["all", target].contains(&self.targets[**index]));
+            serving.map(|index| self.url(*index)).collect()
+        }));
+    }
+
+    fn addresses(&self) -> String {
+        (0..self.targets.len()).map(|index| self.url(index)).collect::<Vec<_>>().join(" ")
+    }
+
+    pub(crate) fn check(&self, situation: &str) -> Report {
+        self.referee.check(situation, &self.addresses())
+    }
+
+    /// Starts these processes again, and expects the cluster to become healthy.
+    pub(crate) fn recover(&mut self, indices: &[usize], situation: &str) {
+        indices.iter().for_each(|index| self.spawn(*index, &[]));
+        self.wait_until_ready();
+        self.referee.expect_recovery(situation, &self.addresses());
     }
 
     pub(crate) fn signal(&self, index: usize, signal: &str) {
@@ -92,6 +113,7 @@ impl Cluster {
     pub(crate) fn stop(&mut self, index: usize, signal: &str) {
         self.signal(index, signal);
         self.processes.remove(&index).unwrap().wait().unwrap();
+        self.route();
     }
 
     /// Asks all of them, as a kubelet does: an ingester's last 15 seconds begin with the first request.
@@ -102,13 +124,7 @@ impl Cluster {
     }
 
     pub(crate) fn wait_until_ready(&self) {
-        for _ in 0..120 {
-            if self.probe() {
-                return;
-            }
-            thread::sleep(Duration::from_secs(2));
-        }
-        panic!("Loki didn't become ready; its logs are in {}", self.folder.display());
+        wait_until("all processes are ready", || self.probe());
     }
 }
 
