@@ -153,7 +153,7 @@ test-loki: toolchain ## Holds `check` to real Loki processes, plain and as pods:
 	@$(MAKE) --no-print-directory kubernetes
 	@scripts/install.sh system curl curl curl
 	@ln -sf ../kubernetes-server/bin/kube-controller-manager .tools/bin/
-	LOKI="$$(realpath '$(LOKI)')" cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=8 $(ARGS)
+	LOKI="$$(realpath '$(LOKI)')" cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=5 $(ARGS)
 
 # Lints
 

@@ -44,6 +44,15 @@ fn what_is_over_or_ends_by_itself_is_not_urgent() {
     ]);
 }
 
+/// The client lost 19 of 58 pushes with `publishNotReadyAddresses`, and none of 84 without it.
+#[test]
+fn a_hung_write_pod_is_only_urgent_while_its_service_publishes_it() {
+    assert_verdicts(&[
+        ("hung-published.tar.gz", "ACT NOW", "loki-write-1"),
+        ("hung-not-published.tar.gz", "DEGRADED", "loki-write-1"),
+    ]);
+}
+
 #[test]
 fn counters_outweigh_a_healthy_ring() {
     for (succeeded, failed, in_flight, verdict) in
