@@ -13,4 +13,4 @@ mod tests;
 
 pub(crate) use action::{Action, Command};
 pub(crate) use environment::{Environment, Runtime};
-pub(crate) use placeholder::{fill_commands, set_default_pod};
+pub(crate) use placeholder::{CommandTarget, fill_commands, fill_commands_about};

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::action::{Action, Command};
@@ -28,7 +29,6 @@ impl fmt::Display for Command {
 }
 
 impl Command {
-    /// The inverse of `Display`.
     pub(crate) fn from_placeholder(placeholder: &str) -> Option<Self> {
         let mut words = placeholder.strip_prefix(PLACEHOLDER_PREFIX)?.split(' ');
         let action = serde_json::from_value::<Action>(Value::from(words.next()?)).ok()?;
@@ -48,24 +48,33 @@ impl Command {
 /// Replaces the placeholders in `text` with commands. If the environment has no such command, the placeholder
 /// is dropped, along with any parentheses around it, so a text must be complete without its commands.
 pub(crate) fn fill_commands(text: &str, environment: &Environment) -> String {
-    replace_placeholders(text, |command| command.render(environment))
+    fill_commands_about(text, &CommandTarget::default(), environment)
 }
 
-/// Names `pod` in the placeholders of `text` that have no pod.
-pub(crate) fn set_default_pod(text: &str, pod: &str) -> String {
-    replace_placeholders(text, |command| {
-        Some(if command.pod.is_some() { command } else { command.with_pod(pod) }.to_string())
-    })
+/// What the commands of a text are about, unless a placeholder names something else.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CommandTarget {
+    pub(crate) pod: Option<String>,
+    pub(crate) address: Option<String>,
 }
 
-fn replace_placeholders(text: &str, replacement: impl Fn(Command) -> Option<String>) -> String {
+pub(crate) fn fill_commands_about(text: &str, target: &CommandTarget, environment: &Environment) -> String {
+    let render = |mut command: Command| {
+        if let (None, Some(pod)) = (&command.pod, &target.pod) {
+            command = command.with_pod(pod);
+        }
+        if let (None, Some(address)) = (&command.address, &target.address) {
+            command = command.with_address(address);
+        }
+        command.render(environment)
+    };
     let opening = format!("`{PLACEHOLDER_PREFIX}");
     let (mut filled, mut rest) = (String::with_capacity(text.len()), text);
     while let Some(start) = rest.find(&opening)
         && let Some((placeholder, after)) = rest[start + 1..].split_once('`')
     {
         let before = &rest[..start];
-        let command = Command::from_placeholder(placeholder).and_then(&replacement);
+        let command = Command::from_placeholder(placeholder).and_then(render);
         let (before, after) = match (&command, before.strip_suffix(" ("), after.strip_prefix(')')) {
             (Some(_), ..) => (before, after),
             (None, Some(before), Some(after)) => (before, after),

@@ -15,7 +15,7 @@ pub(super) mod root_error;
 pub(super) mod routine;
 mod secrets;
 mod stack_trace;
-mod unknown;
+pub(super) mod unknown;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -82,7 +82,7 @@ pub(crate) fn evict_if_full<K: Ord, V, W: Ord + Copy>(
 }
 
 /// Returns the start of `text`, with every word that has a digit or a quote replaced by `#`.
-fn normalize(text: &str) -> String {
+pub(crate) fn normalize(text: &str) -> String {
     let mut out = String::new();
     let text = &text[..text.floor_char_boundary(MAX_TEXT_CHARS)];
     for word in text.split_inclusive(|c: char| c.is_whitespace() || "()[]{},;=".contains(c)) {

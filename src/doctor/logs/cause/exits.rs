@@ -1,41 +1,40 @@
 //! Detects processes that exit on their own: a rejected configuration, a panic, or an error at startup.
 
+use std::collections::BTreeSet;
+
 use super::error_meanings::{advice_for_error, advice_for_panic};
 use super::invalid_config::rejected_config_cause;
 use super::kind::CauseCase;
 use super::stores::DEFAULT_CONSUL_ADDR;
-use super::template::{Cause, CauseTemplate, subject_name, time_phrase};
+use super::template::{Cause, CauseTemplate, Recurrence, subject_name, time_phrase};
 use crate::doctor::finding::Verdict;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun};
+use crate::doctor::logs::analysis::process::ProcessRun;
 use crate::doctor::logs::analysis::root_error::RootError;
+use crate::doctor::logs::analysis::unknown::normalize;
 use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
-use crate::doctor::logs::report::wording::EARLIER_PREFIX;
 
 /// Catalogue entries with at most this weight are too general to be the reason for an exit.
 const MAX_GENERIC_WEIGHT: u8 = 70;
 
 pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
-    let processes = analysis.processes.iter().zip(0_u32..);
-    let mut causes = Vec::<Cause>::new();
-    for (process, process_index) in processes {
-        if let Some(cause) = exit_cause(analysis, process, process_index)
-            // Several processes that exit for the same reason are reported once.
-            && !causes.iter().any(|existing| {
-                let (existing, new) = (&existing.incident, &cause.incident);
-                existing.id == new.id && existing.fix == new.fix && existing.check == new.check
-            })
-        {
-            causes.push(cause);
-        }
-    }
-    causes
+    let mut reasons = BTreeSet::new();
+    let causes = analysis.processes.iter().zip(0_u32..).filter_map(|(process, index)| {
+        let run_index = process.runs.iter().rposition(|run| run.has_crashed)?;
+        let cause = exit_cause(analysis, index, run_index)?;
+        // Several processes that exit for the same reason are reported once.
+        let facts = &process.runs[run_index].facts;
+        let error = facts.exit_errors.first().map(|error| normalize(&error.text));
+        reasons.insert((cause.case as usize, error, &facts.panic_function)).then_some(cause)
+    });
+    causes.collect()
 }
 
-fn exit_cause(analysis: &LogAnalysis<'_>, process: &LogProcess, process_index: u32) -> Option<Cause> {
-    let (run_index, run) = process.runs.iter().enumerate().rfind(|(_, run)| run.has_crashed)?;
+fn exit_cause(analysis: &LogAnalysis<'_>, process_index: u32, run_index: usize) -> Option<Cause> {
+    let process = &analysis.processes[process_index as usize];
+    let run = &process.runs[run_index];
     let groups_with_role =
         |role: EntryRole| analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
     let first_group_with_role = |role: EntryRole| groups_with_role(role).next();
@@ -76,15 +75,10 @@ fn exit_cause(analysis: &LogAnalysis<'_>, process: &LogProcess, process_index: u
     };
     let mut cause = cause.with_pods([process_name]).with_times(run.crashed_at.or(run.last_time), None);
     if crash_count > 1 {
-        for title in [&mut cause.incident.title, &mut cause.short_title] {
-            title.push_str(&format!(", {crash_count} times in these logs"));
-        }
+        cause.recurrence = Recurrence::Repeated(crash_count);
     } else if has_recovered {
         cause.set_verdict(Verdict::CantTell);
-        for title in [&mut cause.incident.title, &mut cause.short_title] {
-            title.insert_str(0, EARLIER_PREFIX);
-        }
-        cause.incident.why.push_str(" A new process is up now.");
+        cause.recurrence = Recurrence::Recovered;
     }
     Some(cause.with_evidence(analysis, Some(process_index)))
 }
@@ -172,6 +166,7 @@ fn error_exit_cause(
         ("said", error),
     ];
     let cause = Cause::new(if is_port_taken { CauseCase::ExitPort } else { CauseCase::Exit }, args);
-    let cause = cause.with_quote(if meaning.is_none() { error } else { "" }).with_advice(advice);
-    Cause { mentions_default_store: error.contains(DEFAULT_CONSUL_ADDR), ..cause }
+    let mut cause = cause.with_quote(if meaning.is_none() { error } else { "" }).with_advice(advice);
+    cause.mentions_default_store = error.contains(DEFAULT_CONSUL_ADDR);
+    cause
 }

@@ -9,7 +9,7 @@ use super::members::{MemberLoss, MemberLossKind, find_losses};
 use super::template::{Cause, time_phrase};
 use super::user_impact::UserImpact;
 use crate::base::text::format_short_list;
-use crate::cluster::command::Action;
+
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::finding::scenarios;
 use crate::doctor::finding::scenarios::SEVERAL_LOST;
@@ -59,7 +59,7 @@ fn explains_loss(cause: &Cause, loss: &MemberLoss) -> bool {
     const STALL_LAG_SECS: i64 = 60;
 
     let is_same_pod = cause.incident.pods.contains(&loss.name);
-    match (cause.kind, loss.kind) {
+    match (cause.case.kind(), loss.kind) {
         // After a stall, all heartbeats look stale to the process, not only its own.
         (CauseKind::Stalled, MemberLossKind::Stale) => {
             is_same_pod
@@ -147,6 +147,9 @@ fn new_cause(case: CauseCase, losses: &[&MemberLoss], args: &TemplateArgs<'_>) -
         .iter()
         .map(|loss| PeerCount { name: loss.name.clone(), count: loss.restart_count.max(1) as u64 })
         .collect();
+    // Without a name, a command would get that of the pod that logged the loss.
+    cause.target.pod = losses.first().map(|loss| safe_name_or(&loss.name, "POD").to_owned());
+    cause.target.address = losses.first().map(|loss| loss.name.clone());
     let unreachable_loss = losses.first().filter(|loss| loss.kind == MemberLossKind::Unreachable);
     let keep_entry_warning =
         |loss: &&MemberLoss| format!("Leave the entry of {} in the ring: the process is alive.", loss.name);
@@ -350,17 +353,12 @@ fn explain_losses(losses: &[&MemberLoss]) -> impl Iterator<Item = String> {
 fn advice_for_losses(losses: &[&MemberLoss]) -> (String, String) {
     let Some(loss) = losses.first() else { return Default::default() };
     let name = &loss.name;
-    // Without a name, the command would get that of the pod that logged the loss.
-    let pod = safe_name_or(name, "POD");
-    let last_lines = Action::LastLines.on(pod);
+
     let is_address = name.contains('.') || name.contains(':');
     let pod_check = if is_address {
-        format!("Does a pod still have the address {name}? `{}`", Action::FindAddress.at(name))
+        format!("Does a pod still have the address {name}? `run:find-address`")
     } else {
-        format!(
-            "Look at the last state (OOMKilled, exit code), the restarts and the events of the pod (`{}`).",
-            Action::Describe.on(pod)
-        )
+        "Look at the last state (OOMKilled, exit code), the restarts and the events of the pod (`run:describe`).".to_owned()
     };
     let is_single_member = losses.iter().all(|other| other.name == *name);
     let pronoun = if is_single_member { "it" } else { "them" };
@@ -372,7 +370,7 @@ fn advice_for_losses(losses: &[&MemberLoss]) -> (String, String) {
                 (false, false) => "Bring all of them back, and fix what stopped them.".to_owned(),
             };
             (
-                format!("{pod_check} Read its last lines (`{last_lines}`)."),
+                format!("{pod_check} Read its last lines (`run:last-lines`)."),
                 format!(
                     "{fix} If a pod was OOMKilled, raise its memory limit. If a probe failed, relax the probe."
                 ),
@@ -389,7 +387,7 @@ fn advice_for_losses(losses: &[&MemberLoss]) -> (String, String) {
             format!("Give {pronoun} more CPU, or open TCP port 7946 to {pronoun}."),
         ),
         _ if loss.restart_count > 1 => (
-            format!("Why does {name} exit? Read its last lines (`{last_lines}`). {pod_check}"),
+            format!("Why does {name} exit? Read its last lines (`run:last-lines`). {pod_check}"),
             format!("Fix what makes {name} exit. Its old names disappear by themselves."),
         ),
         _ => {

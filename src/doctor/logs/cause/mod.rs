@@ -20,10 +20,10 @@ mod template;
 mod too_few_ingesters;
 mod user_impact;
 
-pub(super) use error_meanings::advice_for_error;
+pub(super) use error_meanings::{ErrorAdvice, advice_for_error};
 pub(crate) use kind::CauseKind;
 pub(super) use members::unclean_restarts;
-pub(super) use template::{Cause, CauseTemplate};
+pub(super) use template::{Cause, DraftIncident};
 pub(super) use user_impact::{FailurePeriod, UserImpact, describe_periods};
 
 use super::analysis::LogAnalysis;
@@ -38,11 +38,11 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     // Processes also exit when their store is down. The outage explains those exits, unless the store just
     // isn't configured.
     if let Some(store_cause) = stores::find_cause(analysis)
-        && causes.iter().all(|cause| cause.kind == CauseKind::Exit && !cause.mentions_default_store)
+        && causes.iter().all(|cause| cause.case.kind() == CauseKind::Exit && !cause.mentions_default_store)
     {
         causes = vec![store_cause];
     }
-    if causes.iter().all(|cause| cause.kind != CauseKind::Store) {
+    if causes.iter().all(|cause| cause.case.kind() != CauseKind::Store) {
         causes.extend(own_heartbeat::find_cause(analysis, &impact));
     }
     causes.extend(clocks::find_cause(analysis));
@@ -54,7 +54,7 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
         cause.incident.consequence = impact.describe_for_cause(cause.incident.first);
     }
     // A wrong clock or a split cluster makes live members look dead.
-    if causes.iter().all(|cause| !cause.template.hides_losses) {
+    if causes.iter().all(|cause| !cause.template().hides_losses) {
         let loss_cause = losses::find_cause(analysis, &impact, &causes);
         causes.extend(loss_cause);
     }

@@ -1,19 +1,22 @@
 //! Builds a `Cause` from its template. The templates are in `causes.json`; docs/dev/extending.md explains its
 //! fields.
 
+use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::error_meanings::ErrorAdvice;
-use super::kind::{CauseCase, CauseKind};
+use super::kind::CauseCase;
 use crate::base::text::{capitalize, fill_template};
-use crate::doctor::finding::templates::{TemplateArgs, lookup_arg, parse_table};
+use crate::cluster::command::CommandTarget;
+use crate::doctor::finding::templates::{TemplateArgs, parse_table};
 use crate::doctor::finding::{Urgency, Verdict, scenarios};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
 use crate::doctor::logs::model::Incident;
+use crate::doctor::logs::report::wording::EARLIER_PREFIX;
 use crate::doctor::logs::timestamp::LogTime;
 
 const CAUSES_JSON: &str = include_str!("causes.json");
@@ -75,57 +78,98 @@ impl CauseTemplate {
     }
 }
 
+/// An incident with its words, before the platform and the configurations are known.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct DraftIncident {
+    pub(crate) incident: Incident,
+    /// The title without its quote, which may be long.
+    pub(crate) short_title: String,
+    pub(crate) target: CommandTarget,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Recurrence {
+    Once,
+    Repeated(usize),
+    /// It happened once, and a new process is up.
+    Recovered,
+}
+
 /// An incident that was inferred from many lines.
 #[derive(Debug)]
 pub(crate) struct Cause {
-    pub(crate) kind: CauseKind,
+    pub(super) case: CauseCase,
+    /// Its title, explanation and advice are empty until `word` writes them.
     pub(crate) incident: Incident,
-    /// The title without `{what}`, which may be a long quote.
-    pub(crate) short_title: String,
-    pub(crate) template: &'static CauseTemplate,
+    args: BTreeMap<String, String>,
+    /// Replaces the template's `check` and `fix`.
+    advice: Option<ErrorAdvice>,
+    pub(super) recurrence: Recurrence,
+    pub(super) target: CommandTarget,
     /// Whether the error names Loki's default store address, which suggests that no store is configured.
-    pub(crate) mentions_default_store: bool,
+    pub(super) mentions_default_store: bool,
 }
 
 impl Cause {
-    /// Builds a cause from its template, with `args` filled into the placeholders.
     pub(super) fn new(case: CauseCase, args: &TemplateArgs<'_>) -> Self {
         let template = CauseTemplate::of(case);
-        let value = |placeholder: &str| match placeholder {
-            // The name of a pod keeps its case at the start of a sentence.
-            "Name" => lookup_arg(args, "name")
-                .map(|name| if name == program::UNKNOWN_PROGRAM { capitalize(&name) } else { name }),
-            _ => lookup_arg(args, placeholder),
-        };
-        let render = |text: &str| fill_template(text, value);
-        let short_title =
-            fill_template(
-                &template.title,
-                |name| if name == "what" { Some(String::new()) } else { value(name) },
-            );
         let incident = Incident {
             id: case.kind().id().to_owned(),
             verdict: template.verdict,
-            title: render(&template.title),
-            why: render(&template.why),
-            check: render(&template.check),
             asks_rings: template.asks_rings,
-            fix: render(&template.fix),
-            until: (!template.until.is_empty()).then(|| render(&template.until)),
             scenario: scenarios::for_cause(&template.name),
             told: true,
             count: 1,
             ..Incident::default()
         };
-        Self { kind: case.kind(), incident, short_title, template, mentions_default_store: false }
+        Self {
+            case,
+            incident,
+            args: args.iter().map(|(name, value)| ((*name).to_owned(), value.to_string())).collect(),
+            advice: None,
+            recurrence: Recurrence::Once,
+            target: CommandTarget::default(),
+            mentions_default_store: false,
+        }
     }
 
-    /// Replaces `check` and `fix` with the advice for the error, if there is any.
-    pub(super) fn with_advice(mut self, advice: Option<ErrorAdvice>) -> Self {
-        if let Some(ErrorAdvice { check, fix, .. }) = advice {
-            (self.incident.check, self.incident.fix) = (check, fix);
+    pub(crate) fn template(&self) -> &'static CauseTemplate {
+        CauseTemplate::of(self.case)
+    }
+
+    pub(crate) fn word(self) -> DraftIncident {
+        let template = self.template();
+        let value = |name: &str| match name {
+            // The name of a pod keeps its case at the start of a sentence.
+            "Name" if self.args.get("name")? == program::UNKNOWN_PROGRAM => {
+                Some(capitalize(program::UNKNOWN_PROGRAM))
+            }
+            "Name" => self.args.get("name").cloned(),
+            _ => self.args.get(name).cloned(),
+        };
+        let fill = |text: &str| fill_template(text, value);
+        let CauseTemplate { title, why, .. } = template;
+        let (title, why) = match self.recurrence {
+            Recurrence::Once => (title.clone(), why.clone()),
+            Recurrence::Repeated(count) => (format!("{title}, {count} times in these logs"), why.clone()),
+            Recurrence::Recovered => {
+                (format!("{EARLIER_PREFIX}{title}"), format!("{why} A new process is up now."))
+            }
+        };
+        let (check, fix) = match self.advice {
+            Some(advice) => (advice.check, advice.fix),
+            None => (fill(&template.check), fill(&template.fix)),
+        };
+        let until = (!template.until.is_empty()).then(|| fill(&template.until));
+        DraftIncident {
+            short_title: fill(&title.replace("{what}", "")),
+            incident: Incident { title: fill(&title), why: fill(&why), check, fix, until, ..self.incident },
+            target: self.target,
         }
-        self
+    }
+
+    pub(super) fn with_advice(self, advice: Option<ErrorAdvice>) -> Self {
+        Self { advice, ..self }
     }
 
     /// Overrides the template's verdict.
@@ -159,9 +203,9 @@ impl Cause {
     /// Adds the lines that show the cause, from one process or from all.
     pub(super) fn with_evidence(mut self, analysis: &LogAnalysis<'_>, process: Option<u32>) -> Self {
         const MAX_EVIDENCE_LINES: usize = 4;
+        let ids = &self.template().lines;
         let groups = analysis.groups.all.iter().filter(|group| {
-            process.is_none_or(|process| group.key.process == process)
-                && self.template.lines.contains(&group.entry().id)
+            process.is_none_or(|process| group.key.process == process) && ids.contains(&group.entry().id)
         });
         let lines = &mut self.incident.evidence;
         for line in groups.flat_map(|group| &group.evidence) {

@@ -7,7 +7,7 @@ use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use super::user_impact::UserImpact;
 use crate::base::text::{capitalize, format_short_list};
-use crate::cluster::command::Action;
+
 use crate::cluster::version::Version;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
@@ -121,7 +121,8 @@ fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Op
     let args: &TemplateArgs<'_> = &[
         ("since", &since.map_or_else(String::new, |time| format!(" since {}", time.time_of_day()))),
         ("instances", &format_short_list(&hosts, MAX_LISTED_NAMES)),
-        ("find_first", &Action::FindAddress.at(first_host)),
     ];
-    Some(Cause::new(CauseCase::Compactor, args).with_times(since, None).with_evidence(analysis, None))
+    let mut cause = Cause::new(CauseCase::Compactor, args);
+    cause.target.address = Some((*first_host).to_owned());
+    Some(cause.with_times(since, None).with_evidence(analysis, None))
 }

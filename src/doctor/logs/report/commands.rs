@@ -3,10 +3,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::command::{Environment, Runtime, fill_commands, set_default_pod};
+use super::headline::write_headline;
+use crate::cluster::command::{CommandTarget, Environment, Runtime, fill_commands_about};
 use crate::cluster::platform::Platform;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::strip_random_suffix;
+use crate::doctor::logs::cause::DraftIncident;
 use crate::doctor::logs::model::{Incident, LogReport};
 use crate::doctor::logs::parse::kubernetes_events;
 
@@ -16,7 +18,10 @@ const KUBERNETES_SOURCES: [&str; 2] = ["Kubernetes", "Helm"];
 /// A report whose commands are still placeholders, because other inputs may know the platform better.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct DraftReport {
-    pub(crate) report: LogReport,
+    /// Without its incidents and the texts at its top.
+    pub(super) report: LogReport,
+    pub(super) incidents: Vec<DraftIncident>,
+    pub(super) has_log_lines: bool,
     /// What the logs show about the platform.
     pub(crate) environment: Environment,
     pub(crate) unread_files: Vec<String>,
@@ -26,18 +31,18 @@ impl DraftReport {
     /// Writes the commands. What `known` says about the platform takes precedence over the logs.
     pub(crate) fn render(self, known: &Environment) -> LogReport {
         let (mut report, environment) = (self.report, known.clone().or(&self.environment));
-        let incident_texts = report.incidents.iter_mut().flat_map(advice_texts);
-        for text in incident_texts.chain([&mut report.why]).chain(&mut report.avoid) {
-            *text = fill_commands(text, &environment);
+        let short_title = self.incidents.first().map(|top| top.short_title.clone()).unwrap_or_default();
+        for DraftIncident { mut incident, target, .. } in self.incidents {
+            let Incident { why, check, fix, until, avoid, .. } = &mut incident;
+            for text in [why, check, fix].into_iter().chain(until).chain(avoid) {
+                *text = fill_commands_about(text, &target, &environment);
+            }
+            report.incidents.push(incident);
         }
+        write_headline(&mut report, &short_title, self.has_log_lines);
         report.totals.place = Platform::from(&environment);
         report
     }
-}
-
-fn advice_texts(incident: &mut Incident) -> impl Iterator<Item = &mut String> {
-    let Incident { why, check, fix, until, avoid, .. } = incident;
-    [why, check, fix].into_iter().chain(until).chain(avoid)
 }
 
 /// Everything that the logs show about their platform.
@@ -59,14 +64,12 @@ pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
     environment.or(&Environment::from_names(pods.chain(peers)))
 }
 
-/// Names the incident's pod in its commands, if it has exactly one.
-pub(super) fn name_pod(analysis: &LogAnalysis<'_>, incident: &mut Incident) {
+/// The incident's pod, if it has exactly one.
+pub(super) fn only_pod(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
     let event = incident.evidence.iter().find_map(|line| kubernetes_events::parse(&line.text));
     let only_pod = incident.pods.first().filter(|pod| {
         let mut processes = analysis.processes_of_pod(pod);
         incident.pods.len() == 1 && processes.any(|process| process.is_pod || process.logged_name.is_some())
     });
-    if let Some(pod) = event.map(|event| event.pod.to_owned()).or_else(|| only_pod.cloned()) {
-        advice_texts(incident).for_each(|text| *text = set_default_pod(text, &pod));
-    }
+    event.map(|event| event.pod.to_owned()).or_else(|| only_pod.cloned())
 }

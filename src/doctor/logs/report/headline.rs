@@ -1,6 +1,6 @@
 //! Words the headline and the explanation of a whole report, from its incidents.
 
-use super::ranking::find_reason;
+use super::message::find_reason;
 use super::wording::{EARLIER_PREFIX, format_repeat_count, list_names};
 use crate::base::text::{join_sentences, plural_without_separators};
 use crate::doctor::finding::{Urgency, Verdict};
@@ -54,7 +54,7 @@ impl LogReport {
         let title = top.map(|top| top.title.clone()).unwrap_or_default();
         let mut report = Self {
             verdict: Urgency::of_log(top.map(Incident::verdict)),
-            avoid: top.and_then(|top| top.avoid.clone()),
+
             failing: self.failing.clone(),
             totals: self.totals.clone(),
             incidents,
@@ -112,6 +112,8 @@ pub(super) fn write_headline(report: &mut LogReport, short_title: &str, has_log_
     let LogHeadline { summary, note, brief, quote } = headline;
     (report.headline, report.gist) = (join_sentences([&*summary, &note]), summary.len());
     (report.brief, report.quote, report.why) = (brief, quote, why);
+    let urgent = report.incidents.first().filter(|top| top.verdict() == Verdict::Act);
+    report.avoid = urgent.and_then(|top| top.avoid.clone());
 }
 
 /// Returns the incident that the headline is about. An unknown error matters more than a harmless incident.

@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::ranking::{self, RankedIncident, Ranking};
-use super::{commands, failures, headline, wording};
+use super::ranking::{self, Candidate, Ranking};
+use super::{commands, failures, wording};
 use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::merge::merge_processes;
@@ -50,9 +50,9 @@ impl Peer {
     }
 }
 
-/// An incident that is still being assembled.
+/// The lines of one message with one verdict, from which an incident is made.
 #[derive(Default)]
-struct IncidentDraft {
+struct MessageLines {
     /// The index of the catalogue entry.
     entry: usize,
     is_secondary: bool,
@@ -100,14 +100,20 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     timeline.sort();
     timeline.dedup();
     let dropped_event_count = trim_timeline(&mut timeline);
-    let recognised = roots.into_iter().map(|draft| finish_draft(&analysis, draft)).collect();
-    let Ranking { mut incidents, short_title, symptom_verdicts } = ranking::rank(&analysis, recognised);
+    let recognised = roots.into_iter().map(finish_draft).collect();
+    let ranking = Ranking::new(&analysis, recognised);
+    let symptom_verdicts = ranking.symptom_verdicts();
+    let mut incidents = ranking.word(&analysis);
     // A routine incident has no check of its own, so the report gets a general one.
-    if let Some(incident) = incidents.first_mut().filter(|first| first.routine) {
+    if let Some(incident) =
+        incidents.first_mut().map(|first| &mut first.incident).filter(|first| first.routine)
+    {
         incident.check = "Does /ring on each pod list all your ingesters as ACTIVE?".to_owned();
         incident.asks_rings = true;
     }
-    incidents.iter_mut().for_each(|incident| commands::name_pod(&analysis, incident));
+    for draft in incidents.iter_mut().filter(|draft| draft.target.pod.is_none()) {
+        draft.target.pod = commands::only_pod(&analysis, &draft.incident);
+    }
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
     for (verdict, group) in verdicts.into_iter().zip(&analysis.groups.all) {
@@ -126,13 +132,9 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     let (unknown, unknown_others) = analysis.unknown_lines.finish();
     // An unknown error isn't necessarily harmless, so it needs a check.
     let unknown_errors = unknown.iter().any(|line| line.level == "error").then_some(Verdict::CantTell);
-    let worst = incidents.iter().map(Incident::verdict).chain(unknown_errors).min();
-    let avoid =
-        incidents.first().filter(|_| worst == Some(Verdict::Act)).and_then(|incident| incident.avoid.clone());
-    let mut report = LogReport {
+    let worst = incidents.iter().map(|draft| draft.incident.verdict()).chain(unknown_errors).min();
+    let report = LogReport {
         verdict: Urgency::of_log(worst),
-        avoid,
-        incidents,
         timeline,
         unknown,
         unknown_others,
@@ -140,8 +142,8 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
         totals,
         ..LogReport::default()
     };
-    headline::write_headline(&mut report, &short_title, analysis.has_log_lines);
-    (commands::DraftReport { report, environment, unread_files: analysis.unread_files }, line_verdicts)
+    let LogAnalysis { has_log_lines, unread_files, .. } = analysis;
+    (commands::DraftReport { report, incidents, has_log_lines, environment, unread_files }, line_verdicts)
 }
 
 /// Combines groups with the same pod, catalogue entry and verdict into drafts. Also returns the index of each
@@ -149,8 +151,8 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
 fn build_drafts(
     analysis: &LogAnalysis<'_>,
     ratings: &[GroupRating],
-) -> (Vec<IncidentDraft>, Vec<Option<usize>>) {
-    let (mut drafts, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::new());
+) -> (Vec<MessageLines>, Vec<Option<usize>>) {
+    let (mut drafts, mut index_by_key) = (Vec::<MessageLines>::new(), BTreeMap::new());
     let mut draft_by_group = Vec::new();
     for (group, group_rating) in analysis.groups.all.iter().zip(ratings) {
         if group.key.is_inner {
@@ -161,7 +163,7 @@ fn build_drafts(
         let pod = analysis.processes[group.key.process as usize].display_name();
         let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
         let index = *index_by_key.entry(key).or_insert_with(|| {
-            drafts.push(IncidentDraft::new(entry, *group_rating));
+            drafts.push(MessageLines::new(entry, *group_rating));
             drafts.len() - 1
         });
         draft_by_group.push(Some(index));
@@ -181,7 +183,7 @@ fn build_drafts(
     (drafts, draft_by_group)
 }
 
-impl IncidentDraft {
+impl MessageLines {
     fn new(entry: usize, group_rating: GroupRating) -> Self {
         let definition = &Catalogue::embedded().entries[entry];
         let verdict = group_rating.verdict();
@@ -189,11 +191,6 @@ impl IncidentDraft {
         let incident = Incident {
             id: definition.id.clone(),
             verdict: verdict.into(),
-            title: definition.title.clone(),
-            check: Catalogue::embedded().texts(entry).check.clone(),
-            asks_rings: definition.asks_rings,
-            fix: Catalogue::embedded().texts(entry).fix.clone(),
-            avoid: definition.avoid.clone(),
             routine: verdict == Verdict::Harmless && definition.is_informational(),
             links: definition.links.clone(),
             scenario: definition.scenario.clone(),
@@ -257,14 +254,14 @@ fn add_counts<K: Ord>(totals: &mut BTreeMap<K, u64>, counts: impl IntoIterator<I
 }
 
 /// Links each consequence to its root cause, following chains of causes.
-fn link_causes(drafts: &mut [IncidentDraft]) {
+fn link_causes(drafts: &mut [MessageLines]) {
     let (mut by_entry_and_pod, mut by_catalogue_entry) =
         (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
     for (index, draft) in drafts.iter().enumerate() {
         by_entry_and_pod.entry((draft.entry, draft.pods.first())).or_default().push(index);
         by_catalogue_entry.entry(draft.entry).or_default().push(index);
     }
-    let nearest_cause = |index: usize, draft: &IncidentDraft| {
+    let nearest_cause = |index: usize, draft: &MessageLines| {
         let cause_ids = &Catalogue::embedded().entries[draft.entry].follows_from;
         cause_ids.iter().filter_map(|id| Catalogue::embedded().index_of(id)).find_map(|entry| {
             let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
@@ -292,12 +289,12 @@ fn link_causes(drafts: &mut [IncidentDraft]) {
 }
 
 /// Merges drafts with the same entry and verdict from all processes.
-fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraft> {
-    let (mut merged, mut index_by_key) = (Vec::<IncidentDraft>::new(), BTreeMap::<_, usize>::new());
+fn merge_drafts(drafts: impl Iterator<Item = MessageLines>) -> Vec<MessageLines> {
+    let (mut merged, mut index_by_key) = (Vec::<MessageLines>::new(), BTreeMap::<_, usize>::new());
     for draft in drafts {
         let key = (draft.entry, draft.incident.verdict(), draft.is_secondary);
         match index_by_key.get(&key) {
-            Some(index) => IncidentDraft::absorb(&mut merged[*index], draft),
+            Some(index) => MessageLines::absorb(&mut merged[*index], draft),
             None => {
                 index_by_key.insert(key, merged.len());
                 merged.push(draft);
@@ -307,9 +304,9 @@ fn merge_drafts(drafts: impl Iterator<Item = IncidentDraft>) -> Vec<IncidentDraf
     merged
 }
 
-fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RankedIncident {
+fn finish_draft(draft: MessageLines) -> Candidate {
     let entries = &Catalogue::embedded().entries;
-    let definition = &entries[draft.entry];
+
     let to_related_lines = |(entry, count): (usize, u64)| RelatedLines {
         id: entries[entry].id.clone(),
         title: entries[entry].title.clone(),
@@ -328,20 +325,11 @@ fn finish_draft(analysis: &LogAnalysis<'_>, draft: IncidentDraft) -> RankedIncid
     ranking::merge_related(&mut incident.symptoms, draft.symptoms.into_iter().map(to_related_lines));
     let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
     let rule = main_rule.and_then(|index| Catalogue::embedded().rules(draft.entry).nth(index));
-    incident.why = rule.map_or_else(|| definition.why.clone(), |rule| rule.why.clone());
-    if let Some(rule) = rule {
-        if let Some(check) = &rule.check {
-            (incident.check, incident.asks_rings) = (check.clone(), rule.asks_rings);
-        }
-        if let Some(fix) = &rule.fix {
-            (incident.fix, incident.avoid) = (fix.clone(), None);
-        }
-    }
     if incident.until.is_none() && incident.verdict() == Verdict::Wait {
         incident.until =
             Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
     }
-    ranking::word_incident(analysis, incident, draft.entry, rule)
+    Candidate::Message { incident, entry: draft.entry, rule }
 }
 
 /// Drops the oldest events if there are too many, starting with routine ones in the older half. Returns how
@@ -360,7 +348,7 @@ fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
     excess as u64
 }
 
-fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<LogEvent> {
+fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[MessageLines]) -> Vec<LogEvent> {
     let mut events = Vec::new();
     let mut add_event = |time: Option<LogTime>, kind, pod: &str, text: String, id: Option<&str>| {
         if let Some(time) = time {
@@ -406,7 +394,7 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[IncidentDraft]) -> Vec<
             draft.incident.first,
             LogEventKind::Incident,
             pod,
-            draft.incident.title.clone(),
+            Catalogue::embedded().entries[draft.entry].title.clone(),
             Some(&draft.incident.id),
         );
     }

@@ -6,6 +6,7 @@ pub(super) mod headline;
 pub(super) mod incidents;
 pub mod lanes;
 pub mod markdown;
+mod message;
 pub(super) mod quote;
 mod ranking;
 mod rejections;
