@@ -1,6 +1,6 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
-use crate::doctor::config::{ConfigFinding, ConfigReport, ConfigValue, Severity};
+use crate::doctor::config::{ConfigFinding, ConfigReport, Severity};
 use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::{CauseKind, ConfigClue, Incident, LogReport};
@@ -17,9 +17,8 @@ struct ConfigExplanation {
 pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
     let needs_action = report.verdict() == Verdict::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
-    let explanation = explain_shared_limit(incident, configs)
-        .or_else(|| explain_in_memory_ring(incident, configs))
-        .or_else(|| explain_by_config_finding(incident, configs));
+    let explanation =
+        explain_shared_limit(incident, configs).or_else(|| explain_by_config_finding(incident, configs));
     if let Some(ConfigExplanation { cause, check, fix }) = explanation {
         incident.why = format!("{cause} {}", incident.why);
         (incident.check, incident.asks_rings) = (check, false);
@@ -55,11 +54,7 @@ fn responsible_finding<'c>(
         return findings.find(|(_, finding)| finding.severity == Severity::Act);
     }
     // A finding that is only informational by itself can still explain an incident.
-    // But `dns+` only repeats a lookup, which doesn't help a name that keeps failing.
-    let may_be_wrong_name = CauseKind::of(incident) == Some(CauseKind::JoinAddress);
-    findings
-        .filter(|(_, finding)| !may_be_wrong_name || finding.rule != "JOIN-PLAIN")
-        .find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
+    findings.find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))
 }
 
 fn explain_by_config_finding(
@@ -77,46 +72,16 @@ fn explain_by_config_finding(
     Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 
-/// Explains an empty ring despite running ingesters: each process keeps its own ring in memory.
-fn explain_in_memory_ring(
-    incident: &Incident,
-    configs: &[(&str, &ConfigReport)],
-) -> Option<ConfigExplanation> {
-    const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
-    let is_ring_empty = incident.clue == Some(ConfigClue::EmptyRing);
-    let in_memory_store_line = |config: &ConfigReport| {
-        config
-            .get(STORE_KEY)
-            .filter(|store| store.value == ConfigValue::Text("inmemory".into()))
-            .map(|store| store.line())
-    };
-    let (name, line) = configs
-        .iter()
-        .find_map(|(name, config)| Some((*name, in_memory_store_line(config)?)))
-        .filter(|_| is_ring_empty)?;
-    let location = line.map_or_else(String::new, |line| format!(" at line {line}"));
-    Some(ConfigExplanation {
-        cause: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
-        check: "Does Loki run as one process, or as several?".to_owned(),
-        fix: "With several processes, set the store to memberlist, with join_members that point to all of them. A single process \
-              has no ingester in its ring until it has replayed its write-ahead log."
-            .to_owned(),
-    })
-}
-
 /// Explains an unexpectedly low rate limit in the log: the distributors divide the global limit among
 /// themselves.
 fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     const MEGABYTE: f64 = 1_048_576.0;
     let Some(ConfigClue::SharedLimit(per_distributor_limit)) = incident.clue else { return None };
     let per_distributor_limit = per_distributor_limit as f64;
-    let text_setting = |config: &ConfigReport, key: &str| match &config.get(key)?.value {
-        ConfigValue::Text(text) => Some(text.clone()),
-        _ => None,
-    };
+
     let (name, rate_mb) = configs.iter().find_map(|(name, config)| {
-        let is_global = text_setting(config, "limits_config.ingestion_rate_strategy")? == "global";
-        let rate_mb = text_setting(config, "limits_config.ingestion_rate_mb")?.parse::<f64>().ok()?;
+        let is_global = config.value("limits_config.ingestion_rate_strategy")?.as_text()? == "global";
+        let rate_mb = config.value("limits_config.ingestion_rate_mb")?.as_text()?.parse::<f64>().ok()?;
         is_global.then_some((*name, rate_mb))
     })?;
     let implied_distributors = rate_mb * MEGABYTE / per_distributor_limit;
@@ -170,19 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn in_memory_store_explains_only_the_empty_ring_error() {
-        let push_error_line = |response: &str| {
-            format!(
-                "level=warn ts=2026-11-22T10:00:00Z msg=\"POST /loki/api/v1/push (500) 1ms Response: {response}\""
-            )
-        };
-        let config = "ingester:\n  lifecycler:\n    ring:\n      kvstore:\n        store: inmemory\n      replication_factor: 1\n";
-        assert!(explains(explain_in_memory_ring, &push_error_line("empty ring"), config));
-        let no_replicas_line = push_error_line("at least 1 live replicas required, could only find 0");
-        assert!(!explains(explain_in_memory_ring, &no_replicas_line, config));
-    }
 
-    #[test]
     fn per_distributor_limit_is_traced_to_the_global_limit() {
         let log_with_limit = |limit: u32| {
             format!(

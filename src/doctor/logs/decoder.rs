@@ -72,7 +72,7 @@ impl<'o> LogAnalyzer<'o> {
     /// Like `finish`, but also returns the verdicts for the observed lines.
     pub fn finish_with_verdicts(self) -> (LogReport, LineVerdicts) {
         let (draft, verdicts) = self.finish_draft();
-        (draft.render(&Environment::default()), verdicts)
+        (draft.render(&Environment::default(), &[]), verdicts)
     }
 
     /// Like `finish_with_verdicts`, for a caller that may know the platform from other inputs.

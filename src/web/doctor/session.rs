@@ -189,7 +189,8 @@ impl ClusterSession {
         });
         let log_report = Memo::new(move |_| {
             raw_log_report.get().map(|raw_report| {
-                Arc::new(report::link_to_configs(raw_report.render(&environment.get()), &configs.get()))
+                let configs = configs.get();
+                Arc::new(report::link_to_configs(raw_report.render(&environment.get(), &configs), &configs))
             })
         });
         Self {

@@ -16,6 +16,7 @@ mod members;
 mod own_heartbeat;
 mod splits;
 mod stores;
+pub(super) mod symptoms;
 mod template;
 mod too_few_ingesters;
 mod user_impact;

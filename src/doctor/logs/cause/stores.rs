@@ -44,5 +44,7 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ("to", &time_phrase("to", outage.last_time)),
         ("error", &outage.error),
     ];
-    Some(Cause::new(case, args).with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
+    let mut cause = Cause::new(case, args);
+    cause.target.address = address.contains(':').then(|| address.clone());
+    Some(cause.with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
 }

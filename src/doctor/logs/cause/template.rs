@@ -85,6 +85,8 @@ pub(crate) struct DraftIncident {
     /// The title without its quote, which may be long.
     pub(crate) short_title: String,
     pub(crate) target: CommandTarget,
+    /// The name under which `symptoms.json` may list its causes; `None` if a rule has settled them.
+    pub(crate) symptom: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -165,6 +167,7 @@ impl Cause {
             short_title: fill(&title.replace("{what}", "")),
             incident: Incident { title: fill(&title), why: fill(&why), check, fix, until, ..self.incident },
             target: self.target,
+            symptom: Some(template.name.clone()),
         }
     }
 

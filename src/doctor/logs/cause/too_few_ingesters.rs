@@ -6,9 +6,8 @@ use std::collections::BTreeSet;
 use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use super::user_impact::UserImpact;
-use crate::base::text::{capitalize, format_short_list};
+use crate::base::text::format_short_list;
 
-use crate::cluster::version::Version;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
@@ -55,26 +54,10 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
         ("found", &found),
         ("less", &(2 * required).saturating_sub(2)),
         ("more", &(2 * required).saturating_sub(1)),
-        ("others", &describe_missing(analysis, is_zone_aware)),
     ];
     let mut cause = Cause::new(case, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
     cause.incident.clue = (missing == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
     Some(cause.with_times(None, *missed_at).with_evidence(analysis, Some(*process)))
-}
-
-/// Describes the state of the missing ingesters if the error message names none. Since Loki 2.4, the message
-/// lists those that are unhealthy.
-fn describe_missing(analysis: &LogAnalysis<'_>, is_zone_aware: bool) -> String {
-    let subject_phrase =
-        if is_zone_aware { "in the other zones, the ingesters for this push are" } else { "the others are" };
-    let predates_unhealthy_list =
-        |tag: &String| Version::from_image_tag(tag).is_some_and(|version| version < Version::new(2, 4, 0));
-    let versions = &analysis.totals.versions;
-    if versions.is_empty() || versions.iter().any(predates_unhealthy_list) {
-        format!("{} UNHEALTHY or missing from the ring.", capitalize(subject_phrase))
-    } else {
-        format!("None is listed as unhealthy, so {subject_phrase} missing from the ring.")
-    }
 }
 
 /// Explains requests that failed only until more processes had started.

@@ -6,9 +6,13 @@ use serde::{Deserialize, Serialize};
 use super::headline::write_headline;
 use crate::cluster::command::{CommandTarget, Environment, Runtime, fill_commands_about};
 use crate::cluster::platform::Platform;
+use crate::doctor::config::NamedConfigReport;
+use crate::doctor::finding::Verdict;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::strip_random_suffix;
+use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::cause::DraftIncident;
+use crate::doctor::logs::cause::symptoms::{Evidence, Symptom};
 use crate::doctor::logs::model::{Incident, LogReport};
 use crate::doctor::logs::parse::kubernetes_events;
 
@@ -28,16 +32,30 @@ pub(crate) struct DraftReport {
 }
 
 impl DraftReport {
-    /// Writes the commands. What `known` says about the platform takes precedence over the logs.
-    pub(crate) fn render(self, known: &Environment) -> LogReport {
+    /// Narrows down the causes, and writes the commands and the headline.
+    /// What `known` says about the platform takes precedence over the logs.
+    pub(crate) fn render(self, known: &Environment, configs: &[NamedConfigReport]) -> LogReport {
         let (mut report, environment) = (self.report, known.clone().or(&self.environment));
         let short_title = self.incidents.first().map(|top| top.short_title.clone()).unwrap_or_default();
-        for DraftIncident { mut incident, target, .. } in self.incidents {
+        report.incidents = self.incidents.iter().map(|draft| draft.incident.clone()).collect();
+        let rules =
+            || configs.iter().flat_map(|config| &config.examined.findings).map(|finding| finding.rule);
+        for (index, DraftIncident { mut incident, target, symptom, .. }) in
+            self.incidents.into_iter().enumerate()
+        {
+            // `link_to_configs` names the line that is to blame.
+            let is_settled = index == 0
+                && incident.verdict() == Verdict::Act
+                && rules().any(|rule| Catalogue::embedded().is_explained_by(&incident.id, rule));
+            if !is_settled && let Some(symptom) = symptom.as_deref().and_then(Symptom::find) {
+                let runtime = environment.runtime;
+                incident = symptom.explain(&Evidence { incident: &incident, log: &report, configs, runtime });
+            }
             let Incident { why, check, fix, until, avoid, .. } = &mut incident;
             for text in [why, check, fix].into_iter().chain(until).chain(avoid) {
                 *text = fill_commands_about(text, &target, &environment);
             }
-            report.incidents.push(incident);
+            report.incidents[index] = incident;
         }
         write_headline(&mut report, &short_title, self.has_log_lines);
         report.totals.place = Platform::from(&environment);

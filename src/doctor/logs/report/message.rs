@@ -12,7 +12,7 @@ use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
 use crate::doctor::logs::analysis::{LogAnalysis, addresses};
 use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
 use crate::doctor::logs::catalogue::{
-    Catalogue, CatalogueEntry, EntryRole, FailureEffect, LifecycleMark, RatingRule,
+    Catalogue, CatalogueEntry, EntryRole, FailureEffect, LifecycleMark, Rating, RatingRule,
 };
 use crate::doctor::logs::cause::{DraftIncident, ErrorAdvice, advice_for_error};
 use crate::doctor::logs::model::{ConfigClue, Incident};
@@ -128,7 +128,10 @@ pub(super) fn word(
         "" => short_title.clone(),
         quote => format!("{short_title}: {quote}"),
     };
-    DraftIncident { incident, short_title, target: CommandTarget::default() }
+    let is_open =
+        rule.is_none_or(|rule| rule.check.is_none() && matches!(rule.verdict, Rating::Act | Rating::Wait));
+    let symptom = is_open.then(|| entry.id.clone());
+    DraftIncident { incident, short_title, target: CommandTarget::default(), symptom }
 }
 
 /// The first error that says something. The header of a Go multi-error ("2 errors occurred:") doesn't.
