@@ -64,7 +64,8 @@ fn explain_by_config_finding(
     let (name, finding) = responsible_finding(incident, configs)?;
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
     // That is the answer of a pod's `/config`, which can't be edited.
-    let check = if name.ends_with("/config") {
+    let is_dump = configs.iter().any(|(other, config)| *other == name && config.is_of_dump());
+    let check = if is_dump || name.ends_with("/config") {
         "Open Loki’s configuration, or your Helm values.".to_owned()
     } else {
         format!("Open {name}{location}.")

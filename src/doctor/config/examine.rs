@@ -16,7 +16,7 @@ use super::{
 use crate::base::redact::redact;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
-/// fewer findings than this.
+/// fewer findings than this. The limit keeps the time linear in the size of the text.
 const MAX_FIXES_TO_VERIFY: usize = 40;
 
 /// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
@@ -25,6 +25,10 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
     let parse_error = match ConfigFile::parse(text) {
         Ok(mut file) => {
             let mut report = examine_file(&file);
+            // What `/config` returns isn't a file that the user can edit.
+            if file.is_dump() {
+                clear_fixes(&mut report);
+            }
             verify_fixes(text, &mut report);
             if let Some(finding) = check_other_chart_versions(&mut file, &report) {
                 let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
@@ -76,11 +80,11 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
 
 /// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
 pub fn build_setting_fix(text: &str, key: &str, value: &str) -> Option<Fix> {
-    let file = ConfigFile::parse(text).ok()?;
+    let file = ConfigFile::parse(text).ok().filter(|file| !file.is_dump())?;
     let path = if file.entry_at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = YamlEditor { text, tree: &file.tree };
     let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
-    Fix::new(text, vec![edit])
+    Fix::new(text, vec![edit]).filter(|fix| recheck(&fix.apply(text), &examine_file(&file)).is_some())
 }
 
 /// Returns a report in which all values are unknown, for a configuration whose content isn't available.
@@ -171,26 +175,38 @@ fn clear_fixes(report: &mut ConfigReport) {
     report.findings.iter_mut().for_each(|finding| finding.fix = None);
 }
 
-/// Applies each fix, and keeps it only if it resolves its finding and causes no new finding that needs
-/// action.
+/// Examines an edited text. `None` if it doesn't parse, or if a rule has more urgent findings than before.
+fn recheck(edited: &str, before: &ConfigReport) -> Option<ConfigReport> {
+    let after = examine_yaml(edited).ok()?;
+    let mut growth = BTreeMap::<&str, isize>::new();
+    for (report, step) in [(before, -1), (&after, 1)] {
+        actionable_rules(report).into_iter().for_each(|rule| *growth.entry(rule).or_default() += step);
+    }
+    growth.values().all(|growth| *growth <= 0).then_some(after)
+}
+
+/// Whether a fix removes its finding without bringing an urgent one.
+pub(super) fn resolves(fix: &Fix, finding: &ConfigFinding, text: &str, before: &ConfigReport) -> bool {
+    let edited = fix.apply(text);
+    let Some(after) = recheck(&edited, before) else { return false };
+    let has_same_rule = |other: &&ConfigFinding| other.rule == finding.rule;
+    match after.findings.iter().filter(has_same_rule).collect::<Vec<_>>()[..] {
+        ref left if left.len() < before.findings.iter().filter(has_same_rule).count() => true,
+        // Some rules only report their first finding, so the next one shows now, on a line that was there.
+        [ConfigFinding { line: Some(line), .. }] => {
+            let next = edited.lines().nth(line.saturating_sub(1));
+            text.lines().zip(1..).any(|(old, number)| Some(old) == next && Some(number) != finding.line)
+        }
+        _ => false,
+    }
+}
+
 fn verify_fixes(text: &str, report: &mut ConfigReport) {
-    let rules_before = actionable_rules(report);
-    let fixable = report.findings.iter_mut().filter(|finding| finding.fix.is_some());
-    for (index, finding) in fixable.enumerate() {
-        let fixed_report = finding
-            .fix
-            .as_ref()
-            .filter(|_| index < MAX_FIXES_TO_VERIFY)
-            .map(|fix| examine_yaml(&fix.apply(text)));
-        let is_resolved = fixed_report.and_then(Result::ok).is_some_and(|fixed_report| {
-            let persists = fixed_report
-                .findings
-                .iter()
-                .any(|remaining| remaining.rule == finding.rule && remaining.what == finding.what);
-            !persists && actionable_rules(&fixed_report).iter().all(|rule| rules_before.contains(rule))
-        });
-        if !is_resolved {
-            finding.fix = None;
+    let fixes =
+        report.findings.iter_mut().enumerate().filter_map(|(index, it)| Some((index, it.fix.take()?)));
+    for (index, fix) in fixes.collect::<Vec<_>>().into_iter().take(MAX_FIXES_TO_VERIFY) {
+        if resolves(&fix, &report.findings[index], text, report) {
+            report.findings[index].fix = Some(fix);
         }
     }
 }

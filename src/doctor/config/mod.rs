@@ -192,6 +192,12 @@ impl ConfigReport {
         self.effective.iter().find(|value| value.key == key)
     }
 
+    /// Whether this is about the output of `/config`, which spells out nearly every key.
+    pub(crate) fn is_of_dump(&self) -> bool {
+        let explicit = self.effective.iter().filter(|value| value.is_explicit());
+        self.flavour == ConfigFlavour::Loki && 2 * explicit.count() > self.effective.len()
+    }
+
     pub(crate) fn value(&self, key: &str) -> Option<&ConfigValue> {
         self.get(key).map(|effective| &effective.value)
     }

@@ -3,6 +3,7 @@
 mod charts;
 mod effective;
 mod examples;
+mod fixes;
 mod hostile;
 mod invariants;
 mod reference;
