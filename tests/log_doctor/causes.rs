@@ -74,7 +74,7 @@ fn the_logs_of_several_pods_give_one_cause() {
             .step_by(3)
             .map(|second| format!("loki-1 loki {}", failed_push_line(second, replica_error))),
     );
-    let facts = ["2 of 3", "loki-2", "10:57:38", "loki-3", "10:58:02", "LEAVING", "10:58:03"];
+    let facts = ["loki-2", "10:57:38", "loki-3", "10:58:02", "LEAVING", "10:58:03"];
     assert_report(&analyze_lines(&lines), Urgency::Act, "lost", &facts);
 }
 

@@ -56,6 +56,7 @@ pub(crate) fn fill_commands(text: &str, environment: &Environment) -> String {
 pub(crate) struct CommandTarget {
     pub(crate) pod: Option<String>,
     pub(crate) address: Option<String>,
+    pub(crate) port: Option<u16>,
 }
 
 pub(crate) fn fill_commands_about(text: &str, target: &CommandTarget, environment: &Environment) -> String {
@@ -64,7 +65,7 @@ pub(crate) fn fill_commands_about(text: &str, target: &CommandTarget, environmen
             command = command.with_pod(pod);
         }
         if let (None, Some(address)) = (&command.address, &target.address) {
-            command = command.with_address(address);
+            command = command.with_address(address).with_port(target.port);
         }
         command.render(environment)
     };

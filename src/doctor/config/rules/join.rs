@@ -16,11 +16,6 @@ const OTHER_PRODUCTS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "tha
 /// Ports of other services, such as HTTP, gRPC and Consul, that users enter instead of the gossip port.
 const NON_GOSSIP_PORTS: [&str; 6] = ["80", "443", "3100", "9095", "9096", "8500"];
 
-pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(check_empty_join_list(context));
-    check_members(context, findings);
-}
-
 pub(super) fn check_members(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     /// Only the first check that fails is reported for each member.
     const MEMBER_CHECKS: [fn(&JoinEntry<'_, '_>) -> Option<FindingWithEdit>; 7] = [
@@ -110,23 +105,6 @@ impl<'a, 'b> JoinEntry<'a, 'b> {
         let finding = self.context.finding_for(rule, JOIN_MEMBERS_KEY, &args);
         ConfigFinding { line: self.item_node().map(|item| item.line).or(finding.line), ..finding }
     }
-}
-
-fn check_empty_join_list(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let members = context.list(JOIN_MEMBERS_KEY)?;
-    if context.is_helm() || !members.is_empty() || !context.uses_memberlist() {
-        return None;
-    }
-    // A single process with its own ring is fine.
-    let replication_factor = context.replication_factor().filter(|factor| *factor > 1)?;
-    // If the key is absent, a flag may set it. An explicitly empty list, as in the output of /config, rules
-    // that out.
-    let severity = if context.is_explicit(JOIN_MEMBERS_KEY) { Act } else { Look };
-    let key = context.key_with_line(JOIN_MEMBERS_KEY, "ingester.lifecycler.ring.kvstore.store");
-    Some(ConfigFinding {
-        severity,
-        ..context.finding_for("JOIN-NONE", key, &[("factor", &replication_factor)])
-    })
 }
 
 fn check_malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {

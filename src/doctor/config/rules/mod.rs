@@ -60,7 +60,7 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
         chart::check,
         replication_factor::check,
         zones::check,
-        join::check,
+        join::check_members,
         table::check,
         addresses::check,
         heartbeat::check,

@@ -1,10 +1,10 @@
 //! Checks the key-value stores that hold the rings.
 
 use super::{RuleContext, build_finding};
-use crate::base::text::plural_without_separators;
+
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
-use crate::dskit::ring::push_quorum;
+
 use crate::dskit::settings::{RINGS, RingSection};
 
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
@@ -48,13 +48,8 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_join_list = has_join_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
     let switch_to_memberlist =
         || context.fix_value(if context.is_explicit(&key) { &key } else { COMMON_STORE_KEY }, "memberlist");
-    if let Some(ingesters) = context.ingester_count().filter(|ingesters| *ingesters > 1) {
-        let count_text = plural_without_separators(ingesters, "ingester");
-        return Some(
-            context
-                .finding_for("INMEMORY/several", &key, &[("count", &count_text)])
-                .with_fix(switch_to_memberlist()),
-        );
+    if context.ingester_count() > Some(1) {
+        return Some(context.finding_for("INMEMORY/several", &key, &[]).with_fix(switch_to_memberlist()));
     }
     let target = context.text("target").filter(|target| !target.split(',').any(|name| name.trim() == "all"));
     if let Some(target) = target {
@@ -66,12 +61,8 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
-    let required = push_quorum(replication_factor);
-    Some(
-        context
-            .finding_for("INMEMORY", &key, &[("factor", &replication_factor), ("required", &required)])
-            .with_fix(fix),
-    )
+
+    Some(context.finding_for("INMEMORY", &key, &[]).with_fix(fix))
 }
 
 /// Reports `join_members` that is set although no ring is stored in memberlist.

@@ -16,6 +16,7 @@ use crate::doctor::config::value::{ConfigValue, parse_bool};
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, helm};
 use crate::doctor::finding::Basis;
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
+use crate::dskit::ring::push_quorum;
 
 const RULES_JSON: &str = include_str!("rules.json");
 
@@ -150,6 +151,11 @@ impl RuleContext<'_> {
             "ingesters" => {
                 self.ingester_count().map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64))
             }
+            "factor" => self.value("ingester.lifecycler.ring.replication_factor").clone(),
+            "required" => self
+                .replication_factor()
+                .map_or(ConfigValue::Unknown, |factor| ConfigValue::Int(push_quorum(factor) as i64)),
+            "zones" => ConfigValue::Bool(self.topology().is_some_and(|topology| topology.has_zones)),
             "program" => ConfigValue::Text(match self.file.flavour {
                 ConfigFlavour::Sibling(product) => product.name().to_ascii_lowercase(),
                 _ => "loki".to_owned(),
@@ -216,7 +222,7 @@ mod tests {
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
         let mut problems = templates::validate_table(texts);
-        let fact_names = ["it", "chart", "ingesters", "program", "store"];
+        let fact_names = ["it", "chart", "ingesters", "program", "store", "factor", "zones"];
         let is_known =
             |name: &str| fact_names.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in

@@ -32,17 +32,8 @@ fn check_redacted_lines(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports that the first line is indented differently from its siblings.
 pub(crate) fn first_line_indent_finding(error: &IndentError) -> ConfigFinding {
     let expected = error.expected.first().copied().unwrap_or_default();
-    let describe_indent = |spaces: usize| match spaces {
-        0 => "n’t indented".to_owned(),
-        _ => format!(" indented by {}", plural_without_separators(spaces, "space")),
-    };
-    let (actual_text, expected_text) = (describe_indent(error.spaces), describe_indent(expected));
-    let expected_spaces_text = plural_without_separators(expected, "space");
-    build_finding(
-        "FIRST-LINE",
-        Some(error.line),
-        &[("is", &actual_text), ("should", &expected_text), ("spaces", &expected_spaces_text)],
-    )
+    let spaces = plural_without_separators(expected, "space");
+    build_finding("FIRST-LINE", Some(error.line), &[("spaces", &spaces)])
 }
 
 /// Reports that the findings depend on the chart version. The input names no version, so `assumed_version`

@@ -2,11 +2,10 @@
 //! ingesters.
 
 use super::{RuleContext, TemplateArgs};
-use crate::base::text::plural_without_separators;
+
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::{ConfigFinding, ValueOrigin, helm};
-use crate::dskit::ring::push_quorum;
 
 const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
 const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
@@ -15,7 +14,7 @@ const CHART_ZONE_COUNT: usize = 3;
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_zone_name(context));
-    findings.extend(check_zone_count(context));
+
     findings.extend(check_zone_routing(context));
     findings.extend(check_rollout_strategy(context));
 }
@@ -32,40 +31,14 @@ fn check_zone_name(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     Some(if is_certain { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
-fn check_zone_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let replication_factor = context.replication_factor()?;
-    if !context.is_true(ZONE_AWARENESS_KEY)
-        || !context.topology()?.has_zones
-        || replication_factor <= CHART_ZONE_COUNT
-    {
-        return None;
-    }
-    let (zone_count_text, required) =
-        (plural_without_separators(CHART_ZONE_COUNT, "zone"), push_quorum(replication_factor));
-    let args: &TemplateArgs<'_> = &[
-        ("count", &zone_count_text),
-        ("zones", &CHART_ZONE_COUNT),
-        ("factor", &replication_factor),
-        ("required", &required),
-    ];
-    let finding = context.finding_for(
-        "ZONES-FEW",
-        context.key_with_line("common.replication_factor", ZONE_AWARENESS_KEY),
-        args,
-    );
-    Some(if CHART_ZONE_COUNT < required { finding } else { ConfigFinding { severity: Look, ..finding } })
-}
-
 fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     const ENABLED_KEY: &str = "memberlist.zone_aware_routing.enabled";
-    const ROLE_KEY: &str = "memberlist.zone_aware_routing.role";
+
     const INSTANCE_ZONE_KEY: &str = "memberlist.zone_aware_routing.instance_availability_zone";
     if !context.is_true(ENABLED_KEY) {
         return None;
     }
-    if context.text(ROLE_KEY).is_some_and(|role| !matches!(role, "member" | "bridge")) {
-        return Some(context.finding_for("ROUTING-ROLE", ROLE_KEY, &[]));
-    }
+
     let rule = match context.text(INSTANCE_ZONE_KEY)?.len() {
         0 => "ROUTING-ZONE",
         17.. => "ROUTING-ZONE/long",

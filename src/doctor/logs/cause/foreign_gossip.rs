@@ -71,8 +71,7 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut cause = match (&known_peers[..], &unknown_peers[..]) {
         ([(_, label), ..], _) => {
             let addresses: Vec<_> = known_peers.iter().map(|(address, _)| address).collect();
-            let peers = if addresses.len() == 1 { "peer" } else { "peers" };
-            let peers = format!("{peers} {}", format_short_list(&addresses, MAX_LISTED_NAMES));
+            let peers = format_short_list(&addresses, MAX_LISTED_NAMES);
             Cause::new(CauseCase::AlloyPeer, &[("peers", &peers), ("label", &describe_cluster_name(label))])
         }
         ([], [(address, label), ..]) => Cause::new(

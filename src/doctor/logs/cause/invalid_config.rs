@@ -3,15 +3,11 @@
 
 use super::error_meanings::{ErrorAdvice, advice_for_error};
 use super::kind::CauseCase;
-use super::template::Cause;
-use crate::base::text::{capitalize, format_short_list};
-use crate::doctor::changed_keys::{KeyChange, find_added, find_removed};
+use super::template::{Cause, MAX_LISTED_NAMES};
+use crate::base::text::{capitalize, format_short_list, join_sentences};
+use crate::doctor::changed_keys::{find_added, find_removed};
 use crate::doctor::config::intended_path;
 use crate::doctor::logs::analysis::process::ProcessRun;
-
-/// If more keys than this are unknown, the configuration is assumed to be for another Loki version rather
-/// than to have typos.
-const MAX_TYPO_KEYS: usize = 3;
 
 /// These programs have keys with the same names, but their own version history.
 const SIBLING_PRODUCTS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];
@@ -77,14 +73,10 @@ pub(super) fn rejected_config_cause(process_name: &str, run: &ProcessRun) -> Cau
         if specific_errors.is_empty() { &errors[..errors.len().min(1)] } else { &specific_errors[..] };
     let message = quoted_errors.join("; ").trim_end_matches(['.', ':']).replace("CONFIG ERROR: ", "");
     let is_promtail_config = keys.iter().any(|key| PROMTAIL_SECTIONS.contains(&key.name));
-    let advice = match keys.first() {
-        Some(first_key) if !is_promtail_config => {
-            let loki_advice = version_advice(&keys)
-                .or_else(|| misplaced_advice(&keys))
-                .filter(|_| !SIBLING_PRODUCTS.contains(&process_name));
-            Some(loki_advice.unwrap_or_else(|| typo_advice(first_key, &keys)))
-        }
-        _ => advice_for_error(&message),
+    let advice = if keys.is_empty() || is_promtail_config {
+        advice_for_error(&message)
+    } else {
+        Some(advice_for_keys(&keys, !SIBLING_PRODUCTS.contains(&process_name)))
     };
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let (error_sentence, quote) = match meaning {
@@ -100,101 +92,46 @@ pub(super) fn rejected_config_cause(process_name: &str, run: &ProcessRun) -> Cau
     .with_advice(advice)
 }
 
-/// Returns advice if the keys exist in another Loki version.
-fn version_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
-    let lookup_all = |find: fn(&str, &str) -> Option<&'static KeyChange>| {
-        let matches = keys.iter().filter_map(|key| Some((key, find(key.name, key.go_type)?)));
-        matches.into_iter().collect::<Vec<_>>()
-    };
-    let (removed_keys, added_keys) = (lookup_all(find_removed), lookup_all(find_added));
-    let list_keys = |matches: &[(&UnknownKey<'_>, &KeyChange)]| {
-        let descriptions = matches.iter().map(|(key, _)| key.describe());
-        format_short_list(&descriptions.into_iter().collect::<Vec<_>>(), MAX_TYPO_KEYS)
-    };
-    let affected_lines = match &keys.iter().map(|key| key.line).collect::<Vec<_>>()[..] {
-        [""] => "it".to_owned(),
-        [line] => format!("line {line}"),
-        numbers => format!("lines {}", format_short_list(numbers, 12)),
-    };
-    if let Some((_, change)) = removed_keys.first() {
-        let count_prefix = if keys.len() > removed_keys.len() {
-            format!("{} keys don’t exist in this version; ", keys.len())
-        } else {
-            String::new()
-        };
-        let loki_version = change.release.as_str();
-        let replacements =
-            removed_keys.iter().map(|(_, change)| change.instead.as_str()).filter(|text| !text.is_empty());
-        let mut replacements: Vec<_> = replacements.into_iter().collect();
-        replacements.dedup();
-        let replacement_note = if replacements.is_empty() {
-            String::new()
-        } else {
-            format!(" {}.", capitalize(&replacements.join("; ")))
-        };
-        let previous_version = if loki_version == "3.0" { "2.9" } else { "the version before" };
-        let downgrade =
-            format!("back to {previous_version} (a tag like `latest` always gets the newest version)");
-        let check = if keys.len() > MAX_TYPO_KEYS {
-            format!("Go {downgrade}, or correct {affected_lines}.")
-        } else {
-            format!("Delete {affected_lines}, or go {downgrade}.{replacement_note}")
-        };
-        return Some(ErrorAdvice {
-            explanation: Some(format!(
-                "{count_prefix}Loki {loki_version} removed {}",
-                list_keys(&removed_keys)
-            )),
-            check,
-            fix: format!(
-                "Run `loki -verify-config` to see what else is wrong.{}",
-                if keys.len() > MAX_TYPO_KEYS { replacement_note } else { String::new() }
-            ),
-        });
-    }
-    let (_, change) = added_keys.iter().max_by_key(|(_, change)| change.version())?;
-    Some(ErrorAdvice {
-        explanation: Some(format!(
-            "this Loki is older than {}, which added {}",
-            change.release,
-            list_keys(&added_keys)
-        )),
-        check: format!("Upgrade to Loki {} or later, or remove {affected_lines}.", change.release),
-        fix: "Use examples for your own version. Those on the main branch are for the next one.".to_owned(),
-    })
+fn list_keys<'k>(keys: impl Iterator<Item = &'k UnknownKey<'k>>) -> String {
+    format_short_list(&keys.map(UnknownKey::describe).collect::<Vec<_>>(), MAX_LISTED_NAMES)
 }
 
-/// Returns advice if all keys are ring settings that belong in another section.
-fn misplaced_advice(keys: &[UnknownKey<'_>]) -> Option<ErrorAdvice> {
-    let moves = keys.iter().map(|key| Some(format!("{} to {}", key.describe(), key.intended_path()?)));
-    Some(ErrorAdvice {
-        explanation: None,
-        check: format!("Move {}.", format_short_list(&moves.collect::<Option<Vec<_>>>()?, MAX_TYPO_KEYS)),
-        fix: "Run `loki -verify-config` to see what else is wrong.".to_owned(),
-    })
-}
-
-/// Returns advice for keys that don't exist in that section in any Loki version.
-fn typo_advice(first_key: &UnknownKey<'_>, keys: &[UnknownKey<'_>]) -> ErrorAdvice {
-    let UnknownKey { line, name, .. } = first_key;
-    let descriptions = || keys.iter().map(UnknownKey::describe).collect::<Vec<_>>();
-    ErrorAdvice {
-        explanation: (keys.len() > MAX_TYPO_KEYS).then(|| {
-            format!(
-                "{} keys don’t exist there: {}",
-                keys.len(),
-                format_short_list(&descriptions(), MAX_TYPO_KEYS)
-            )
-        }),
-        check: match *line {
-            "" => format!(
-                "Look for {name} in the configuration. Is it spelled correctly, and in the right section?"
-            ),
-            line => format!(
-                "Open the configuration at line {line}. Is {name} spelled correctly, and in the right section?"
-            ),
-        },
-        fix: "Correct the key or its indentation. If both are right, the key belongs to another version."
-            .to_owned(),
-    }
+/// The keys may belong to an older version, to a newer one or to another section, or be misspelled.
+fn advice_for_keys(keys: &[UnknownKey<'_>], is_loki: bool) -> ErrorAdvice {
+    let loki_keys = if is_loki { keys } else { &[] }.iter();
+    let removed = loki_keys.clone().filter_map(|key| Some((key, find_removed(key.name, key.go_type)?)));
+    let added = loki_keys.clone().filter_map(|key| Some((key, find_added(key.name, key.go_type)?)));
+    let moves = loki_keys.filter_map(|key| Some(format!("{} to {}", key.describe(), key.intended_path()?)));
+    let moves: Vec<_> = moves.collect();
+    let (explanation, check) = if let Some((_, change)) = removed.clone().next() {
+        let notes = removed.clone().map(|(_, change)| &change.instead).filter(|text| !text.is_empty());
+        let mut notes: Vec<_> = notes.map(|text| format!("{}.", capitalize(text))).collect();
+        notes.dedup();
+        let previous = if change.release == "3.0" { "2.9" } else { "the version before" };
+        let step = format!(
+            "Correct or delete {}, or go back to {previous} (a tag like `latest` always gets the newest version).",
+            list_keys(keys.iter())
+        );
+        let names = list_keys(removed.map(|(key, _)| key));
+        (
+            Some(format!("Loki {} removed {names}", change.release)),
+            join_sentences([step.as_str(), &notes.join(" ")]),
+        )
+    } else if let Some((_, change)) = added.clone().max_by_key(|(_, change)| change.version()) {
+        let names = list_keys(added.map(|(key, _)| key));
+        let step = format!("Upgrade to Loki {} or later, or remove what it added.", change.release);
+        (Some(format!("this Loki is older than {}, which added {names}", change.release)), step)
+    } else if moves.len() == keys.len() {
+        (None, format!("Move {}.", format_short_list(&moves, MAX_LISTED_NAMES)))
+    } else {
+        let names = list_keys(keys.iter());
+        return ErrorAdvice {
+            explanation: (keys.len() > MAX_LISTED_NAMES)
+                .then(|| format!("{} keys don’t exist there", keys.len())),
+            check: format!("Check the spelling and the section of {names}."),
+            fix: "Correct the key or its indentation. If both are right, the key belongs to another version."
+                .to_owned(),
+        };
+    };
+    ErrorAdvice { explanation, check, fix: "Run `loki -verify-config` to see what else is wrong.".to_owned() }
 }

@@ -50,7 +50,10 @@ causes! {
     Compactor "compactor" { Compactor "" }
     Lost "lost" {
         Lost "", LostUnnoticed "/unnoticed", LostStarting "/starting", LostSettled "/settled",
-        LostAllSettled "/all-settled", LostBefore "/before", LostOften "/often", LostStopped "/stopped"
+        LostBefore "/before", LostOften "/often", LostStopped "/stopped", LostRestarted "/restarted",
+        ByKill "/by-kill", ByCrash "/by-crash", ByCrashLoop "/by-crash-loop", ByStop "/by-stop",
+        ByStopLeaving "/by-stop-leaving", ByPause "/by-pause", BySilence "/by-silence",
+        ByHeartbeat "/by-heartbeat"
     }
     ClusterLabel "label" { ClusterLabel "" }
     DuplicateId "twin" { DuplicateId "" }

@@ -5,6 +5,7 @@ use super::template::{Cause, time_phrase};
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::line_facts::StoreRefusal;
+use crate::doctor::logs::analysis::process::host_of;
 
 /// The Consul address that Loki uses if no store is configured.
 pub(super) const DEFAULT_CONSUL_ADDR: &str = "localhost:8500";
@@ -45,6 +46,10 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         ("error", &outage.error),
     ];
     let mut cause = Cause::new(case, args);
-    cause.target.address = address.contains(':').then(|| address.clone());
+    // The other cases ask Loki, and not the store.
+    if let (CauseCase::Store, Some((_, port))) = (case, address.rsplit_once(':')) {
+        cause.target.address = Some(host_of(address).to_owned());
+        cause.target.port = port.parse().ok();
+    }
     Some(cause.with_times(outage.first_time, outage.last_time).with_evidence(analysis, None))
 }

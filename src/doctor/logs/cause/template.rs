@@ -16,7 +16,7 @@ use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
 use crate::doctor::logs::model::Incident;
-use crate::doctor::logs::report::wording::EARLIER_PREFIX;
+
 use crate::doctor::logs::timestamp::LogTime;
 
 const CAUSES_JSON: &str = include_str!("causes.json");
@@ -47,13 +47,13 @@ pub(crate) struct CauseTemplate {
     /// Whether the cause only explains the failures around its own lines, and not all later ones.
     pub(crate) is_brief: bool,
     /// The title, as a whole sentence without its full stop.
-    title: String,
+    pub(super) title: String,
     /// The explanation of the cause.
-    why: String,
-    check: String,
+    pub(super) why: String,
+    pub(super) check: String,
     /// Whether the question in `check` can be answered from the state of the rings.
     asks_rings: bool,
-    fix: String,
+    pub(super) fix: String,
     /// Completes the sentence "Wait until …".
     until: String,
 }
@@ -150,13 +150,10 @@ impl Cause {
             _ => self.args.get(name).cloned(),
         };
         let fill = |text: &str| fill_template(text, value);
-        let CauseTemplate { title, why, .. } = template;
-        let (title, why) = match self.recurrence {
-            Recurrence::Once => (title.clone(), why.clone()),
-            Recurrence::Repeated(count) => (format!("{title}, {count} times in these logs"), why.clone()),
-            Recurrence::Recovered => {
-                (format!("{EARLIER_PREFIX}{title}"), format!("{why} A new process is up now."))
-            }
+        let title = match self.recurrence {
+            Recurrence::Once => template.title.clone(),
+            Recurrence::Repeated(count) => format!("{}, {count} times in these logs", template.title),
+            Recurrence::Recovered => format!("{}, but is up again", template.title),
         };
         let (check, fix) = match self.advice {
             Some(advice) => (advice.check, advice.fix),
@@ -165,7 +162,14 @@ impl Cause {
         let until = (!template.until.is_empty()).then(|| fill(&template.until));
         DraftIncident {
             short_title: fill(&title.replace("{what}", "")),
-            incident: Incident { title: fill(&title), why: fill(&why), check, fix, until, ..self.incident },
+            incident: Incident {
+                title: fill(&title),
+                why: fill(&template.why),
+                check,
+                fix,
+                until,
+                ..self.incident
+            },
             target: self.target,
             symptom: Some(template.name.clone()),
         }

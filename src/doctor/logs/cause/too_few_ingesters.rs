@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::kind::CauseCase;
-use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
+use super::template::{Cause, MAX_LISTED_NAMES, subject_name, time_phrase};
 use super::user_impact::UserImpact;
 use crate::base::text::format_short_list;
 
@@ -102,7 +102,7 @@ fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Op
     let hosts: Vec<_> = unhealthy.map(|((_, host), _)| host.as_str()).collect();
     let first_host = hosts.first()?;
     let args: &TemplateArgs<'_> = &[
-        ("since", &since.map_or_else(String::new, |time| format!(" since {}", time.time_of_day()))),
+        ("since", &time_phrase("since", since)),
         ("instances", &format_short_list(&hosts, MAX_LISTED_NAMES)),
     ];
     let mut cause = Cause::new(CauseCase::Compactor, args);

@@ -19,6 +19,9 @@ const MIN_FREQUENT_FAILURES: u64 = 5;
 /// Processes that stop within this time of each other were stopped together.
 const SHUTDOWN_WINDOW_SECS: i64 = 30;
 
+/// Requests may begin to fail this long before a log shows the cause.
+const CAUSE_LAG_SECS: i64 = 10;
+
 /// A window of failures in one process, with their effect and whether they are still going on.
 #[derive(Debug, Clone, Copy)]
 struct ObservedFailure {
@@ -137,11 +140,14 @@ impl UserImpact {
         self.failures.iter().filter(|failure| is_user_facing(failure.effect))
     }
 
+    /// Whether requests failed after a cause that first appears at `first_seen`, or at an unknown time.
+    pub(super) fn follows(&self, first_seen: Option<LogTime>) -> bool {
+        self.failed_since(first_seen.map(|time| time.plus_secs(-CAUSE_LAG_SECS)))
+            || self.untimed_effects.iter().any(|effect| is_user_facing(*effect))
+    }
+
     /// Describes the requests that failed because of a cause that first appears in the logs at `first_seen`.
     pub(super) fn describe_for_cause(&self, first_seen: Option<LogTime>) -> String {
-        /// Requests may begin to fail this long before a log shows the cause.
-        const CAUSE_LAG_SECS: i64 = 10;
-
         self.describe(first_seen.map(|time| time.plus_secs(-CAUSE_LAG_SECS)))
     }
 

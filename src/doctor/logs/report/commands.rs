@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::headline::write_headline;
-use crate::cluster::command::{CommandTarget, Environment, Runtime, fill_commands_about};
+use crate::cluster::command::{Environment, Runtime, fill_commands_about};
 use crate::cluster::platform::Platform;
 use crate::doctor::config::NamedConfigReport;
 use crate::doctor::finding::Verdict;

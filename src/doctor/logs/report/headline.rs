@@ -32,18 +32,21 @@ pub(crate) struct LogHeadline {
 impl LogHeadline {
     /// Words a finished report. The past tense is for a problem that other inputs show to be over.
     pub(crate) fn of(report: &LogReport, tense: Tense) -> Self {
-        let top = top_incident(report);
-        let (summary, note) =
-            top.map_or_else(|| (report.headline.clone(), String::new()), |top| sentences(report, top));
-        let present = Self { summary, note, brief: report.brief.clone(), quote: report.quote.clone() };
-        match top {
-            _ if tense == Tense::Present => present,
-            // If the log itself shows that a cause is over, it's in the past tense already.
-            Some(top) if !top.told || top.verdict() != Verdict::CantTell => {
-                in_past_tense(report, top, present)
+        let (brief, quote) = (report.brief.clone(), report.quote.clone());
+        let headline = match (top_incident(report), tense) {
+            (None, _) => Self { summary: report.headline.clone(), note: String::new(), brief, quote },
+            (Some(top), Tense::Present) => Self { brief, quote, ..incident_headline(report, top, "") },
+            (Some(top), Tense::Past) => {
+                let past = in_past_tense(report, top);
+                incident_headline(report, &past, &past.title)
             }
-            _ => Self { summary: format!("{EARLIER_PREFIX}{}", present.summary), ..Self::default() },
+        };
+        if tense == Tense::Present {
+            return headline;
         }
+        let [summary, brief] =
+            [&headline.summary, &headline.brief].map(|text| format!("{EARLIER_PREFIX}{text}"));
+        Self { summary, brief, ..Self::default() }
     }
 }
 
@@ -65,7 +68,11 @@ impl LogReport {
     }
 }
 
-fn in_past_tense(report: &LogReport, top: &Incident, present: LogHeadline) -> LogHeadline {
+fn in_past_tense(report: &LogReport, top: &Incident) -> Incident {
+    // If the log itself shows that a cause is over, it's in the past tense already.
+    if top.told && top.verdict() == Verdict::CantTell {
+        return top.clone();
+    }
     let subject = Subject::of(&top.pods, &report.totals.files);
     let catalogue = Catalogue::embedded();
     let template = match CauseKind::of(top) {
@@ -86,21 +93,8 @@ fn in_past_tense(report: &LogReport, top: &Incident, present: LogHeadline) -> Lo
             report.failing.iter().find(|failure| failure.what == kind && !top.consequence.is_empty())?;
         Some(FailurePeriod { tense: Tense::Past, first: failure.first?, last: failure.last? })
     };
-    let consequence =
-        clause(&describe_periods(period(LoggedFailure::Pushes), period(LoggedFailure::Queries)));
-    let origin = if top.told { String::new() } else { origin(top, names_pod) };
-    let keeps_long_quote = template.is_none() && !present.quote.is_empty();
-    let (brief, quote) = if keeps_long_quote {
-        (present.brief, present.quote)
-    } else {
-        (format!("{title}{consequence}."), String::new())
-    };
-    LogHeadline {
-        summary: format!("{EARLIER_PREFIX}{title}{origin}{consequence}."),
-        note: present.note,
-        brief: format!("{EARLIER_PREFIX}{brief}"),
-        quote,
-    }
+    let consequence = describe_periods(period(LoggedFailure::Pushes), period(LoggedFailure::Queries));
+    Incident { title, names_pod, consequence, ..top.clone() }
 }
 
 /// Fills in the texts at the top of a report. `short_title` is the first incident's title without its quote.
@@ -123,30 +117,23 @@ fn top_incident(report: &LogReport) -> Option<&Incident> {
 }
 
 fn incident_headline(report: &LogReport, top: &Incident, short_title: &str) -> LogHeadline {
-    let (summary, note) = sentences(report, top);
+    let consequence = clause(&top.consequence);
+    let statement = format!("{}{}{consequence}.", top.title, origin(top));
+    if report.has_no_problem() && !top.told {
+        let (summary, note) = if top.routine {
+            ("No known problems. Ringside recognised only routine lines.", String::new())
+        } else {
+            ("No lasting problem.", statement)
+        };
+        return LogHeadline { summary: summary.to_owned(), note, ..LogHeadline::default() };
+    }
     let (title, quote) =
-        if is_long(&top.quote) { (short_title, top.quote.as_str()) } else { (top.title.as_str(), "") };
-    if !top.told && report.has_no_problem() {
-        return LogHeadline { summary, note, ..LogHeadline::default() };
-    }
+        if is_long(&top.quote) { (short_title, top.quote.clone()) } else { (&*top.title, String::new()) };
     LogHeadline {
-        summary,
-        note,
-        brief: format!("{title}{}.", clause(&top.consequence)),
-        quote: quote.to_owned(),
-    }
-}
-
-/// Returns the summary and the note for the most urgent incident.
-fn sentences(report: &LogReport, top: &Incident) -> (String, String) {
-    let origin = if top.told { String::new() } else { origin(top, top.names_pod) };
-    let statement = format!("{}{origin}{}.", top.title, clause(&top.consequence));
-    if report.has_no_problem() && top.routine {
-        ("No known problems. Ringside recognised only routine lines.".to_owned(), String::new())
-    } else if report.has_no_problem() && !top.told {
-        ("No lasting problem.".to_owned(), statement)
-    } else {
-        (statement, also_note(report))
+        summary: statement,
+        note: also_note(report),
+        brief: format!("{title}{consequence}."),
+        quote,
     }
 }
 
@@ -167,11 +154,11 @@ fn also_note(report: &LogReport) -> String {
 }
 
 /// Returns the pods and the time in parentheses, after a space.
-fn origin(incident: &Incident, names_pod: bool) -> String {
-    let pods = (!names_pod && !incident.pods.is_empty()).then(|| list_names(&incident.pods));
+fn origin(incident: &Incident) -> String {
+    let pods = (!incident.names_pod && !incident.pods.is_empty()).then(|| list_names(&incident.pods));
     let time = incident.first.map(|time| format!("{} UTC", time.time_of_day()));
     let parts: Vec<_> = pods.into_iter().chain(time).collect();
-    if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
+    if incident.told || parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) }
 }
 
 fn clause(text: &str) -> String {

@@ -8,14 +8,13 @@ use super::ranking::{self, Candidate, Ranking};
 use super::{commands, failures, wording};
 use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::analysis::LogAnalysis;
+use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::merge::merge_processes;
 use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
 use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
-use crate::doctor::logs::model::{
-    EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines,
-};
+use crate::doctor::logs::model::{Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines};
 use crate::doctor::logs::timestamp::{LogTime, earliest};
 
 /// Limits on the size of a report.
@@ -29,7 +28,7 @@ const MAX_PODS: usize = 50;
 const BEFORE_CAUSE_SECS: i64 = 600;
 const AFTER_CAUSE_SECS: i64 = 600;
 
-/// The maximum number of drafts from other processes that are searched for a cause about the same peer.
+/// The maximum number of other pods that are searched for a cause about the same peer.
 const MAX_CAUSE_CANDIDATES: usize = 64;
 /// The maximum number of steps from a consequence to its root cause.
 const MAX_CAUSE_CHAIN: usize = 16;
@@ -43,6 +42,11 @@ struct Peer {
 }
 
 impl Peer {
+    fn of(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<Self> {
+        let name = analysis.groups.peer_name(group.key.peer);
+        (!name.is_empty()).then(|| Self { pod: analysis.pod_of_peer(name), logged_name: name.to_owned() })
+    }
+
     /// Two ports of one host count as the same peer.
     fn is_same_as(&self, other: &Self) -> bool {
         let other_hosts = [host_of(&other.pod), host_of(&other.logged_name)];
@@ -50,26 +54,18 @@ impl Peer {
     }
 }
 
-/// The lines of one message with one verdict, from which an incident is made.
-#[derive(Default)]
-struct MessageLines {
-    /// The index of the catalogue entry.
+/// The lines of one message with one rating, in one pod.
+struct PodLines<'a> {
     entry: usize,
-    is_secondary: bool,
-    pods: BTreeSet<String>,
-    /// The number of lines, by the peer that they are about.
-    peers: BTreeMap<Peer, u64>,
-    /// The number of nested errors, by catalogue entry.
-    nested_errors: BTreeMap<usize, u64>,
-    /// The number of lines that this incident caused, by catalogue entry.
-    symptoms: BTreeMap<usize, u64>,
-    /// The number of lines that each rule rated, by rule index. `None` stands for the catalogue entry's
-    /// default verdict.
-    lines_by_rule: BTreeMap<Option<usize>, u64>,
-    /// The index of the draft that is this one's root cause.
-    cause_index: Option<usize>,
-    incident: Incident,
+    rating: Rating,
+    pod: &'a str,
+    groups: Vec<RatedGroup<'a>>,
+    peers: BTreeSet<Peer>,
+    first: Option<LogTime>,
+    last: Option<LogTime>,
 }
+
+type RatedGroup<'a> = (&'a LineGroup, GroupRating);
 
 /// Turns an analysis into a verdict and incidents with their causes.
 pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport, LineVerdicts) {
@@ -77,30 +73,14 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     merge_processes(&mut analysis);
     analysis.totals.place.port =
         program::shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
-    let ratings: Vec<_> = analysis.groups.all.iter().map(|group| rate_group(&analysis, group)).collect();
-    let (mut drafts, draft_by_group) = build_drafts(&analysis, &ratings);
-    link_causes(&mut drafts);
-    let verdicts = ratings.iter().zip(&draft_by_group).map(|(group_rating, draft_index)| {
-        // A consequence is as urgent as its cause.
-        let cause_index = draft_index
-            .and_then(|draft_index| drafts[draft_index].cause_index)
-            .filter(|_| group_rating.rating == Rating::Secondary);
-        cause_index.map_or(group_rating.verdict(), |cause_index| drafts[cause_index].incident.verdict())
-    });
-    let verdicts: Vec<Verdict> = verdicts.collect();
-    let consequences: Vec<_> = drafts
-        .iter()
-        .filter_map(|draft| Some((draft.cause_index?, draft.entry, draft.incident.count)))
-        .collect();
-    for (cause_index, entry, count) in consequences {
-        *drafts[cause_index].symptoms.entry(entry).or_default() += count;
-    }
-    let roots = merge_drafts(drafts.into_iter().filter(|draft| draft.cause_index.is_none()));
-    let mut timeline = timeline_events(&analysis, &roots);
+    let groups: Vec<_> =
+        analysis.groups.all.iter().map(|group| (group, rate_group(&analysis, group))).collect();
+    let (recognised, inherited_verdicts) = collect_messages(&analysis, &groups);
+    let mut timeline = timeline_events(&analysis, &recognised);
     timeline.sort();
     timeline.dedup();
     let dropped_event_count = trim_timeline(&mut timeline);
-    let recognised = roots.into_iter().map(finish_draft).collect();
+
     let ranking = Ranking::new(&analysis, recognised);
     let symptom_verdicts = ranking.symptom_verdicts();
     let mut incidents = ranking.word(&analysis);
@@ -116,7 +96,8 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     }
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
-    for (verdict, group) in verdicts.into_iter().zip(&analysis.groups.all) {
+    for (group, rating) in groups {
+        let verdict = inherited_verdicts.get(&group.id).copied().unwrap_or(rating.verdict());
         let entry = group.canonical_index();
         let verdict =
             symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
@@ -146,190 +127,163 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     (commands::DraftReport { report, incidents, has_log_lines, environment, unread_files }, line_verdicts)
 }
 
-/// Combines groups with the same pod, catalogue entry and verdict into drafts. Also returns the index of each
-/// group's draft.
-fn build_drafts(
+/// Makes one candidate of each message and rating, from the lines that no other message caused. Also returns, by
+/// group ID, the verdicts of mere consequences, which are as urgent as their causes.
+fn collect_messages(
     analysis: &LogAnalysis<'_>,
-    ratings: &[GroupRating],
-) -> (Vec<MessageLines>, Vec<Option<usize>>) {
-    let (mut drafts, mut index_by_key) = (Vec::<MessageLines>::new(), BTreeMap::new());
-    let mut draft_by_group = Vec::new();
-    for (group, group_rating) in analysis.groups.all.iter().zip(ratings) {
-        if group.key.is_inner {
-            draft_by_group.push(None);
-            continue;
+    groups: &[RatedGroup<'_>],
+) -> (Vec<Candidate>, BTreeMap<u32, Verdict>) {
+    let lines = split_by_pod(analysis, groups);
+    let mut messages = BTreeMap::<_, (Vec<&PodLines<'_>>, Vec<&PodLines<'_>>)>::new();
+    let mut inherited_verdicts = BTreeMap::new();
+    for (own, cause) in lines.iter().zip(find_root_causes(&lines)) {
+        let root = cause.map_or(own, |index| &lines[index]);
+        let (roots, symptoms) = messages.entry((root.entry, root.rating as u8)).or_default();
+        if cause.is_some() {
+            symptoms.push(own)
+        } else {
+            roots.push(own)
         }
-        let entry = group.canonical_index();
-        let pod = analysis.processes[group.key.process as usize].display_name();
-        let key = (entry, group_rating.verdict(), group_rating.rating == Rating::Secondary, pod);
-        let index = *index_by_key.entry(key).or_insert_with(|| {
-            drafts.push(MessageLines::new(entry, *group_rating));
-            drafts.len() - 1
-        });
-        draft_by_group.push(Some(index));
-        let draft = &mut drafts[index];
-        draft.pods.insert(pod.to_owned());
-        let peer = analysis.groups.peer_name(group.key.peer);
-        if !peer.is_empty() {
-            let peer = Peer { pod: analysis.pod_of_peer(peer), logged_name: peer.to_owned() };
-            *draft.peers.entry(peer).or_default() += group.count;
+        if own.rating == Rating::Secondary {
+            inherited_verdicts.extend(own.groups.iter().map(|(group, _)| (group.id, root.verdict())));
         }
-        for (entry, count) in &group.inner_entries {
-            *draft.nested_errors.entry(*entry as usize).or_default() += count;
-        }
-        *draft.lines_by_rule.entry(group_rating.rule_index).or_default() += group.count;
-        draft.add_lines(group.count, group.first_time, group.last_time, &group.evidence);
     }
-    (drafts, draft_by_group)
+    let candidates = messages.values().filter_map(|(roots, symptoms)| candidate(analysis, roots, symptoms));
+    (candidates.collect(), inherited_verdicts)
 }
 
-impl MessageLines {
-    fn new(entry: usize, group_rating: GroupRating) -> Self {
-        let definition = &Catalogue::embedded().entries[entry];
-        let verdict = group_rating.verdict();
-        let has_wait_condition = verdict == Verdict::Wait && !definition.until.is_empty();
-        let incident = Incident {
-            id: definition.id.clone(),
-            verdict: verdict.into(),
-            routine: verdict == Verdict::Harmless && definition.is_informational(),
-            links: definition.links.clone(),
-            scenario: definition.scenario.clone(),
-            versions: definition.versions.clone(),
-            until: has_wait_condition.then(|| definition.until.clone()),
-            waits_for_rings: has_wait_condition && definition.waits_for_rings,
-            ..Incident::default()
-        };
-        Self { entry, is_secondary: group_rating.rating == Rating::Secondary, incident, ..Self::default() }
+fn split_by_pod<'a>(analysis: &'a LogAnalysis<'_>, groups: &[RatedGroup<'a>]) -> Vec<PodLines<'a>> {
+    let (mut all, mut index_by_key) = (Vec::new(), BTreeMap::new());
+    for &(group, rated) in groups.iter().filter(|(group, _)| !group.key.is_inner) {
+        let (entry, rating) = (group.canonical_index(), rated.rating);
+        let pod = analysis.processes[group.key.process as usize].display_name();
+        let index = *index_by_key.entry((entry, rating as u8, pod)).or_insert_with(|| {
+            all.push(PodLines {
+                entry,
+                rating,
+                pod,
+                groups: Vec::new(),
+                peers: BTreeSet::new(),
+                first: None,
+                last: None,
+            });
+            all.len() - 1
+        });
+        let lines = &mut all[index];
+        lines.groups.push((group, rated));
+        lines.peers.extend(Peer::of(analysis, group));
+        lines.first = earliest(lines.first, group.first_time);
+        lines.last = lines.last.max(group.last_time);
     }
+    all
+}
 
-    fn add_lines(
-        &mut self,
-        count: u64,
-        first: Option<LogTime>,
-        last: Option<LogTime>,
-        evidence: &[EvidenceLine],
-    ) {
-        let incident = &mut self.incident;
-        incident.count += count;
-        incident.first = earliest(incident.first, first);
-        incident.last = incident.last.max(last);
-        let remaining_capacity = MAX_EVIDENCE_LINES - incident.evidence.len();
-        incident.evidence.extend(evidence.iter().take(remaining_capacity).cloned());
-    }
-
-    /// Merges another draft with the same entry and verdict.
-    fn absorb(&mut self, other: Self) {
-        let Incident { count, first, last, evidence, .. } = other.incident;
-        self.add_lines(count, first, last, &evidence);
-        self.pods.extend(other.pods);
-        add_counts(&mut self.peers, other.peers);
-        add_counts(&mut self.nested_errors, other.nested_errors);
-        add_counts(&mut self.symptoms, other.symptoms);
-        add_counts(&mut self.lines_by_rule, other.lines_by_rule);
+impl PodLines<'_> {
+    fn verdict(&self) -> Verdict {
+        self.rating.into()
     }
 
     fn may_be_caused_by(&self, cause: &Self) -> bool {
-        let urgent_enough =
-            !self.incident.verdict().is_more_urgent_than(cause.incident.verdict()) || self.is_secondary;
-        let is_near_in_time = match (self.incident.first, cause.incident.first, cause.incident.last) {
-            (Some(start), Some(first), Some(last)) => {
+        let is_urgent_enough =
+            !self.verdict().is_more_urgent_than(cause.verdict()) || self.rating == Rating::Secondary;
+        let is_near_in_time =
+            self.first.zip(cause.first.zip(cause.last)).is_none_or(|(start, (first, last))| {
                 start >= first.plus_secs(-BEFORE_CAUSE_SECS) && start <= last.plus_secs(AFTER_CAUSE_SECS)
-            }
-            _ => true,
-        };
-        let same_peer = self.peers.keys().any(|peer| cause.peers.keys().any(|other| peer.is_same_as(other)));
+            });
         let is_related = if self.peers.is_empty() || cause.peers.is_empty() {
-            self.pods.intersection(&cause.pods).next().is_some()
+            self.pod == cause.pod
         } else {
-            same_peer
+            self.peers.iter().any(|peer| cause.peers.iter().any(|other| peer.is_same_as(other)))
         };
-        urgent_enough && is_near_in_time && is_related
+        is_urgent_enough && is_near_in_time && is_related
     }
 }
 
-fn add_counts<K: Ord>(totals: &mut BTreeMap<K, u64>, counts: impl IntoIterator<Item = (K, u64)>) {
-    for (key, count) in counts {
-        *totals.entry(key).or_default() += count;
+/// Returns the index of each item's root cause, following chains of causes.
+fn find_root_causes(all: &[PodLines<'_>]) -> Vec<Option<usize>> {
+    let mut indexes = BTreeMap::<_, Vec<usize>>::new();
+    for (index, lines) in all.iter().enumerate() {
+        indexes.entry((lines.entry, Some(lines.pod))).or_default().push(index);
+        indexes.entry((lines.entry, None)).or_default().push(index);
     }
-}
-
-/// Links each consequence to its root cause, following chains of causes.
-fn link_causes(drafts: &mut [MessageLines]) {
-    let (mut by_entry_and_pod, mut by_catalogue_entry) =
-        (BTreeMap::<_, Vec<usize>>::new(), BTreeMap::<_, Vec<usize>>::new());
-    for (index, draft) in drafts.iter().enumerate() {
-        by_entry_and_pod.entry((draft.entry, draft.pods.first())).or_default().push(index);
-        by_catalogue_entry.entry(draft.entry).or_default().push(index);
-    }
-    let nearest_cause = |index: usize, draft: &MessageLines| {
-        let cause_ids = &Catalogue::embedded().entries[draft.entry].follows_from;
+    let nearest_causes = all.iter().enumerate().map(|(index, lines)| {
+        let cause_ids = &Catalogue::embedded().entries[lines.entry].follows_from;
         cause_ids.iter().filter_map(|id| Catalogue::embedded().index_of(id)).find_map(|entry| {
-            let same_pod = by_entry_and_pod.get(&(entry, draft.pods.first())).into_iter().flatten();
-            let any_pod = by_catalogue_entry.get(&entry).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
-            let candidates = same_pod.chain(any_pod.filter(|_| !draft.peers.is_empty())).copied();
-            let causes =
-                candidates.filter(|other| *other != index && draft.may_be_caused_by(&drafts[*other]));
-            // If there are several possible causes, the most urgent one wins.
-            causes.max_by_key(|other| Reverse(drafts[*other].incident.verdict()))
+            let in_pod = |pod| indexes.get(&(entry, pod)).into_iter().flatten().take(MAX_CAUSE_CANDIDATES);
+            let candidates = in_pod(Some(lines.pod)).chain(in_pod(None)).copied();
+            let causes = candidates.filter(|other| *other != index && lines.may_be_caused_by(&all[*other]));
+            causes.max_by_key(|other| Reverse(all[*other].verdict()))
         })
-    };
-    let causes: Vec<_> =
-        drafts.iter().enumerate().map(|(index, draft)| nearest_cause(index, draft)).collect();
-    for index in 0..drafts.len() {
-        let (mut root, mut steps) = (causes[index], 0);
-        while let Some(next) = root.and_then(|root| causes[root])
-            && steps < MAX_CAUSE_CHAIN
-        {
-            root = Some(next);
-            steps += 1;
-        }
-        // Cycles of causes are ignored.
-        drafts[index].cause_index = root.filter(|root| *root != index && steps < MAX_CAUSE_CHAIN);
-    }
+    });
+    let causes: Vec<_> = nearest_causes.collect();
+    // A cycle has no root.
+    let chain = |first| std::iter::successors(first, |index: &usize| causes[*index]).take(MAX_CAUSE_CHAIN);
+    causes.iter().map(|first| chain(*first).find(|index| causes[*index].is_none())).collect()
 }
 
-/// Merges drafts with the same entry and verdict from all processes.
-fn merge_drafts(drafts: impl Iterator<Item = MessageLines>) -> Vec<MessageLines> {
-    let (mut merged, mut index_by_key) = (Vec::<MessageLines>::new(), BTreeMap::<_, usize>::new());
-    for draft in drafts {
-        let key = (draft.entry, draft.incident.verdict(), draft.is_secondary);
-        match index_by_key.get(&key) {
-            Some(index) => MessageLines::absorb(&mut merged[*index], draft),
-            None => {
-                index_by_key.insert(key, merged.len());
-                merged.push(draft);
-            }
-        }
-    }
-    merged
+fn sum_by_key<K: Ord>(counts: impl Iterator<Item = (K, u64)>) -> BTreeMap<K, u64> {
+    let mut totals = BTreeMap::new();
+    counts.for_each(|(key, count)| *totals.entry(key).or_default() += count);
+    totals
 }
 
-fn finish_draft(draft: MessageLines) -> Candidate {
-    let entries = &Catalogue::embedded().entries;
+fn related_lines(counts: impl Iterator<Item = (usize, u64)>) -> Vec<RelatedLines> {
+    let mut related = Vec::new();
+    let lines = sum_by_key(counts).into_iter().map(|(index, count)| {
+        let entry = &Catalogue::embedded().entries[index];
+        RelatedLines { id: entry.id.clone(), title: entry.title.clone(), count }
+    });
+    ranking::merge_related(&mut related, lines);
+    related
+}
 
-    let to_related_lines = |(entry, count): (usize, u64)| RelatedLines {
-        id: entries[entry].id.clone(),
-        title: entries[entry].title.clone(),
-        count,
+fn candidate(
+    analysis: &LogAnalysis<'_>,
+    roots: &[&PodLines<'_>],
+    symptoms: &[&PodLines<'_>],
+) -> Option<Candidate> {
+    let (entry, verdict) = roots.first().map(|lines| (lines.entry, lines.verdict()))?;
+    let definition = &Catalogue::embedded().entries[entry];
+    let rated = || roots.iter().flat_map(|lines| &lines.groups);
+    let groups = || rated().map(|(group, _)| *group);
+    let peers = sum_by_key(groups().filter_map(|group| Some((Peer::of(analysis, group)?, group.count))));
+    let nested_errors = groups().flat_map(|group| &group.inner_entries);
+    let symptoms = symptoms.iter().flat_map(|lines| &lines.groups);
+    let until = match definition.until.as_str() {
+        "" => "2 minutes have passed. Then read the log again, with its new lines",
+        until => until,
     };
-    let mut incident = draft.incident;
-    let peers = draft.peers.iter().map(|(peer, count)| PeerCount::new(&peer.pod, &peer.logged_name, *count));
-    let mut peers: Vec<_> = peers.collect();
-    peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
-    incident.pods = draft.pods.into_iter().collect();
-    incident.happened = wording::describe_occurrence(&incident, &peers);
+    let mut incident = Incident {
+        id: definition.id.clone(),
+        verdict: verdict.into(),
+        routine: verdict == Verdict::Harmless && definition.is_informational(),
+        links: definition.links.clone(),
+        scenario: definition.scenario.clone(),
+        versions: definition.versions.clone(),
+        until: (verdict == Verdict::Wait).then(|| until.to_owned()),
+        waits_for_rings: verdict == Verdict::Wait && definition.waits_for_rings,
+        pods: roots.iter().map(|lines| lines.pod.to_owned()).collect(),
+        peers: peers
+            .iter()
+            .map(|(peer, count)| PeerCount::new(&peer.pod, &peer.logged_name, *count))
+            .collect(),
+        first: roots.iter().filter_map(|lines| lines.first).min(),
+        last: roots.iter().filter_map(|lines| lines.last).max(),
+        count: groups().map(|group| group.count).sum(),
+        evidence: groups().flat_map(|group| &group.evidence).take(MAX_EVIDENCE_LINES).cloned().collect(),
+        reasons: related_lines(nested_errors.map(|(entry, count)| (*entry as usize, *count))),
+        symptoms: related_lines(symptoms.map(|(group, _)| (group.canonical_index(), group.count))),
+        ..Incident::default()
+    };
+    incident.pods.sort();
+    incident.peers.sort_by(|a, b| b.count.cmp(&a.count).then_with(|| a.name.cmp(&b.name)));
+    incident.happened = wording::describe_occurrence(&incident);
     incident.pods.truncate(MAX_PODS);
-    peers.truncate(MAX_PEERS);
-    incident.peers = peers;
-    ranking::merge_related(&mut incident.reasons, draft.nested_errors.into_iter().map(to_related_lines));
-    ranking::merge_related(&mut incident.symptoms, draft.symptoms.into_iter().map(to_related_lines));
-    let main_rule = draft.lines_by_rule.iter().max_by_key(|(_, count)| **count).and_then(|(rule, _)| *rule);
-    let rule = main_rule.and_then(|index| Catalogue::embedded().rules(draft.entry).nth(index));
-    if incident.until.is_none() && incident.verdict() == Verdict::Wait {
-        incident.until =
-            Some("2 minutes have passed. Then read the log again, with its new lines".to_owned());
-    }
-    Candidate::Message { incident, entry: draft.entry, rule }
+    incident.peers.truncate(MAX_PEERS);
+    let lines_by_rule = sum_by_key(rated().map(|(group, rating)| (rating.rule_index, group.count)));
+    let (main_rule, _) = lines_by_rule.into_iter().max_by_key(|(_, count)| *count)?;
+    let rule = main_rule.and_then(|index| Catalogue::embedded().rules(entry).nth(index));
+    Some(Candidate::Message { incident, entry, rule })
 }
 
 /// Drops the oldest events if there are too many, starting with routine ones in the older half. Returns how
@@ -348,7 +302,7 @@ fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
     excess as u64
 }
 
-fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[MessageLines]) -> Vec<LogEvent> {
+fn timeline_events(analysis: &LogAnalysis<'_>, messages: &[Candidate]) -> Vec<LogEvent> {
     let mut events = Vec::new();
     let mut add_event = |time: Option<LogTime>, kind, pod: &str, text: String, id: Option<&str>| {
         if let Some(time) = time {
@@ -388,15 +342,14 @@ fn timeline_events(analysis: &LogAnalysis<'_>, drafts: &[MessageLines]) -> Vec<L
             );
         }
     }
-    for draft in drafts.iter().filter(|draft| !draft.incident.routine) {
-        let pod = draft.pods.first().map_or("", String::as_str);
-        add_event(
-            draft.incident.first,
-            LogEventKind::Incident,
-            pod,
-            Catalogue::embedded().entries[draft.entry].title.clone(),
-            Some(&draft.incident.id),
-        );
+    for message in messages {
+        if let Candidate::Message { incident, entry, .. } = message
+            && !incident.routine
+        {
+            let pod = incident.pods.first().map_or("", String::as_str);
+            let title = Catalogue::embedded().entries[*entry].title.clone();
+            add_event(incident.first, LogEventKind::Incident, pod, title, Some(&incident.id));
+        }
     }
     events
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::base::go::duration;
 use crate::base::text::format_short_list;
-use crate::doctor::logs::model::{Incident, PeerCount};
+use crate::doctor::logs::model::Incident;
 use crate::doctor::logs::timestamp::LogTime;
 
 /// The maximum number of names that are listed in one sentence. The rest appear as a count.
@@ -14,20 +14,10 @@ const MAX_LISTED_NAMES: usize = 3;
 pub(crate) const EARLIER_PREFIX: &str = "Earlier: ";
 
 /// Describes which pods logged an incident, how often, about which peers, and when.
-pub(crate) fn describe_occurrence(incident: &Incident, peers: &[PeerCount]) -> String {
-    let peers_phrase = match peers {
-        [] => String::new(),
-        peers => {
-            let names: Vec<_> = peers
-                .iter()
-                .map(|peer| match peers.len() {
-                    1 => peer.name.clone(),
-                    _ => format!("{} ({}×)", peer.name, peer.count),
-                })
-                .collect();
-            format!(" about {}", list_names(&names))
-        }
-    };
+pub(crate) fn describe_occurrence(incident: &Incident) -> String {
+    let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.clone()).collect();
+    let peers_phrase =
+        if names.is_empty() { String::new() } else { format!(" about {}", list_names(&names)) };
     format!(
         "{} logged it {}{peers_phrase}{}.",
         list_names(&incident.pods),
