@@ -3,6 +3,7 @@
 
 pub use ringside_engine::internal::Trace;
 
+pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
 pub use crate::doctor::case::live::{add_found_file, has_unread_input};

@@ -26,9 +26,14 @@ pub(crate) struct Site {
 impl Site {
     /// Starts the server on a free port.
     pub(crate) fn start() -> Self {
+        Self::start_with(&[])
+    }
+
+    pub(crate) fn start_with(flags: &[&str]) -> Self {
         let mut process = Command::new(env!("CARGO_BIN_EXE_ringside"))
             .args(["serve", "--listen", "127.0.0.1:0", "--site"])
             .arg(dist_dir())
+            .args(flags)
             .stdout(Stdio::piped())
             .spawn()
             .expect("the server starts");

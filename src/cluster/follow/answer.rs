@@ -43,8 +43,18 @@ pub(crate) enum ListingFailure {
     Refused(String),
 }
 
+/// The server's response at `DISCOVERY_PATH`.
+#[derive(Debug, serde::Serialize, serde::Deserialize)]
+pub struct ServedCluster {
+    #[serde(flatten)]
+    pub discovery: Discovery,
+    /// What the server read itself, as named files: the request counters, and other rings by their pod.
+    #[serde(default)]
+    pub observed: Vec<(String, String)>,
+}
+
 /// `response` is `None` if nothing came back.
-pub(crate) fn parse_discovery(response: Option<Response>) -> Result<Discovery, ListingFailure> {
+pub(crate) fn parse_discovery(response: Option<Response>) -> Result<ServedCluster, ListingFailure> {
     let response = response.ok_or(ListingFailure::ServerSilent)?;
     match response.status {
         200 => serde_json::from_str(&response.body).map_err(|_| ListingFailure::NotServed),

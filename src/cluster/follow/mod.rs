@@ -13,7 +13,7 @@ pub(crate) mod tests;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use answer::{Answers, ListingFailure};
+use answer::{Answers, ListingFailure, ServedCluster};
 use pod::{FollowedPod, PodChange, PodEvent, RingOutline, elapsed};
 use round::Visit;
 
@@ -52,9 +52,10 @@ pub(crate) struct FollowedCluster {
     /// The pods with ring pages in the server's order, then the others.
     pods: Vec<FollowedPod>,
     /// The list of pods as `kubectl get pods -o json` prints it.
-    pod_list: String,
+    pub(crate) pod_list: String,
     config: Option<String>,
     pub(crate) access: Option<LiveAccess>,
+    pub(crate) observed: Vec<(String, String)>,
     omitted: usize,
     events: VecDeque<PodEvent>,
 
@@ -98,7 +99,7 @@ impl FollowedCluster {
     /// Takes the list of pods, and plans the visits of this round in place of any that are left of the last.
     pub(crate) fn on_listing(
         &mut self,
-        listing: Result<Discovery, ListingFailure>,
+        listing: Result<ServedCluster, ListingFailure>,
         now: WallTime,
         interval: Duration,
     ) {
@@ -108,7 +109,8 @@ impl FollowedCluster {
         self.unpublished_since.get_or_insert(now);
         self.queue.clear();
         match listing {
-            Ok(discovery) => {
+            Ok(ServedCluster { discovery, observed }) => {
+                self.observed = observed;
                 self.update_pods(discovery, now);
                 (self.listed_at, self.failure) = (Some(now), None);
                 self.plan_round(now, interval);
@@ -255,10 +257,6 @@ impl FollowedCluster {
 
     pub(crate) fn pods(&self) -> &[FollowedPod] {
         &self.pods
-    }
-
-    pub(crate) fn pod_list(&self) -> &str {
-        &self.pod_list
     }
 
     pub(crate) fn config(&self) -> Option<&str> {

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
-use super::answer::{Answers, ListingFailure, Reply, Response, parse_discovery};
+use super::answer::{Answers, ListingFailure, Reply, Response, ServedCluster, parse_discovery};
 use super::pod::PodState;
 use super::round::Visit;
 use super::{Contact, FollowedCluster, contemporaries};
@@ -110,6 +110,7 @@ impl Rig {
     fn list(&mut self, listing: Result<Discovery, ListingFailure>) {
         self.now_secs += 5;
         assert!(self.cluster.start_round(self.now(), INTERVAL));
+        let listing = listing.map(|discovery| ServedCluster { discovery, observed: Vec::new() });
         self.cluster.on_listing(listing, self.now(), INTERVAL);
     }
 

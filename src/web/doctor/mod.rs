@@ -1,6 +1,6 @@
 //! The My cluster page. The inputs are chips at the top. Below them is the answer: the verdict, the first
-//! step, the reason and the other findings. Beside it is the ring or, without one, what the logs and
-//! configurations say. Only tables and settings are collapsed.
+//! step and the reason. Beside it is the ring, and everything else is folded. Without a ring, what the logs and
+//! configurations say takes its place.
 
 mod breaking_points;
 mod input;
@@ -26,7 +26,6 @@ use live::source_failures::SourceFailures;
 use live::time_travel::{HistoryControls, SaveRecordingButton};
 use logs::LogSection;
 use logs::progress::LogProgress;
-use logs::summary::{CompactPodLanes, KeyEvents};
 use ring::canvas::RingFigure;
 use ring::instance_table::InstanceTable;
 use ring::partitions::Partitions;
@@ -36,7 +35,7 @@ use ring::trace_panel::TracePanel;
 pub(super) use session::ClusterSession;
 use session::TrackedSource;
 use verdict::configurations::ConfigReports;
-use verdict::diagnosis::DiagnosisMemo;
+use verdict::diagnosis::{DiagnosisMemo, describe_settings};
 use verdict::reasons::{Basis, OtherFindings, Reason};
 use verdict::{DiagnosisSummary, ReportButtons};
 use widgets::fold::Fold;
@@ -136,6 +135,7 @@ fn apply_url(session: ClusterSession, hash: &str) {
 /// The ring with its verdict, for embedding.
 #[component]
 fn EmbeddedView() -> impl IntoView {
+    let settings_note = expect_context::<DiagnosisMemo>().select(describe_settings);
     view! {
         <div class="guest">
             <RingFigure />
@@ -144,6 +144,7 @@ fn EmbeddedView() -> impl IntoView {
                 <Reason />
                 <OtherFindings />
                 <Basis />
+                <p class="basis">{settings_note}</p>
             </Fold>
             <p class="note"><a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a></p>
         </div>
@@ -167,10 +168,9 @@ fn FullView() -> impl IntoView {
                 <div class="cluster-answer">
                     <DiagnosisSummary />
                     <Reason />
-                    <SourceFailures />
-                    <KeyEvents />
-                    <OtherFindings />
                     <Basis />
+                    <OtherFindings />
+                    <SourceFailures />
                     <div class="row wrap">
                         <ReportButtons />
                         <Show when=move || has_ring.get()><SaveRecordingButton /></Show>
@@ -181,48 +181,24 @@ fn FullView() -> impl IntoView {
                         <RingFigure />
                         <TracePanel />
                         <HistoryControls />
-                        <CompactPodLanes />
                     </div>
                 </Show>
                 <div class="cluster-reports">
                     <BreakingPoints />
                     <Partitions />
-                    <Show when=move || !has_ring.get()><CompactPodLanes /></Show>
                     <LogSection />
                     <ConfigReports />
+                    <Disagreements />
+                    <Show when=move || has_sources.get()><SettingsForm /></Show>
                 </div>
-                <Show when=move || has_sources.get()>
-                    <div class="cluster-more">
-                        <Show when=move || has_ring.get()>
-                            <Disagreements />
-                            <RingTables />
-                        </Show>
-                        <SettingsForm />
-                    </div>
+                <Show when=move || has_ring.get()>
+                    <Fold id="closer" title="Instances, tokens and changes">
+                        <InstanceTable />
+                        <TokenTable />
+                        <Changes />
+                    </Fold>
                 </Show>
             </Show>
         </div>
-    }
-}
-
-/// The collapsed section with the ring's tables. Whether it is open is stored for the next visit.
-#[component]
-fn RingTables() -> impl IntoView {
-    const ID: &str = "closer";
-    let starts_open = browser::local_storage_get(ID).is_some_and(|stored| stored == "open");
-    let store_open_state = move |_| {
-        // The element toggles only after the click handler has run.
-        let was_open = browser::element(ID).is_some_and(|fold| fold.has_attribute("open"));
-        browser::local_storage_set(ID, if was_open { "" } else { "open" });
-    };
-    view! {
-        <details class="fold" id=ID open=starts_open>
-            <summary on:click=store_open_state>"Instances, tokens and changes"</summary>
-            <div class="folded">
-                <InstanceTable />
-                <TokenTable />
-                <Changes />
-            </div>
-        </details>
     }
 }

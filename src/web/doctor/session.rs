@@ -12,12 +12,13 @@ use std::time::Duration;
 use leptos::prelude::*;
 use web_sys::{AbortController, Blob};
 
+use super::input::saved_pages::SavedPages;
 use super::logs::reader::ReadProgress;
 use super::logs::worker::LogJob;
 use super::ring::model::DisplayedRing;
+use crate::base::text::capitalize;
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
-use crate::cluster::command::Environment;
 use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
@@ -27,10 +28,12 @@ use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use crate::doctor::case::report;
 use crate::doctor::case::report::NamedConfigReport;
 use crate::doctor::config::{self, ConfigReport};
+use crate::doctor::input::file::{UnusableInput, is_named_like_log};
 use crate::doctor::input::kind::InputKind;
+use crate::doctor::input::unsupported::UnsupportedInput;
 use crate::doctor::logs::LogReport;
 use crate::doctor::logs::report::commands::DraftReport;
-use crate::doctor::rings::facts::background::PodCensus;
+use crate::doctor::rings::detect_environment;
 use crate::draw::RealRingFocus;
 use crate::dskit::lifecycle::RingKind;
 use crate::loki::trace::StreamTrace;
@@ -85,7 +88,8 @@ pub(super) struct InputFile {
 impl InputFile {
     /// Why the file can't be read, if it can't.
     pub(super) fn problem(&self) -> Option<String> {
-        if let FileContent::Unreadable(reason) = &self.content { Some(reason.clone()) } else { None }
+        let FileContent::Unreadable(failure) = &self.content else { return None };
+        Some(failure.reason.clone())
     }
 }
 
@@ -93,8 +97,27 @@ pub(super) enum FileContent {
     /// A log. It has no content here, because all logs are read together in the background.
     Log,
     Config(Box<ConfigReport>),
-    /// A file that can't be read, with the reason.
-    Unreadable(String),
+    Unreadable(ReadFailure),
+}
+
+pub(super) struct ReadFailure {
+    pub(super) reason: String,
+    /// Whether it keeps the cluster from counting as healthy.
+    pub(super) may_matter: bool,
+}
+
+impl ReadFailure {
+    pub(super) fn new(name: &str, error: impl Into<UnusableInput>) -> Self {
+        let error = error.into();
+        let is_empty = matches!(error, UnusableInput::Foreign(UnsupportedInput::Nothing));
+        let may_matter = !(is_empty || may_be_unrelated(name) && error.is_unrelated());
+        Self { reason: capitalize(&error.to_string()), may_matter }
+    }
+}
+
+/// Only a file from an archive has a path, and such a file may be about something else.
+pub(super) fn may_be_unrelated(name: &str) -> bool {
+    name.contains('/') && !is_named_like_log(name)
 }
 
 /// The state of reading the logs.
@@ -116,8 +139,7 @@ pub(crate) struct ClusterSession {
 
     /// In the order of their IDs.
     pub(super) tracked_sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
-    /// The pods in the pasted lists. It is reset when a source is removed, because that may be one of them.
-    pub(super) pod_census: RwSignal<PodCensus>,
+    pub(super) saved_pages: RwSignal<SavedPages>,
     /// The cluster that the site's own server lists.
     pub(super) followed: RwSignal<Option<FollowedCluster>>,
     /// The simulated cluster behind the demo's sources.
@@ -181,11 +203,9 @@ impl ClusterSession {
             Arc::new(configs)
         });
         let raw_log_report = RwSignal::new(None::<DraftReport>);
-        let tracked_sources = RwSignal::new_local(Vec::<TrackedSource>::new());
+        let saved_pages = RwSignal::<SavedPages>::default();
         let environment = Memo::new(move |_| {
-            tracked_sources.with(|sources| {
-                Environment::from_pods(sources.iter().filter_map(|tracked| tracked.source.pod.as_ref()))
-            })
+            saved_pages.with(|saved| detect_environment(&saved.processes, &saved.census, None))
         });
         let log_report = Memo::new(move |_| {
             raw_log_report.get().map(|raw_report| {
@@ -196,8 +216,8 @@ impl ClusterSession {
         Self {
             page,
             last_id: StoredValue::new(0),
-            tracked_sources,
-            pod_census: RwSignal::default(),
+            tracked_sources: RwSignal::new_local(Vec::new()),
+            saved_pages,
             followed,
             demo: StoredValue::new_local(None),
             poll_interval: RwSignal::new(Duration::from_secs(5)),

@@ -9,5 +9,6 @@ mod logs;
 pub(crate) mod reader;
 mod ring_diagram;
 mod rings;
+mod same_verdict;
 mod table;
 mod tracing;

@@ -198,7 +198,7 @@ impl LokiPod {
         self.runs_any(&["ingester", "write", "scalable-single-binary"])
     }
 
-    pub(super) fn serves_clients(&self) -> bool {
+    pub(crate) fn serves_clients(&self) -> bool {
         self.product == Product::Loki && self.runs_any(&["distributor", "write", "query-frontend", "read"])
     }
 

@@ -9,14 +9,16 @@ use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, StatusCode, Uri};
 use axum::response::{Redirect, Response};
 use axum::{Router, routing};
+use futures_util::future::join_all;
 use ringside::cluster::access::address::RELAY_PREFIX;
 use ringside::cluster::access::discovery::{DISCOVERY_PATH, Discovery, MAX_DISCOVERED_PODS};
-use tokio::sync::Mutex;
+use ringside::internal::ServedCluster;
+use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::Instant;
 
 use crate::kubernetes::{self, Client, Installation, KubernetesArgs, KubernetesError, LokiPod};
 use crate::relay::{Forwarded, Relay, RelayRules, error_response, uncached_response};
-use crate::remote::{self, Budget, Endpoint, Failure};
+use crate::remote::{self, Budget, Endpoint, Failure, ProcessResponses, watch_traffic};
 
 /// The most requests to pods at once. A browser sends 6.
 const MAX_CONCURRENT: usize = 16;
@@ -29,6 +31,14 @@ const CONFIG_MAX_AGE: Duration = Duration::from_secs(60);
 /// Listing hundreds of pods takes longer than a pod may.
 const MIN_LIST_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// A listing waits for a new observation if the last one is older than this, and for at most as long.
+const OBSERVATION_MAX_AGE: Duration = Duration::from_secs(8);
+/// Metrics are large, so in a big cluster only an even sample of the pods is observed.
+const MAX_OBSERVED_PODS: usize = 24;
+
+/// When it ended, and the name and the text of each file, as in an archive of `check`.
+type Observation = (Instant, Vec<(String, String)>);
+
 pub(super) struct Cluster {
     client: Client,
     relay: Relay,
@@ -38,6 +48,8 @@ pub(super) struct Cluster {
     pods: RwLock<Vec<LokiPod>>,
     listing: Mutex<Listing>,
     has_reached_a_pod: AtomicBool,
+    observation_wanted: Notify,
+    observation: watch::Sender<Option<Observation>>,
 }
 
 struct Listing {
@@ -52,7 +64,7 @@ impl Cluster {
         flags: &KubernetesArgs,
         rules: Arc<RelayRules>,
         timeout: Duration,
-    ) -> Result<(Self, String), KubernetesError> {
+    ) -> Result<(Arc<Self>, String), KubernetesError> {
         let client = Client::connect(flags).await?;
         let budget = Budget::new(timeout.max(MIN_LIST_TIMEOUT));
         let installation = Installation::find_one(&client, &budget).await?;
@@ -61,18 +73,59 @@ impl Cluster {
         // `get` applies the time limit itself, because it decides what a timeout means.
         let relay = Relay::new(rules, MAX_CONCURRENT, timeout.saturating_mul(2));
         let listing = Mutex::new(Listing { installation, latest: None, config: None });
-        Ok((
-            Self { client, relay, timeout, pods, listing, has_reached_a_pod: AtomicBool::new(false) },
-            description,
-        ))
+        let (has_reached_a_pod, observation_wanted, observation) = Default::default();
+        let cluster = Self {
+            client,
+            relay,
+            timeout,
+            pods,
+            listing,
+            has_reached_a_pod,
+            observation_wanted,
+            observation,
+        };
+        Ok((Arc::new(cluster), description))
     }
 
-    pub(super) fn into_router(self) -> Router {
+    pub(super) fn router(self: &Arc<Self>) -> Router {
         Router::new()
             .route("/cluster", routing::get(Redirect::temporary("./#/cluster?discover=1")))
             .route(DISCOVERY_PATH, routing::any(discover))
             .route(&format!("{RELAY_PREFIX}namespaces/{{*path}}"), routing::any(forward))
-            .with_state(Arc::new(self))
+            .with_state(Arc::clone(self))
+    }
+
+    /// Reads the request counters and the other rings, but only while a web UI asks for them.
+    pub(super) async fn keep_observing(&self) -> std::io::Result<()> {
+        loop {
+            self.observation_wanted.notified().await;
+            let pods = self.pods.read().unwrap_or_else(PoisonError::into_inner).clone();
+            let budget = Budget::new(self.timeout);
+            let get = &async |pod, endpoint| budget.run(self.client.proxy(pod, endpoint, "")).await;
+            let serving = pods.iter().filter(|pod| pod.is_running && pod.serves_clients());
+            let step = serving.clone().count().div_ceil(MAX_OBSERVED_PODS).max(1);
+            let serving = serving.step_by(step).map(|pod| (&*pod.name, pod));
+            let traffic = watch_traffic(serving, |pod| get(pod, Endpoint::METRICS));
+            let rings = [Endpoint::COMPACTOR_RING, Endpoint::SCHEDULER_RING, Endpoint::INDEX_GATEWAY_RING];
+            let rings = join_all(rings.map(async |ring| {
+                let pod = pods.iter().find(|pod| pod.is_ready && pod.serves(ring))?;
+                let process =
+                    ProcessResponses::read(pod.name.clone(), None, &[ring], |it| get(pod, it)).await;
+                process.has_read(ring).then(|| (pod.name.clone(), process.transcript()))
+            }));
+            let (traffic, rings) = tokio::join!(traffic, rings);
+            let files = rings.into_iter().flatten().chain(traffic).collect();
+            self.observation.send_replace(Some((Instant::now(), files)));
+            tokio::time::sleep(PODS_MAX_AGE).await;
+        }
+    }
+
+    async fn observed_files(&self) -> Option<Vec<(String, String)>> {
+        self.observation_wanted.notify_one();
+        let mut receiver = self.observation.subscribe();
+        let recent =
+            receiver.wait_for(|it| it.as_ref().is_some_and(|(at, _)| at.elapsed() < OBSERVATION_MAX_AGE));
+        Some(tokio::time::timeout(OBSERVATION_MAX_AGE, recent).await.ok()?.ok()?.clone()?.1)
     }
 
     async fn discovery(&self) -> Result<Discovery, Failure> {
@@ -91,7 +144,9 @@ impl Cluster {
             kubernetes::list_again(&self.client, &budget, &mut listing.installation).await?;
         if listing.config.as_ref().is_none_or(|(at, _)| at.elapsed() > CONFIG_MAX_AGE) {
             let budget = Budget::new(self.timeout);
-            let config = kubernetes::read_config(&self.client, &budget, &mut located, is_ready).await;
+            let config =
+                kubernetes::read_config(&self.client, &budget, &mut located, |pod: &LokiPod| pod.is_ready)
+                    .await;
             listing.config = config.map(|config| (Instant::now(), config.text));
         }
         let with_ring = located.pods.iter().filter(|pod| pod.is_running && pod.serves(Endpoint::RING));
@@ -132,10 +187,6 @@ impl Cluster {
     }
 }
 
-const fn is_ready(pod: &LokiPod) -> bool {
-    pod.is_ready
-}
-
 fn relay_path(pod: &LokiPod) -> String {
     format!("{RELAY_PREFIX}namespaces/{}/pods/{}/proxy", pod.namespace, pod.name)
 }
@@ -149,7 +200,8 @@ async fn discover(State(cluster): State<Arc<Cluster>>, head: Parts) -> Response 
     }
     match cluster.discovery().await {
         Ok(discovery) => {
-            let body = serde_json::to_vec(&discovery).unwrap_or_default();
+            let observed = cluster.observed_files().await.unwrap_or_default();
+            let body = serde_json::to_vec(&ServedCluster { discovery, observed }).unwrap_or_default();
             uncached_response(StatusCode::OK, Some(HeaderValue::from_static("application/json")), body.into())
         }
         Err(failure @ (Failure::Unauthorized | Failure::Login(_))) => error_response(

@@ -92,11 +92,11 @@ impl ServeCommand {
     async fn serve(self) -> Result<(), ServeError> {
         let rules = Arc::new(RelayRules::new(self.listen.ip(), &[])?.with_hosts(&self.host)?);
         let has_loki = !self.loki.is_empty() || self.kubernetes.is_given();
-        let (proxy, description) = if self.kubernetes.is_given() {
+        let (proxy, description, cluster) = if self.kubernetes.is_given() {
             let (cluster, description) = Cluster::find(&self.kubernetes, rules, self.timeout).await?;
-            (cluster.into_router(), format!("It follows the pods of {description}.\n"))
+            (cluster.router(), format!("It follows the pods of {description}.\n"), Some(cluster))
         } else {
-            (self.proxy_router(&rules)?, String::new())
+            (self.proxy_router(&rules)?, String::new(), None)
         };
         listen::check_exposure(self.listen, self.expose || !has_loki)?;
         let router = proxy.fallback_service(site::router(self.site.as_deref())?);
@@ -109,7 +109,12 @@ impl ServeCommand {
             text.push_str(&format!("Your cluster is at http://{url}/cluster{warning}\n{description}"));
         }
         terminal::print_stdout(&text)?;
-        Ok(axum::serve(DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT }, router).await?)
+        let server = axum::serve(DeadlineListener { listener, timeout: CLIENT_READ_TIMEOUT }, router);
+        match cluster {
+            Some(cluster) => tokio::try_join!(server.into_future(), cluster.keep_observing())?.0,
+            None => server.await?,
+        }
+        Ok(())
     }
 
     /// Builds the routes that proxy each process's endpoints under a separate path prefix, and `/cluster`,

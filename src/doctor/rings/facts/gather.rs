@@ -319,7 +319,7 @@ pub fn is_named_after_endpoint(file_name: &str) -> bool {
 const MAX_POLL_AGE: Duration = Duration::from_secs(30);
 /// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because the user may take a while
 /// to paste the next response.
-const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
+pub(crate) const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
     fn from_listed_pod(pod: ListedPod) -> Self {

@@ -10,6 +10,7 @@ use share::ShareForm;
 use super::logs::worker::ask_worker;
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
+use super::widgets::fold::Fold;
 use crate::base::text::capitalize;
 use crate::simulator::setup::from_ring::FromRingError;
 use crate::web::handover::open_in_simulator;
@@ -43,6 +44,8 @@ pub(super) fn BreakingPoints() -> impl IntoView {
     });
     let cluster = Memo::new(move |_| observed.get()?.ok());
     let has_cluster = Memo::new(move |_| cluster.with(Option::is_some));
+    let needs_attention = diagnosis.select(|result| result.diagnosis.verdict.needs_attention());
+    let is_calm = Memo::new(move |_| needs_attention.get() == Some(false));
     let too_large = move || match observed.get()? {
         Err(error @ FromRingError::TooMany(_)) => {
             Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
@@ -50,7 +53,9 @@ pub(super) fn BreakingPoints() -> impl IntoView {
         _ => None,
     };
     view! {
-        <Show when=move || has_cluster.get()><CardView cluster /></Show>
+        <Show when=move || has_cluster.get()>
+            <Fold title="Your cluster, ready to break" open=is_calm><CardView cluster /></Fold>
+        </Show>
         {too_large}
     }
 }
@@ -92,9 +97,7 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
     };
     let lines = (0..LABELS.len()).map(|index| view! { <LineView index answered /> }).collect_view();
     view! {
-        <section class="breaking" id="breaking" aria-labelledby="breaking-title"
-            aria-busy=move || is_busy.get().to_string()>
-            <h2 id="breaking-title">"Your cluster, ready to break"</h2>
+        <section class="breaking" id="breaking" aria-busy=move || is_busy.get().to_string()>
             <p class="note">"Each line opens a copy in the simulator, with your names, tokens and settings."</p>
             <ul>{lines}</ul>
             <Assumptions cluster />

@@ -3,16 +3,16 @@
 use leptos::prelude::*;
 use web_sys::{Blob, FileList};
 
+use super::saved_pages::SavedPages;
 use crate::base::text;
 use crate::cluster::recording::MAX_RECORDING_BYTES;
+use crate::cluster::watch::SourceKind;
 use crate::doctor::config;
-use crate::doctor::config::MAX_BYTES;
-use crate::doctor::input::kind;
 use crate::doctor::input::kind::{DETECTION_BYTES, InputKind};
-use crate::doctor::rings::facts::background::PodCensus;
+use crate::doctor::input::{archive, kind};
 use crate::web::browser;
 use crate::web::doctor::logs::reader;
-use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, TrackedSource};
+use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, ReadFailure, TrackedSource};
 
 /// The maximum number of logs and configurations, counted together.
 const MAX_INPUT_FILES: usize = 200;
@@ -59,22 +59,27 @@ impl ClusterSession {
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {
             let mut new_files = Vec::new();
-            for (name, blob) in inputs {
-                match reader::unpack_archive(name, blob).await {
-                    Ok(files) => {
-                        for (name, blob) in files {
-                            let Some(name) = self.replace_if_extends(name, &blob).await else { continue };
-                            if self.files.with_untracked(Vec::len) + new_files.len() < MAX_INPUT_FILES {
-                                new_files.extend(self.open_file(name, blob, is_example).await);
-                            } else {
-                                let message = format!(
-                                    "Only {MAX_INPUT_FILES} inputs are allowed, so {name} was left out."
-                                );
-                                self.input_error.set(Some(message));
-                            }
-                        }
+            self.saved_pages.update(|saved| saved.earlier_count = saved.processes.len());
+            let unread = |name, blob, failure| {
+                let content = FileContent::Unreadable(failure);
+                InputFile { id: self.next_id(), name, kind: InputKind::Log, blob, is_example, content }
+            };
+            'inputs: for (name, blob) in inputs {
+                let files = reader::unpack_archive(&name, &blob).await.unwrap_or_else(|error| {
+                    new_files.push(unread(name.clone(), blob, ReadFailure::new(&name, error)));
+                    Vec::new()
+                });
+                for (name, blob) in files {
+                    let Some(name) = self.replace_if_extends(name, &blob).await else { continue };
+                    if self.files.with_untracked(Vec::len) + new_files.len() >= MAX_INPUT_FILES {
+                        let reason = format!("Only {MAX_INPUT_FILES} files are read. The rest was left out.");
+                        new_files.push(unread(name, blob, ReadFailure { reason, may_matter: true }));
+                        break 'inputs;
                     }
-                    Err(message) => self.input_error.set(Some(message)),
+                    match detect_kind(&name, &blob).await {
+                        Ok(kind) => new_files.extend(self.open_file(kind, name, blob, is_example).await),
+                        Err(failure) => new_files.push(unread(name, blob, failure)),
+                    }
                 }
             }
             self.files.update(|existing| existing.append(&mut new_files));
@@ -118,54 +123,28 @@ impl ClusterSession {
         Some(name)
     }
 
-    /// Detects a file's kind and loads it. `None` if it can't be read, or if it is a `/ring` response, which
-    /// becomes a source instead.
-    async fn open_file(self, name: String, blob: Blob, is_example: bool) -> Option<InputFile> {
-        let size = blob.size();
-        let Some(prefix) = reader::read_range(&blob, 0.0, size.min(DETECTION_BYTES as f64)).await else {
-            self.input_error.set(Some(format!("Could not read {name}. Has it been moved or deleted?")));
-            return None;
-        };
-        let (kind, content) = match kind::identify(&prefix, size <= DETECTION_BYTES as f64) {
-            Ok(kind) => (kind, self.load_content(kind, &name, &blob, is_example).await?),
-            Err(unsupported) => (
-                InputKind::Log,
-                FileContent::Unreadable(format!("{}.", text::capitalize(&unsupported.to_string()))),
-            ),
-        };
-        Some(InputFile { id: self.next_id(), name, kind, blob, is_example, content })
-    }
-
     /// Loads a file as the given kind. `None` for a `/ring` response, which becomes a source instead.
-    async fn load_content(
+    async fn open_file(
         self,
         kind: InputKind,
-        name: &str,
-        blob: &Blob,
+        name: String,
+        blob: Blob,
         is_example: bool,
-    ) -> Option<FileContent> {
-        let max_bytes = match kind {
-            InputKind::Log => return Some(FileContent::Log),
-            InputKind::Config => MAX_BYTES,
-            InputKind::Page => MAX_RECORDING_BYTES,
-        };
-        if blob.size() > max_bytes as f64 {
-            let limit = text::format_bytes(max_bytes);
-            let message = format!("This is larger than {limit}, which only a log may be. Is it one?");
-            return Some(FileContent::Unreadable(message));
-        }
-        let Some(text) = reader::read_text(blob, max_bytes).await else {
-            return Some(FileContent::Unreadable(
-                "Could not read it. Has it been moved or deleted?".to_owned(),
-            ));
-        };
-        match kind {
-            InputKind::Config => Some(match config::examine(&text) {
-                Ok(report) => FileContent::Config(report.into()),
-                Err(error) => FileContent::Unreadable(text::capitalize(&error.to_string())),
+    ) -> Option<InputFile> {
+        let content = match kind {
+            InputKind::Log => Ok(FileContent::Log),
+            InputKind::Config => read_text(&blob).await.and_then(|text| {
+                let report = config::examine(&text)
+                    .or_else(|error| config::syntax_error_report(&name, &error).ok_or(error));
+                Ok(FileContent::Config(report.map_err(|error| ReadFailure::new(&name, error))?.into()))
             }),
-            _ => self.add_page_text(name, &text, is_example).err().map(FileContent::Unreadable),
-        }
+            InputKind::Page => match read_text(&blob).await {
+                Ok(text) => Err(self.add_page_text(&name, &text, is_example).err()?),
+                Err(failure) => Err(failure),
+            },
+        };
+        let content = content.unwrap_or_else(FileContent::Unreadable);
+        Some(InputFile { id: self.next_id(), name, kind, blob, is_example, content })
     }
 
     /// Reloads a file as another kind.
@@ -173,7 +152,7 @@ impl ClusterSession {
         let name_and_blob = untrack(|| self.with_file(id, |file| (file.name.clone(), file.blob.clone())));
         let Some((name, blob)) = name_and_blob else { return };
         wasm_bindgen_futures::spawn_local(async move {
-            let content = self.load_content(kind, &name, &blob, false).await;
+            let content = self.open_file(kind, name, blob, false).await.map(|file| file.content);
             self.files.update(|files| match content {
                 None => files.retain(|file| file.id != id),
                 Some(content) => {
@@ -203,6 +182,7 @@ impl ClusterSession {
     pub(crate) fn start_over(self) {
         self.followed.set(None);
         self.remove_where(|_, _| true);
+        self.saved_pages.set(SavedPages::default());
         self.input_error.set(None);
     }
 
@@ -232,7 +212,9 @@ impl ClusterSession {
         });
         if let Some(removed) = removed.filter(|removed| !removed.is_empty()) {
             removed.iter().for_each(TrackedSource::abort_request);
-            self.pod_census.set(PodCensus::default());
+            // What was merged can't be taken apart again, so the remaining sources take its place.
+            let processes = untrack(|| self.source_evidence(|source| source.kind == SourceKind::Given));
+            self.saved_pages.set(SavedPages { processes, ..SavedPages::default() });
         }
         let first_id = self.find_source(|_| true);
         let is_gone = |id| untrack(|| self.with_source(id, |_| ())).is_none();
@@ -244,4 +226,27 @@ impl ClusterSession {
             self.marked_at.set(None);
         }
     }
+}
+
+async fn read_start(blob: &Blob, max_bytes: usize) -> Result<Vec<u8>, ReadFailure> {
+    let reason = "Could not read it. Has it been moved or deleted?".to_owned();
+    reader::read_range(blob, 0.0, max_bytes as f64).await.ok_or(ReadFailure { reason, may_matter: true })
+}
+
+async fn detect_kind(name: &str, blob: &Blob) -> Result<InputKind, ReadFailure> {
+    let start = read_start(blob, DETECTION_BYTES).await?;
+    kind::identify(&start, start.len() < DETECTION_BYTES).map_err(|error| {
+        let failure = ReadFailure::new(name, error);
+        ReadFailure { may_matter: failure.may_matter || archive::is_archive(&start), ..failure }
+    })
+}
+
+async fn read_text(blob: &Blob) -> Result<String, ReadFailure> {
+    if blob.size() > MAX_RECORDING_BYTES as f64 {
+        let limit = text::format_bytes(MAX_RECORDING_BYTES);
+        let reason = format!("This is larger than {limit}, which only a log may be. Is it one?");
+        return Err(ReadFailure { reason, may_matter: true });
+    }
+    let bytes = read_start(blob, MAX_RECORDING_BYTES).await?;
+    Ok(String::from_utf8_lossy(&archive::decode_text(&bytes, MAX_RECORDING_BYTES + 1)).into_owned())
 }

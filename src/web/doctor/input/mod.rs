@@ -8,3 +8,4 @@ mod examples;
 pub(super) mod field;
 pub(super) mod link;
 pub(super) mod ring_pages;
+pub(super) mod saved_pages;

@@ -1,10 +1,9 @@
-//! Adds pasted endpoint responses (pages) and recordings, and works out which process each page is from.
+//! Adds pasted endpoint responses (pages) and recordings, and shows each process as a source.
 
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
-use crate::base::text::capitalize;
 use crate::base::time::WallTime;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::host_of;
@@ -17,7 +16,7 @@ use crate::cluster::watch::{Source, SourceKind};
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ProcessEvidence, Readiness};
 use crate::web::browser;
-use crate::web::doctor::session::{ClusterSession, TrackedSource};
+use crate::web::doctor::session::{ClusterSession, ReadFailure, TrackedSource};
 use crate::web::fetch::UserHeaders;
 
 /// The IDs of sources. A pod list may have thousands of pods, which would take too long to search for.
@@ -28,59 +27,55 @@ struct SourceIndex {
 }
 
 impl ClusterSession {
-    /// Adds the pages in a text, or a recording. The error says what is wrong with the text.
-    pub(crate) fn add_page_text(self, name: &str, text: &str, is_example: bool) -> Result<(), String> {
+    /// Adds the pages in a text, or a recording.
+    pub(super) fn add_page_text(self, name: &str, text: &str, is_example: bool) -> Result<(), ReadFailure> {
         if recording::looks_like_recording(text) {
-            return self.add_recording(name, text);
+            for source in recording::parse(text, self.max_heartbeat_gap())
+                .map_err(|error| ReadFailure::new(name, error))?
+            {
+                self.select_if_first(self.add_source(source.into()));
+            }
+            self.tracked_sources.notify();
+            return Ok(());
         }
         let mut processes = Vec::new();
         let found_page = gather::add_pages(&mut processes, name, text);
+        self.saved_pages.update(|saved| {
+            if found_page {
+                saved.add(name, text, &processes)
+            }
+        });
         if processes.is_empty() {
+            let remark = |reason| Err(ReadFailure { reason, may_matter: !found_page });
             if let Some(error_line) = text.lines().find(|line| line.starts_with(KUBECTL_ERROR_PREFIX)) {
-                return Err(format!("Kubernetes says: {error_line}"));
+                return remark(format!("Kubernetes says: {error_line}"));
             }
             if pod_list::parse(text).is_some() {
-                return Err("None of these pods is one of Loki’s. Is this the right namespace?".into());
+                return remark("None of these pods is one of Loki’s. Is this the right namespace?".into());
             }
+            return match pasted::parse(text).map_err(|error| ReadFailure::new(name, error)) {
+                Err(failure) if !found_page => Err(failure),
+                // Users often save all pages of a process, so an unused one is only mentioned if it is alone.
+                Err(failure) if self.find_source(|_| true).is_none() => remark(failure.reason),
+                _ => Ok(()),
+            };
         }
-        // A page without a ring is accepted if there are other sources, because users often save all pages of
-        // a process.
-        if !processes.is_empty() || found_page && !self.tracked_sources.with_untracked(Vec::is_empty) {
-            // The processes of one text are merged already, so its pods can only match earlier sources.
-            let index = self.index_sources();
-            for ProcessEvidence { name, host, answer: response, readiness, .. } in processes {
-                let origin =
-                    host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
-                match response {
-                    Ok(ProcessPages { pod: Some(pod), .. }) => {
-                        self.add_listed_pod(&index, &name, &origin.unwrap_or_default(), pod);
-                    }
-                    Ok(mut pages) => {
-                        pages.origin = pages.origin.or(origin);
-                        self.add_pages(&name, pages, readiness, is_example);
-                    }
-                    Err(reason) => self.add_error_response(&name, &origin.unwrap_or_default(), &reason),
+        // The processes of one text are merged already, so its pods can only match earlier sources.
+        let index = self.index_sources();
+        for ProcessEvidence { name, host, answer, readiness, .. } in processes {
+            let origin = host.map(|host| if host.contains("://") { host } else { format!("http://{host}") });
+            let origin = origin.unwrap_or_default();
+            match answer {
+                Ok(ProcessPages { pod: Some(pod), .. }) => self.add_listed_pod(&index, &name, &origin, pod),
+                Ok(pages) => self.add_pages(&name, &origin, pages, readiness, is_example),
+                Err(reason) => {
+                    let id = self.source_for(&name, &origin);
+                    self.update_source(id, |tracked| tracked.source.set_error(&reason));
                 }
             }
-            self.tracked_sources.notify();
-            self.pod_census.update(|census| census.add(text));
-            return Ok(());
         }
-        let Err(error) = pasted::parse(text) else { return Ok(()) };
-        let help_suffix = match (error.fetch_command(), error.help()) {
-            (Some(command), _) => format!(" This command prints one: {command}"),
-            (None, Some(help)) => format!(" {}.", capitalize(help)),
-            (None, None) => String::new(),
-        };
-        Err(format!("{}.{help_suffix}", capitalize(&error.to_string())))
-    }
-
-    /// Records the error that a process returned instead of a page.
-    fn add_error_response(self, name: &str, address: &str, reason: &str) {
-        let existing = self.find_by_origin(name, address);
-        let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
-        self.update_source(id, |tracked| tracked.source.set_error(reason));
         self.tracked_sources.notify();
+        Ok(())
     }
 
     fn index_sources(self) -> SourceIndex {
@@ -103,21 +98,34 @@ impl ClusterSession {
     fn add_listed_pod(self, index: &SourceIndex, name: &str, address: &str, pod: ListedPod) {
         let existing = index.by_name.get(name).or_else(|| index.by_host.get(host_of(address))).copied();
         let id = existing.unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)));
-        self.update_source(id, |tracked| tracked.source.set_pod_status(pod));
+        self.update_source(id, |TrackedSource { source, .. }| {
+            if source.kind == SourceKind::Polled
+                || source.refusal.is_some()
+                || source.history.latest_frame().is_none()
+            {
+                source.set_pod_status(pod);
+            }
+        });
     }
 
-    /// The source that holds an earlier page of the same process, matched by address, or else by name.
-    fn find_by_origin(self, name: &str, address: &str) -> Option<u32> {
+    /// The source of the same process, matched by address, or else by name. It is created if there is none.
+    fn source_for(self, name: &str, address: &str) -> u32 {
         self.find_source(|tracked| match address {
             "" => has_name(tracked, name),
             address => address::split_origin(&tracked.source.address).0 == address,
         })
+        .unwrap_or_else(|| self.add_source(Source::new(name, address, SourceKind::Given)))
     }
 
-    fn add_pages(self, name: &str, mut pages: ProcessPages, readiness: Option<Readiness>, is_example: bool) {
-        let origin = pages.origin.take().unwrap_or_default();
-        let name =
-            if origin.is_empty() { name.to_owned() } else { address::display_name(&origin).to_owned() };
+    fn add_pages(
+        self,
+        name: &str,
+        origin: &str,
+        mut pages: ProcessPages,
+        readiness: Option<Readiness>,
+        is_example: bool,
+    ) {
+        let name = if origin.is_empty() { name.to_owned() } else { address::display_name(origin).to_owned() };
         let address_for =
             |path: &str| if origin.is_empty() { String::new() } else { format!("{origin}{path}") };
         let ingester_ring = pages.ring.take().map(|page| (name.clone(), address_for("/ring"), page));
@@ -134,9 +142,7 @@ impl ClusterSession {
             first_id.get_or_insert(self.add_ring_page(&name, &address, pages.at, &page));
         }
         if !pages.is_empty() || readiness.is_some() {
-            let id = first_id.or_else(|| self.find_by_origin(&name, &origin));
-            let id = id
-                .unwrap_or_else(|| self.add_source(Source::new(&name, &address_for(""), SourceKind::Given)));
+            let id = *first_id.get_or_insert_with(|| self.source_for(&name, origin));
             self.update_source(id, |tracked| {
                 tracked.source.memberlist = pages.memberlist.or(tracked.source.memberlist.take());
                 tracked.source.has_no_memberlist |= pages.has_no_memberlist;
@@ -145,7 +151,6 @@ impl ClusterSession {
                 tracked.source.readiness = readiness.or(tracked.source.readiness);
                 tracked.source.clear_error();
             });
-            first_id = Some(id);
         }
         let Some(first_id) = first_id else { return };
         self.update_source(first_id, |tracked| tracked.is_example = is_example);
@@ -159,7 +164,6 @@ impl ClusterSession {
         {
             self.selected_source_id.set(Some(first_id));
         }
-        self.tracked_sources.notify();
     }
 
     /// Adds a ring page to its process's source, creating the source if needed. Returns the source's ID.
@@ -194,16 +198,6 @@ impl ClusterSession {
             tracked.failure = None;
         });
         id
-    }
-
-    fn add_recording(self, name: &str, text: &str) -> Result<(), String> {
-        for source in
-            recording::parse(text, self.max_heartbeat_gap()).map_err(|error| format!("{name}: {error}."))?
-        {
-            self.select_if_first(self.add_source(source.into()));
-        }
-        self.tracked_sources.notify();
-        Ok(())
     }
 
     pub(crate) fn select_if_first(self, id: u32) {

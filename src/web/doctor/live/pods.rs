@@ -52,24 +52,17 @@ fn state_look(state: &PodState) -> (&'static str, &str) {
     }
 }
 
-/// Says how many pods were asked.
+/// Says how many pods were asked, unless all were.
 pub(crate) fn describe_coverage(Coverage { askable, asked, rings, unasked, omitted }: Coverage) -> String {
-    let rings = if rings > 1 { format!(", and compared {rings} rings") } else { String::new() };
-    let round = match askable {
-        0 => "No running pod serves a ring page.".to_owned(),
-        1 => "The last round asked the only pod with a ring page.".to_owned(),
-        2 if asked >= 2 => format!("The last round asked both pods with a ring page{rings}."),
-        _ if asked >= askable => format!("The last round asked all {askable} pods with a ring page{rings}."),
-        _ => format!("The last round asked {asked} of {askable} pods{rings}."),
-    };
-    let others = match unasked {
+    let round = format!("The last round asked {asked} of {askable} pods, and read {}.", count(rings, "ring"));
+    let round = match unasked {
         _ if asked >= askable => String::new(),
-        0 => "The others take turns.".to_owned(),
-        _ => format!("The others take turns, with {unasked} still to come."),
+        0 => format!("{round} The others take turns."),
+        _ => format!("{round} The others take turns, with {unasked} still to come."),
     };
     let omitted =
         if omitted > 0 { format!("It leaves out {}.", count(omitted, "more pod")) } else { String::new() };
-    join_sentences([&*round, &others, &omitted])
+    join_sentences([&*round, &omitted])
 }
 
 #[component]
@@ -106,7 +99,6 @@ pub(crate) fn ClusterChip() -> impl IntoView {
             )
         }
     };
-    let coverage = move || session.with_followed(FollowedCluster::coverage).flatten().map(describe_coverage);
     view! {
         <li id="followed" data-status=move || status().0>
             <details class="chip-card" name="given-card">
@@ -116,7 +108,6 @@ pub(crate) fn ClusterChip() -> impl IntoView {
                 </summary>
                 <div class="card">
                     <PodList rows />
-                    <p class="note" id="coverage">{coverage}</p>
                     <div class="row">
                         <button type="button" class="chip" id="stop-following" on:click=move |_| session.stop_following()>
                             "Stop following"

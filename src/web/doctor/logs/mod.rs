@@ -2,7 +2,6 @@
 
 pub(super) mod progress;
 pub(super) mod reader;
-pub(super) mod summary;
 mod timeline;
 pub(crate) mod worker;
 
@@ -84,19 +83,20 @@ fn report_view(
             incident_item(&incident, &coverage, has_ring.get())
         }
     };
+    let title = if report.totals.files.len() > 1 { "What the logs say" } else { "What the log says" };
+    let (totals, events) = (describe_totals(report), report.timeline.clone());
     view! {
-        <section class="part" id="part-log">
-            <h2>{if report.totals.files.len() > 1 { "What the logs say" } else { "What the log says" }}</h2>
-            <p class="note" id="doctor-totals">{describe_totals(report)}</p>
+        <Fold id="part-log" title open=Signal::derive(move || !has_ring.get())>
+            <p class="note" id="doctor-totals">{totals}</p>
             <ul class="findings" id="incidents">
                 {expandable_list(incidents, INITIAL_INCIDENTS, "incidents", incident_row)}
             </ul>
             {(!unknown.is_empty()).then(|| view! { <UnknownLines unknown others /> })}
             <div>
                 {(!routine.is_empty()).then(|| view! { <Fold id="routine" title=routine_title>{kind_list(routine)}</Fold> })}
-                <LogTimeline events=report.timeline.clone() />
+                <LogTimeline events />
             </div>
-        </section>
+        </Fold>
     }
 }
 
@@ -135,19 +135,13 @@ fn describe_period(first: LogTime, last: LogTime) -> String {
 fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> impl IntoView + use<> {
     let is_new = |section| !coverage.sections.contains(&section);
     let verdict = coverage.verdict.unwrap_or_else(|| incident.verdict());
-    let advice = if !incident.verdict().needs_attention() {
-        ().into_any()
-    } else if has_ring && incident.asks_rings {
-        view! { <p>"The ring pages that you gave answer that: see the top of this page."</p> }.into_any()
-    } else {
+    let is_answered = has_ring && (coverage.is_superseded || incident.asks_rings);
+    let advice = (incident.verdict().needs_attention() && !is_answered).then(|| {
         view! {
             {is_new(IncidentSection::Check).then(|| labelled_text("Check", &incident.check))}
             {is_new(IncidentSection::Fix).then(|| labelled_text("Do", &incident.advice()))}
         }
-        .into_any()
-    };
-    let (advice, folded_advice) =
-        if coverage.is_superseded && has_ring { (None, Some(advice)) } else { (Some(advice), None) };
+    });
     let evidence = incident.evidence.clone();
     let body = view! {
         <p>{render_text(&incident.happened)}" "{is_new(IncidentSection::Why).then(|| render_text(&incident.why))}</p>
@@ -160,7 +154,7 @@ fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> im
         })}
         {incident.scenario.as_deref().filter(|_| !coverage.has_scenario).map(scenario_link)}
         {error_page_of(incident).filter(|_| !coverage.is_headline).map(error_page_link)}
-        {incident_background(incident, folded_advice)}
+        {incident_background(incident)}
     }
     .into_any();
     let (key, title) = (incident.id.clone(), incident.title.clone());
@@ -168,7 +162,7 @@ fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> im
 }
 
 /// The collapsed rest of an incident: its peers, related lines, public reports and versions.
-fn incident_background(incident: &Incident, advice: Option<AnyView>) -> Option<impl IntoView + use<>> {
+fn incident_background(incident: &Incident) -> Option<impl IntoView + use<>> {
     let links = if incident.verdict().needs_attention() { incident.links.clone() } else { Vec::new() };
     let related_lines = |label: &str, kinds: &[RelatedLines]| {
         (!kinds.is_empty()).then(|| {
@@ -184,7 +178,6 @@ fn incident_background(incident: &Incident, advice: Option<AnyView>) -> Option<i
         }
     });
     let parts = [
-        advice,
         peer_list(incident).map(IntoAny::into_any),
         related_lines("Reason given", &incident.reasons),
         related_lines("Caused by this", &incident.symptoms),

@@ -5,7 +5,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
 use crate::doctor::input::archive;
-use crate::doctor::input::file::{self, OpenedFile};
+use crate::doctor::input::file::{self, OpenedFile, UnusableInput};
 use crate::doctor::input::kind::DETECTION_BYTES;
 use crate::doctor::input::sections;
 use crate::doctor::logs::LogAnalyzer;
@@ -85,23 +85,17 @@ pub(crate) async fn one_is_prefix_of_other(a: &Blob, b: &Blob) -> bool {
     length > 0.0 && (length == longer.size() || boundary.is_some_and(|boundary| boundary.contains(&b'\n')))
 }
 
-/// The whole text of a configuration or an endpoint's response, decompressed and decoded.
-pub(crate) async fn read_text(blob: &Blob, max_bytes: usize) -> Option<String> {
-    let bytes = read_range(blob, 0.0, blob.size()).await?;
-    Some(String::from_utf8_lossy(&archive::decode_text(&bytes, max_bytes + 1)).into_owned())
-}
-
 /// The files in an archive, or the kinds of input in a text, each with its name.
-pub(crate) async fn unpack_archive(name: String, blob: Blob) -> Result<Vec<(String, Blob)>, String> {
-    let prefix = read_range(&blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await.unwrap_or_default();
+pub(crate) async fn unpack_archive(name: &str, blob: &Blob) -> Result<Vec<(String, Blob)>, UnusableInput> {
+    let prefix = read_range(blob, 0.0, blob.size().min(DETECTION_BYTES as f64)).await.unwrap_or_default();
     if !archive::is_archive(&prefix) && sections::split(&prefix).is_none() {
-        return Ok(vec![(name, blob)]);
+        return Ok(vec![(name.to_owned(), blob.clone())]);
     }
     // Read one byte beyond the limit, so that an oversized archive is detected.
-    let bytes = read_range(&blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0))
+    let bytes = read_range(blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0))
         .await
         .unwrap_or_default();
-    let files = file::open(&name, &*bytes).map_err(|error| format!("{name}: {error}."))?;
+    let files = file::open(name, &*bytes)?;
     let to_named_blob = |file: OpenedFile<'_>| {
         let parts = js_sys::Array::of1(&Uint8Array::from(&*file.buffer));
         Some((file.name, Blob::new_with_u8_array_sequence(&parts).ok()?))

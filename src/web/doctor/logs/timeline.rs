@@ -1,7 +1,5 @@
 //! The logs in chronological order: a diagram of when each pod ran, and the list of events.
 
-use std::collections::BTreeSet;
-
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
@@ -13,27 +11,16 @@ use crate::web::doctor::widgets::drawing::canvas_for;
 use crate::web::doctor::widgets::fold::Fold;
 use crate::web::doctor::widgets::prose::expandable_list;
 
-/// The number of lanes that fit beside the verdict.
-const MAX_COMPACT_LANES: usize = 12;
-
 /// How many events are shown before the user expands the list.
 const INITIAL_EVENT_ROWS: usize = 30;
-
-/// Whether there are several pods, and few enough for the small diagram beside the verdict.
-pub(crate) fn fits_beside_verdict(events: &[LogEvent]) -> bool {
-    let pods: BTreeSet<_> = events.iter().map(|event| &*event.pod).filter(|pod| !pod.is_empty()).collect();
-    (2..=MAX_COMPACT_LANES).contains(&pods.len())
-}
 
 /// The list of events; renders nothing if the lines have no timestamps.
 #[component]
 pub(crate) fn LogTimeline(events: Vec<LogEvent>) -> impl IntoView {
-    // With few pods, the diagram is beside the verdict instead.
-    let diagram = if fits_beside_verdict(&events) { None } else { pod_lanes(&events) };
     (!events.is_empty()).then(|| {
         view! {
+            {pod_lanes(&events)}
             <Fold id="timeline" title="All events (UTC)">
-                {diagram}
                 <ol class="moments">{expandable_list(events, INITIAL_EVENT_ROWS, "moments", event_row)}</ol>
             </Fold>
         }
@@ -41,7 +28,7 @@ pub(crate) fn LogTimeline(events: Vec<LogEvent>) -> impl IntoView {
 }
 
 /// The diagram of when each pod ran, with one lane per pod.
-pub(crate) fn pod_lanes(events: &[LogEvent]) -> Option<impl IntoView + use<>> {
+fn pod_lanes(events: &[LogEvent]) -> Option<impl IntoView + use<>> {
     let (snapshot, history) = build_lanes(events)?;
     let (lane_count, event_count) = (history.lanes.len(), history.milestones.len());
     let label = format!(

@@ -39,7 +39,7 @@ pub(crate) fn Partitions() -> impl IntoView {
         move || view.with(|view| view.as_ref().map(PartitionsView::descriptions)).unwrap_or_default();
     view! {
         <Show when=move || has_partitions.get()>
-            <Fold id="partitions" title="Partitions, and who reads them" open=Signal::derive(|| true)>
+            <Fold id="partitions" title="Partitions, and who reads them" open=true>
                 <figure class="partitions" inner_html=diagram_svg></figure>
                 <details>
                     <summary>"Every partition and its owners"</summary>

@@ -4,20 +4,9 @@ use leptos::prelude::*;
 
 use crate::base::time::WallTime;
 use crate::cluster::settings::RingSettings;
-use crate::web::browser;
 use crate::web::doctor::session::ClusterSession;
+use crate::web::doctor::verdict::diagnosis::{DiagnosisMemo, describe_settings};
 use crate::web::doctor::widgets::fold::Fold;
-
-const FOLD_ID: &str = "ring-settings";
-const FIRST_FIELD_ID: &str = "setting-rf";
-
-/// Expands the form and moves the focus to it.
-pub(crate) fn open_settings() {
-    if let Some(fold) = browser::element(FOLD_ID) {
-        let _ = fold.set_attribute("open", "");
-        browser::focus(FIRST_FIELD_ID);
-    }
-}
 
 /// The form for the ring settings. An invalid value falls back to the default, and its field shows an error.
 #[component]
@@ -38,11 +27,13 @@ pub(crate) fn SettingsForm() -> impl IntoView {
             || now.is_some()
             || settings.ignore_unhealthy.is_some()
     });
+    let note = expect_context::<DiagnosisMemo>().select(describe_settings);
+    let title = Signal::derive(move || note.get().unwrap_or_else(|| "Ring settings".to_owned()));
     view! {
-        <Fold id=FOLD_ID title="Settings that no ring page shows" open=starts_open>
+        <Fold id="ring-settings" title open=starts_open>
             <div class="pair">
                 <SettingTextInput
-                    id=FIRST_FIELD_ID title="Replication factor" mode="numeric"
+                    id="setting-rf" title="Replication factor" mode="numeric"
                     field=|settings| &mut settings.replication_factor
                     error_id="setting-rf-error"
                     error=|session| session.settings.with(|settings| settings.to_config().2.replication_factor)

@@ -28,19 +28,17 @@ pub(crate) fn ConfigReports() -> impl IntoView {
         has_config_headline.get() == Some(true) && session.configs.with(|all| all.len() == 1)
     });
     move || {
-        let sections =
-            Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate().map(|(index, part)| {
-                let id = if index == 0 { "part-config".to_owned() } else { format!("part-config-{index}") };
-                view! { <ConfigSection part id has_headline=has_headline.get() /> }
-            });
-        sections.collect_view()
+        let parts = Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate();
+        parts
+            .map(|(index, part)| view! { <ConfigSection part index has_headline=has_headline.get() /> })
+            .collect_view()
     }
 }
 
 #[component]
 fn ConfigSection(
     part: NamedConfigReport,
-    id: String,
+    index: usize,
     /// Whether the page's headline is this configuration's first finding.
     has_headline: bool,
 ) -> impl IntoView {
@@ -48,10 +46,10 @@ fn ConfigSection(
     let run = config::build_scenario(&report).map_err(|error| error.to_string());
     let (notes, problems) =
         report.findings.into_iter().partition::<Vec<_>, _>(|finding| finding.severity == Severity::Note);
-    let intro = match problems.len() {
-        0 => format!("{}: nothing to do.", report.flavour.title()),
-        count => format!("{}: {}.", report.flavour.title(), plural(count as u64, "finding")),
-    };
+    let count =
+        if problems.is_empty() { "nothing to do".into() } else { plural(problems.len() as u64, "finding") };
+    let session = expect_context::<ClusterSession>();
+    let is_open = Memo::new(move |_| has_headline || !session.has_ring());
     let problems = (problems.into_iter().enumerate())
         .map(|(index, finding)| config_finding_item(&name, finding, has_headline && index == 0))
         .collect_view();
@@ -60,14 +58,13 @@ fn ConfigSection(
         view! { <h2>"Good to know"</h2><ul class="findings">{items}</ul> }
     });
     view! {
-        <section class="part" id=id.clone() data-testid="config-part">
-            <h2>"What "<bdi>{name}</bdi>" says"</h2>
-            <p class="note">{intro}</p>
+        <Fold title=format!("What {name} says: {count}") open=is_open attr:data-testid="config-part">
+            <p class="note">{report.flavour.title()}</p>
             <RunInSimulator run />
             <ul class="findings" data-testid="config-findings">{problems}</ul>
             {notes}
-            <EffectiveValues values=report.effective id=id.clone() />
-        </section>
+            <EffectiveValues values=report.effective index />
+        </Fold>
     }
 }
 
@@ -142,12 +139,12 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
 
 /// A table of the values that Loki would use, each with its origin.
 #[component]
-fn EffectiveValues(values: Vec<EffectiveValue>, id: String) -> impl IntoView {
+fn EffectiveValues(values: Vec<EffectiveValue>, index: usize) -> impl IntoView {
     let show_all = RwSignal::new(false);
     let total_count = values.len();
     let non_default_count = values.iter().filter(|value| value.origin != ValueOrigin::Default).count();
     let values = StoredValue::new(values);
-    let select_id = format!("{id}-values");
+    let select_id = format!("config-values-{index}");
     let rows = move || {
         values.with_value(|values| {
             let visible =

@@ -9,11 +9,9 @@ use crate::base::go::duration;
 use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::settings::RingSettings;
-use crate::cluster::watch::SourceKind;
+use crate::cluster::watch::{Source, SourceKind};
 use crate::doctor::case::{ClusterInputs, followed};
 use crate::doctor::finding::FindingKind;
-use crate::doctor::input::file::is_named_like_log;
-use crate::doctor::input::kind::InputKind;
 use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ClusterDiagnosis, NextStep, ProcessEvidence, RingAssumptions, Verdict};
@@ -21,7 +19,9 @@ use crate::doctor::{config, rings};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::DisplayedState;
 use crate::web::browser;
-use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, split_followed};
+use crate::web::doctor::session::{
+    ClusterSession, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
+};
 
 /// The cluster's diagnosis, with the additional results that the My cluster page shows.
 #[derive(Debug, Clone, PartialEq)]
@@ -29,8 +29,6 @@ pub(crate) struct PageDiagnosis {
     pub(crate) diagnosis: ClusterDiagnosis,
     /// Contradictions between rings, logs and configurations.
     pub(crate) contradictions: Vec<config::ConfigFinding>,
-    /// A sentence that lists the settings behind the verdict; empty if there are no rings.
-    pub(crate) settings_note: String,
     /// The ring settings behind the verdict.
     pub(crate) assumptions: RingAssumptions,
     /// The state of each instance's process.
@@ -50,9 +48,12 @@ pub(crate) struct DiagnosisMemo(Memo<Option<PageDiagnosis>>);
 
 impl DiagnosisMemo {
     pub(crate) fn new(session: ClusterSession) -> Self {
+        let have_logs_stopped = Memo::new(move |_| {
+            matches!(session.log_state.get(), LogReadState::Cancelled | LogReadState::Failed(_))
+        });
         Self(Memo::new(move |_| {
             // Wait until all files are open, because a subset of them could lead to the opposite verdict.
-            if session.opening_count.get() > 0 { None } else { session.diagnose() }
+            if session.opening_count.get() > 0 { None } else { session.diagnose(have_logs_stopped.get()) }
         }))
     }
 
@@ -76,9 +77,9 @@ impl DiagnosisMemo {
 }
 
 impl ClusterSession {
-    fn diagnose(self) -> Option<PageDiagnosis> {
+    fn diagnose(self, have_logs_stopped: bool) -> Option<PageDiagnosis> {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
-        let (mut evidence, mut census) = (self.collect_evidence(), self.pod_census.get());
+        let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
         self.add_followed_evidence(&mut evidence, &mut census);
         self.raw_log_report
             .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
@@ -86,10 +87,8 @@ impl ClusterSession {
         if inputs.is_empty() {
             return None;
         }
-        inputs.unread = self.unread_files();
+        inputs.unread = self.unread_files(have_logs_stopped);
         let assumptions = self.with_user_settings(inputs.assumptions());
-        let settings_note =
-            if inputs.witnesses.is_empty() { String::new() } else { describe_settings(&assumptions) };
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
@@ -97,44 +96,53 @@ impl ClusterSession {
         if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
         }
-        Some(PageDiagnosis {
-            diagnosis,
-            contradictions,
-            settings_note,
-            assumptions,
-            process_states,
-            has_wrong_clock,
-        })
+        Some(PageDiagnosis { diagnosis, contradictions, assumptions, process_states, has_wrong_clock })
     }
 
-    fn unread_files(self) -> Vec<String> {
+    fn unread_files(self, have_logs_stopped: bool) -> Vec<String> {
         let logs = self
             .raw_log_report
             .with(|draft| draft.as_ref().map(|draft| draft.unread_files.clone()))
             .unwrap_or_default();
-        let is_unread = |file: &&InputFile| {
-            // Only a file from an archive has a path, and such a file may be about something else.
-            let may_matter =
-                !file.name.contains('/') || file.kind != InputKind::Log || is_named_like_log(&file.name);
-            may_matter
-                && file.blob.size() > 0.0
-                && (matches!(file.content, FileContent::Unreadable(_)) || logs.contains(&file.name))
+        let is_unread = |file: &&InputFile| match &file.content {
+            FileContent::Log => {
+                have_logs_stopped || logs.contains(&file.name) && !may_be_unrelated(&file.name)
+            }
+            FileContent::Config(_) => false,
+            FileContent::Unreadable(failure) => failure.may_matter,
         };
         self.files.with(|files| files.iter().filter(is_unread).map(|file| file.name.clone()).collect())
     }
 
-    /// The evidence of all sources: polled ones as of the current time, pasted and recorded ones as of their
-    /// last response.
+    /// Saved pages are diagnosed as the CLI does it. Anything that involves time needs the sources' histories.
     fn collect_evidence(self) -> Vec<ProcessEvidence> {
+        let has_overrides =
+            self.settings.with(|settings| !settings.now.is_empty() || settings.ignore_unhealthy.is_some());
+        let are_all_saved =
+            self.with_sources(|all| all.iter().all(|source| source.kind == SourceKind::Given));
+        if has_overrides || !are_all_saved || self.cursor.get().is_some() {
+            return self.source_evidence(|_| true);
+        }
+        let mut processes = self.saved_pages.read().processes.clone();
+        for pages in processes.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
+            pages.at.get_or_insert_with(browser::wall_clock);
+        }
+        processes
+    }
+
+    /// The evidence of the sources: polled ones as of the current time, pasted and recorded ones as of their
+    /// last response.
+    pub(crate) fn source_evidence(self, is_wanted: fn(&Source) -> bool) -> Vec<ProcessEvidence> {
         let (cursor, selected) = (self.cursor.get(), self.selected_source_id.get());
         self.tracked_sources.with(|sources| {
-            let (_, sources) = split_followed(sources);
+            let (_, mut sources) = split_followed(sources);
+            sources.retain(|tracked| is_wanted(&tracked.source));
             let mut at = cursor.unwrap_or_else(browser::wall_clock);
             if sources.iter().any(|tracked| tracked.source.kind == SourceKind::Polled) {
                 self.tick.track();
             } else if !self.is_following() {
-                let frames = sources.iter().filter_map(|tracked| tracked.source.history.latest_frame());
-                at = frames.map(|last| last.at).max().map_or(at, |last| last.min(at));
+                let ends = sources.iter().filter_map(|tracked| tracked.source.history.last_poll_at());
+                at = ends.max().map_or(at, |last| last.min(at));
             }
             let mut evidence = Vec::new();
             let (other_rings, ingester_rings) =
@@ -238,7 +246,7 @@ fn wait_for_unasked_pods(diagnosis: &mut ClusterDiagnosis, coverage: Coverage) {
     }
 }
 
-fn describe_settings(assumptions: &RingAssumptions) -> String {
+pub(crate) fn describe_settings(PageDiagnosis { assumptions, .. }: &PageDiagnosis) -> String {
     let config = &assumptions.ring;
     let zone_awareness = match (config.zone_awareness_enabled, assumptions.is_awareness_known) {
         (true, _) => "on",
@@ -247,7 +255,7 @@ fn describe_settings(assumptions: &RingAssumptions) -> String {
     };
     let timeout = duration::format(config.heartbeat_timeout);
     format!(
-        "Settings used: replication factor {}, heartbeat timeout {timeout}, zone awareness {zone_awareness}.",
+        "Replication factor {}, heartbeat timeout {timeout}, zone awareness {zone_awareness}",
         config.replication_factor
     )
 }

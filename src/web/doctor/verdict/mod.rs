@@ -16,16 +16,13 @@ use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
 use super::widgets::findings::badge_class;
 use super::widgets::prose::{CommandBlock, labelled_text, render_text};
-use crate::base::text::{format_short_list, join_sentences};
+use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
 use crate::doctor::case::report::{InputsReport, render_markdown};
 use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::{Finding, NextStep, Verdict};
+use crate::doctor::rings::{Finding, NextStep};
 use crate::web::browser;
 use crate::web::text::render_prose;
-
-const UNCONFIRMED_IMPACT: &str =
-    "If no other ingester is down, pushes and queries work, but one more loss can break them.";
 
 #[component]
 pub(super) fn DiagnosisSummary() -> impl IntoView {
@@ -75,12 +72,8 @@ fn headline_parts(result: &PageDiagnosis) -> (String, String) {
     let summary =
         cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
     let (_, consequence) = cluster_diagnosis.headline_parts();
-    // While some ingesters haven't been asked, the diagnosis claims nothing about requests.
-    let is_unconfirmed =
-        result.has_headline_from(FindingKind::Unverified) && cluster_diagnosis.verdict == Verdict::NoSpare;
-    let consequence = join_sentences([consequence, if is_unconfirmed { UNCONFIRMED_IMPACT } else { "" }]);
     let separator = if consequence.is_empty() { "" } else { " " };
-    (format!("{summary}{separator}"), consequence)
+    (format!("{summary}{separator}"), consequence.to_owned())
 }
 
 #[component]
@@ -136,7 +129,7 @@ fn SinceLine() -> impl IntoView {
 }
 
 /// Renders a time of day in the browser's time zone.
-pub(super) fn local_time_view(at: WallTime) -> impl IntoView {
+fn local_time_view(at: WallTime) -> impl IntoView {
     view! { <time datetime=at.to_rfc3339() title=at.to_rfc3339()>{browser::format_time_of_day(at)}</time> }
 }
 

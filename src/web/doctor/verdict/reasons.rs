@@ -1,18 +1,17 @@
-//! What follows the first step: the reason for the verdict, the other findings, and the inputs and settings
-//! that they are based on.
+//! What follows the first step: the reason for the verdict, the other findings, and the inputs that
+//! they are based on.
 
 use leptos::prelude::*;
 
 use super::diagnosis::{DiagnosisMemo, PageDiagnosis};
 use crate::doctor::config::{ConfigFinding, Severity};
 use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::{Finding, NextStep};
+use crate::doctor::rings::{Finding, NextStep, Verdict};
 use crate::web::browser;
 use crate::web::doctor::live::pods::describe_coverage;
-use crate::web::doctor::ring::settings_form::open_settings;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::findings::{
-    FindingItem, config_verdict, error_page_link, error_page_of, rule_link, scenario_link,
+    config_verdict, error_page_link, error_page_of, finding_badge, rule_link, scenario_link,
 };
 use crate::web::doctor::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::web::text::render_prose;
@@ -55,11 +54,18 @@ pub(crate) fn OtherFindings() -> impl IntoView {
         (diagnosis.select(other_findings), diagnosis.select(other_contradictions));
     let (findings, contradictions) =
         (move || findings.get().unwrap_or_default(), move || contradictions.get().unwrap_or_default());
+    // A row outlasts changes of its text, such as an age, so that it stays open.
+    let rows = move || findings().into_iter().map(|finding| (finding.key, finding.verdict)).enumerate();
+    let row = move |(index, (key, verdict))| {
+        let finding = Memo::new(move |_| findings().into_iter().nth(index));
+        let title = move || finding.get().map(|finding| render_text(finding.headline_parts().0));
+        folded_finding(key, Some(verdict), title, move || finding.get().map(finding_details))
+    };
     view! {
         <Show when=move || !findings().is_empty() || !contradictions().is_empty()>
             <section class="part" id="others">
                 <h2>"Also found"</h2>
-                <ul class="findings" id="story">{move || findings().into_iter().map(finding_item).collect_view()}</ul>
+                <ul class="findings" id="story"><For each=rows key=|row| *row children=row /></ul>
                 <ul class="findings" id="part-together">
                     {move || contradictions().into_iter().map(contradiction_item).collect_view()}
                 </ul>
@@ -100,62 +106,49 @@ fn other_contradictions(result: &PageDiagnosis) -> Vec<ConfigFinding> {
     result.contradictions.iter().filter(|contradiction| !is_finding(contradiction)).cloned().collect()
 }
 
-fn finding_item(finding: Finding) -> impl IntoView {
-    let follow_up = finding.follow_up().and_then(|(label, fix)| labelled_text(label, fix));
-    let (summary, consequence) = finding.headline_parts();
-    let (title, consequence) = (summary.to_owned(), consequence.to_owned());
-    let Finding { key, verdict, why, since, first, scenario, .. } = finding;
-    let since = since.filter(|_| verdict.needs_attention());
-    let origin =
-        since.map(|at| format!("since about {}", browser::format_time_of_day(at))).unwrap_or_default();
+fn folded_finding(
+    key: &'static str,
+    verdict: Option<Verdict>,
+    title: impl IntoView,
+    details: impl IntoView,
+) -> impl IntoView {
     view! {
-        <FindingItem test_id="finding-row" key verdict=Some(verdict) title origin>
-            <p>{render_text(&consequence)}" "{render_text(&why)}</p>
-            {labelled_text("First", &first.what)}
-            {first.command.map(|command| view! { <CommandBlock command /> })}
-            {follow_up}
-            {scenario.as_deref().map(scenario_link)}
-        </FindingItem>
+        <li data-testid="finding-row" data-finding=key data-verdict=verdict.map(Verdict::key)>
+            <details class="fold">
+                <summary><h3>{title}</h3>{finding_badge(verdict)}</summary>
+                <div class="folded">{details}</div>
+            </details>
+        </li>
+    }
+}
+
+fn finding_details(finding: Finding) -> impl IntoView {
+    let since = finding.since.filter(|_| finding.verdict.needs_attention());
+    view! {
+        {since.map(|at| view! { <p class="note">"Since about "{browser::format_time_of_day(at)}</p> })}
+        <p>{render_text(finding.headline_parts().1)}" "{render_text(&finding.why)}</p>
+        {labelled_text("First", &finding.first.what)}
+        {finding.first.command.clone().map(|command| view! { <CommandBlock command /> })}
+        {finding.follow_up().and_then(|(label, fix)| labelled_text(label, fix))}
+        {finding.scenario.as_deref().map(scenario_link)}
     }
 }
 
 fn contradiction_item(finding: ConfigFinding) -> impl IntoView {
-    let scenario = finding.scenario();
-    let ConfigFinding { rule, severity, what, why, advice, .. } = finding;
-    view! {
-        <FindingItem key=rule verdict=config_verdict(severity) title=what origin=rule.to_owned()>
-            <p>{render_text(&why)}</p>
-            {labelled_text("Check", &advice)}
-            {scenario.as_deref().map(scenario_link)}
-            {rule_link(rule)}
-        </FindingItem>
-    }
+    let details = view! {
+        <p>{render_text(&finding.why)}</p>
+        {labelled_text("Check", &finding.advice)}
+        {finding.scenario().as_deref().map(scenario_link)}
+        {rule_link(finding.rule)}
+    };
+    folded_finding(finding.rule, config_verdict(finding.severity), render_text(&finding.what), details)
 }
 
-/// The inputs and the settings that the verdict is based on.
+/// The inputs that the verdict is based on.
 #[component]
 pub(crate) fn Basis() -> impl IntoView {
-    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let basis = diagnosis.select(|result| (result.diagnosis.rests_on.clone(), result.settings_note.clone()));
-    let settings_view = move |note: String| {
-        view! {
-            " "<span id="verdict-assumes">{note}</span>" "
-            {(!session.page.is_embedded).then(|| view! {
-                <button type="button" class="link" id="change-settings" on:click=|_| open_settings()>"Change them"</button>
-            })}
-        }
-    };
-    move || {
-        basis.get().map(|(inputs, settings)| {
-            view! {
-                <p class="basis">
-                    <span id="verdict-basis">{inputs}</span>
-                    {move || session.coverage().map(|coverage| {
-                        format!(" {}", describe_coverage(coverage))
-                    })}
-                    {(!settings.is_empty()).then(|| settings_view(settings))}
-                </p>
-            }
-        })
-    }
+    let session = expect_context::<ClusterSession>();
+    let basis = expect_context::<DiagnosisMemo>().select(|result| result.diagnosis.rests_on.clone());
+    let coverage = move || session.coverage().map(describe_coverage);
+    move || basis.get().map(|basis| view! { <p class="basis" id="verdict-basis">{basis}" "{coverage}</p> })
 }

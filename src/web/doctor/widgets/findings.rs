@@ -25,24 +25,24 @@ pub(crate) fn config_verdict(severity: Severity) -> Option<Verdict> {
     (severity != Severity::Note).then(|| severity.into())
 }
 
+/// A remark that doesn't affect the cluster's verdict, such as an offset of the clock, isn't itself healthy.
+pub(crate) fn finding_badge(verdict: Option<Verdict>) -> impl IntoView {
+    let verdict = verdict.filter(|verdict| *verdict != Verdict::Healthy);
+    verdict.map(|verdict| view! { <span class=badge_class(verdict)>{verdict.title()}</span> })
+}
+
 /// A finding in a list. `origin` says where or when it was found.
 #[component]
 pub(crate) fn FindingItem(
-    #[prop(default = "finding")] test_id: &'static str,
     #[prop(into)] key: String,
     verdict: Option<Verdict>,
     title: String,
     #[prop(optional)] origin: String,
     children: Children,
 ) -> impl IntoView {
-    // A remark that doesn't affect the cluster's verdict, such as an offset of the clock, isn't itself healthy.
-    let badge = verdict.filter(|verdict| *verdict != Verdict::Healthy);
     view! {
-        <li data-testid=test_id data-finding=key data-verdict=verdict.map(Verdict::key)>
-            <p class="finding-meta">
-                {badge.map(|verdict| view! { <span class=badge_class(verdict)>{verdict.title()}</span> })}
-                <span>{origin}</span>
-            </p>
+        <li data-testid="finding" data-finding=key data-verdict=verdict.map(Verdict::key)>
+            <p class="finding-meta">{finding_badge(verdict)}<span>{origin}</span></p>
             <h3>{render_text(&title)}</h3>
             {children()}
         </li>

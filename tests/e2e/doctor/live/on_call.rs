@@ -140,7 +140,7 @@ fn verdict_command_and_warning_come_first_and_the_reason_is_open() {
             );
 
             let script = "return [...document.querySelectorAll(
-                    '#verdict-why, [data-testid=finding-row], #ring-canvas, #trace-toggle, #open-unbroken')]
+                    '#verdict-why, [data-testid=finding-row], #ring-canvas, #trace-toggle')]
                 .filter(it => !it.checkVisibility()).map(it => it.outerHTML)";
             assert_eq!(
                 from_json::<Vec<String>>(page.eval(script, &[])),
@@ -177,8 +177,12 @@ fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
     page.wait_for_paint();
     page.wait_for_verdict("healthy");
     page.drop_files("#main", &[("pods.txt", &pod_list("0/1  CrashLoopBackOff"))]);
-    page.wait_for_verdict("no-spare");
+    page.wait_for_verdict("cant-tell");
     page.wait_for_text("#verdict-headline", "loki-2");
+    // A later paste outdates the response of an earlier one.
+    let (_, rings) = kubectl_output([healthy_ring(), healthy_ring(), Err("connect: connection refused")]);
+    page.drop_files("#main", &[(name, &rings)]);
+    page.wait_for_verdict("no-spare");
     assert_eq!(page.texts("[data-testid=source]").len(), 3, "they are the same pods");
     page.assert_console_is_clean();
 }
@@ -190,8 +194,9 @@ const RUNNING_COLUMNS: &str = "1/1  Running";
 fn the_settings_behind_a_verdict_are_reached_with_the_keyboard() {
     let site = Site::start();
     let page = open_incident(&site, &incidents()[0], Screen::DESKTOP);
-    page.eval("document.querySelector('#change-settings').focus()", &[]);
+    page.eval("document.querySelector('#ring-settings > summary').focus()", &[]);
     page.press("Enter");
+    page.press("Tab");
     page.wait_until("the first setting has the focus", |page| page.focused_element() == "setting-rf");
     page.assert_console_is_clean();
 }

@@ -1,0 +1,44 @@
+//! The pasted and dropped endpoint responses, merged as `ringside check` merges its files. Unlike those, they
+//! arrive over time, so a later paste may outdate an earlier one.
+
+use crate::cluster::watch::may_be_down;
+use crate::doctor::rings::ProcessEvidence;
+use crate::doctor::rings::facts::background::PodCensus;
+use crate::doctor::rings::facts::gather::{self, MAX_PASTE_AGE};
+
+#[derive(Default)]
+pub(crate) struct SavedPages {
+    pub(crate) processes: Vec<ProcessEvidence>,
+    pub(crate) census: PodCensus,
+    /// How many of the processes were there before the current paste or drop.
+    pub(super) earlier_count: usize,
+}
+
+impl SavedPages {
+    /// `found` are the processes in this text alone.
+    pub(super) fn add(&mut self, name: &str, text: &str, found: &[ProcessEvidence]) {
+        let is_outdated = |old: &mut ProcessEvidence| found.iter().any(|new| outdates(new, old));
+        let outdated_count = self.processes.extract_if(..self.earlier_count, is_outdated).count();
+        self.earlier_count -= outdated_count;
+        self.census.traffic.take_if(|_| outdated_count > 0);
+        gather::add_pages(&mut self.processes, name, text);
+        self.census.add(text);
+    }
+}
+
+/// A pod list doesn't outdate a response: it has no time, so the diagnosis reports if the two disagree.
+fn outdates(new: &ProcessEvidence, old: &ProcessEvidence) -> bool {
+    let ring_time = |process: &ProcessEvidence| process.pages()?.ring.as_ref()?.now;
+    let age = ring_time(new).zip(ring_time(old)).and_then(|(new, old)| new.since(old));
+    let is_newer_state = || match (&new.answer, &old.answer) {
+        (Err(reason), _) => may_be_down(reason) && !old.has_only_pod_status(),
+        (Ok(new), Ok(old)) => match new.pod.as_ref().zip(old.pod.as_ref()) {
+            Some((new, old)) => new.is_down != old.is_down,
+            None if new.ring.is_none() && old.ring.is_some() => false,
+            None => new.others.iter().any(|new| old.others.iter().any(|old| old.kind == new.kind)),
+        },
+        (Ok(_), Err(_)) => false,
+    };
+    let is_same_process = new.name == old.name || new.host.is_some() && new.host == old.host;
+    age >= Some(MAX_PASTE_AGE) || is_same_process && is_newer_state()
+}
