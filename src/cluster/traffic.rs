@@ -77,7 +77,14 @@ impl RequestCounts {
     }
 
     pub(crate) const fn works(self) -> bool {
-        self.succeeded > 0 && self.failed == 0
+        self.failed == 0 && self.succeeded > self.rejected && !self.hangs()
+    }
+
+    /// Clients give up, and most requests get no answer. One that gives up may only have changed its mind.
+    pub(crate) const fn hangs(self) -> bool {
+        self.cancelled > 1
+            && self.in_flight > 0
+            && self.cancelled.saturating_add(self.in_flight) > self.succeeded
     }
 
     /// A busy cluster always has a few failures, which clients retry.
@@ -85,9 +92,9 @@ impl RequestCounts {
         self.failed > self.succeeded / 100
     }
 
-    /// Whether there were requests, and none is known to have succeeded or failed.
+    /// Whether there were requests, and most are not known to have succeeded or failed.
     pub(crate) fn is_stalled(self) -> bool {
-        self.succeeded == 0 && self.failed == 0 && self != Self::default()
+        self.failed == 0 && !self.works() && self != Self::default()
     }
 }
 

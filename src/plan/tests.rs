@@ -630,7 +630,7 @@ fn unanalyzed_difference_is_reported_and_never_safe() {
         for new in [apply_edits(&new, &[("read: {replicas: 2}", "read: {replicas: 4}")]), new] {
             let plan = plan_request(&old, &new).preliminary_plan().unwrap();
             assert_eq!(plan.verdict, PlanVerdict::Unknown, "{new}");
-            assert!(plan.unknown.iter().any(|note| note.contains("wasn’t read")), "{:?}", plan.unknown);
+            assert!(plan.unknown.iter().any(|note| note.contains("The change in")), "{:?}", plan.unknown);
         }
         let plan = plan_request(&old, &apply_edits(&old, &[edit])).preliminary_plan().unwrap();
         assert!(plan.to_text().contains(expected_location), "{expected_location}: {}", plan.to_text());

@@ -54,6 +54,17 @@ fn a_hung_write_pod_is_only_urgent_while_its_service_publishes_it() {
 }
 
 #[test]
+fn faults_that_no_ring_shows_are_found_by_counters_services_and_logs() {
+    assert_verdicts(&[
+        ("hung-querier.tar.gz", "ACT NOW", "isn’t responding, and requests hang"),
+        ("wal-disk-full.tar.gz", "ACT NOW", "disk is full"),
+        ("read-cluster-label.tar.gz", "ACT NOW", "split by memberlist.cluster_label"),
+        ("service-selects-nothing.tar.gz", "CHECK", "No Service leads to loki-write-0"),
+        ("wrong-scheduler-address.tar.gz", "CHECK", "scheduler or frontend doesn’t resolve"),
+    ]);
+}
+
+#[test]
 fn counters_outweigh_a_healthy_ring() {
     for (succeeded, failed, in_flight, verdict) in
         [(9, 0, 1, "HEALTHY"), (0, 0, 0, "HEALTHY"), (3, 6, 0, "ACT NOW"), (0, 0, 2, "CHECK")]

@@ -8,6 +8,7 @@ mod client;
 #[path = "../cluster/harness/mod.rs"]
 mod harness;
 mod plain;
+mod plan;
 mod pods;
 mod referee;
 

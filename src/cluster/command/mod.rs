@@ -1,8 +1,7 @@
 //! The shell commands that the doctor suggests. A [`Command`] says what to find out, and `render` writes it
 //! for the [`Environment`] in which the cluster runs.
 //!
-//! That environment is only known once all inputs are read. Until then, a text holds a command as a
-//! placeholder in backticks, such as `run:describe pod=loki-0`. The JSON catalogues use the same notation.
+//! The JSON catalogues name a command in backticks, such as `run:describe pod=loki-0`.
 
 mod action;
 mod environment;

@@ -1,32 +1,11 @@
 //! The notation for a command in a text: `run:ACTION`, followed by arguments such as `pod=loki-0`.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::action::{Action, Command};
 use super::environment::Environment;
 use crate::cluster::platform::PLACEHOLDER_PREFIX;
-
-impl fmt::Display for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { action, pod, container, namespace, address, port, instance, workloads } = self;
-        let name = serde_json::to_value(action).unwrap_or_default();
-        write!(f, "{PLACEHOLDER_PREFIX}{}", name.as_str().unwrap_or_default())?;
-        let arguments = [
-            ("pod", pod),
-            ("container", container),
-            ("namespace", namespace),
-            ("address", address),
-            ("port", &port.map(|port| port.to_string())),
-            ("instance", instance),
-            ("workloads", &(!workloads.is_empty()).then(|| workloads.join(","))),
-        ];
-        let mut given = arguments.iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
-        given.try_for_each(|(key, value)| write!(f, " {key}={value}"))
-    }
-}
 
 impl Command {
     pub(crate) fn from_placeholder(placeholder: &str) -> Option<Self> {

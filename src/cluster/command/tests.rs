@@ -104,16 +104,6 @@ fn every_command_is_valid_shell_whatever_the_names_are() {
 }
 
 #[test]
-fn a_placeholder_holds_the_whole_command() {
-    for (_, action) in all_actions() {
-        for command in commands_named(action, "loki-0", "[::1]:3100") {
-            let command = command.with_namespace("logs");
-            assert_eq!(Command::from_placeholder(&command.to_string()), Some(command));
-        }
-    }
-}
-
-#[test]
 fn the_catalogues_name_known_commands_and_spell_only_those_that_work_anywhere() {
     const PORTABLE: [&str; 8] = ["curl ", "date ", "df ", "dig ", "helm ", "nc ", "ss ", "systemctl cat "];
 

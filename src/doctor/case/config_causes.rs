@@ -87,7 +87,8 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
     })?;
     let implied_distributors = rate_mb * MEGABYTE / per_distributor_limit;
     let distributor_count = implied_distributors.round();
-    (distributor_count > 1.0 && (implied_distributors - distributor_count).abs() < 0.01 * distributor_count).then(|| ConfigExplanation {
+    // Any large ratio is close to a whole number, and more likely comes from another limit.
+    ((2.0..=500.0).contains(&distributor_count) && (implied_distributors - distributor_count).abs() < 0.05).then(|| ConfigExplanation {
         cause: format!(
             "{name} allows {rate_mb} MB a second for all distributors together, so each of the {distributor_count} gets {:.1} MB.",
             per_distributor_limit / MEGABYTE

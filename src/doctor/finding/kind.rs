@@ -140,7 +140,9 @@ finding_kinds! {
         PodsContradict = "pods-contradict",
         /// No pod runs a component that requests pass through.
         MissingComponent = "missing-component",
-        /// Requests arrive, and none succeeds.
+        MissingService = "missing-service",
+        HungComponent = "hung-component",
+        /// Requests arrive, and few succeed.
         Stalled = "stalled",
     }
     Files {
@@ -179,7 +181,7 @@ impl FindingKind {
             MissingZones => matches!(self, Split),
             Transient => matches!(self, StuckPending | StuckJoining | StuckLeaving | JustStarted),
             Requests | Split | NoneReady | Log | AuxiliaryRing(_) => matches!(self, JustStarted),
-            Stalled => matches!(self, MissingComponent | JustStarted),
+            Stalled => matches!(self, MissingComponent | HungComponent | JustStarted),
             _ => false,
         }
     }

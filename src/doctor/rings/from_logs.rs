@@ -39,11 +39,15 @@ pub(super) fn add_log_findings<'a>(
     evidence: &'a ClusterEvidence<'a>,
     findings: &mut Vec<Diagnostic<'a>>,
 ) {
-    let (past, current): (Vec<_>, Vec<_>) =
+    let (past, mut current): (Vec<_>, Vec<_>) =
         report.incidents.iter().cloned().partition(|incident| {
             incident.verdict().needs_attention() && is_over(incident, evidence, findings)
         });
-    if past.is_empty() {
+    // A live check knows better than a log what requests meet now.
+    if evidence.background.census.traffic.is_some() && !evidence.log_failures.do_requests_fail() {
+        current.iter_mut().for_each(|incident| incident.consequence.clear());
+    }
+    if current == report.incidents {
         return add_current(Cow::Borrowed(report), evidence, findings);
     }
     add_current(Cow::Owned(report.with_incidents(current)), evidence, findings);
@@ -103,7 +107,11 @@ fn add_current<'a>(
     }
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
-    let verdict = if is_deferrable {
+    let counts = evidence.background.census.request_counts();
+    let verdict = if verdict == Verdict::Wait && counts.iter().any(|counts| counts.hangs()) {
+        // Waiting is only safe advice while clients get answers.
+        Verdict::CantTell
+    } else if is_deferrable {
         verdict.at_most(deferred_verdict)
     } else if is_ring_whole(evidence, findings)
         && top_incident.and_then(CauseKind::of) == Some(CauseKind::JoinAddress)
@@ -124,7 +132,11 @@ fn add_current<'a>(
     let since = top_incident.and_then(|incident| incident.first).map(unix_secs);
     let mut diagnostic = Diagnostic::new(Kind::Log, verdict, step).since(since);
     diagnostic.basis = Basis::Inferred;
-    if verdict.needs_attention() && explains_rings(&report, evidence) {
+    let explains_counts = counts.iter().any(|counts| counts.fails() || counts.is_stalled())
+        && findings
+            .iter()
+            .all(|it| matches!(it.kind, Kind::Requests | Kind::Stalled) && it.subjects.is_empty());
+    if verdict.needs_attention() && (explains_counts || explains_rings(&report, evidence)) {
         diagnostic.stage = Stage::RootCause;
     }
     findings.push(diagnostic.describe(move |text| describe(text, &report, evidence, awaits_rings)));
@@ -186,6 +198,8 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
     let are_all_ready =
         census.is_snapshot() && census.listed().all(|pod| pod.is_down.is_none() && !pod.is_unready);
     let is_whole = is_ring_whole(evidence, findings);
+    let is_harmless_now =
+        incident.verdict() != Verdict::Act && census.request_counts().iter().all(|counts| counts.works());
     age_secs > MAX_LOG_AGE_SECS
         || match CauseKind::of(incident) {
             Some(CauseKind::Lost | CauseKind::TooFew)
@@ -197,7 +211,7 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
             // A live check has the logs up to now, so what still went wrong would be in them.
             None if are_all_ready
                 && age_secs > MAX_REQUEST_FAILURE_AGE_SECS
-                && (is_settled_by_rings || is_request_failure(incident)) =>
+                && (is_settled_by_rings || is_request_failure(incident) || is_harmless_now) =>
             {
                 true
             }
@@ -250,6 +264,16 @@ fn merge_if_covered(
         && (cause == Some(CauseKind::Lost) || declares_member_dead(top_incident))
         && !top_incident.peers.is_empty()
         && top_incident.peers.iter().all(is_responding)
+    {
+        return true;
+    }
+    // A log takes a hung pod for a killed one.
+    if let Some(hung) = findings.iter().find(|finding| finding.kind == Kind::HungComponent)
+        && cause == Some(CauseKind::Lost)
+        && top_incident
+            .peers
+            .iter()
+            .all(|peer| peer.names().any(|name| hung.subjects.iter().any(|it| it == name)))
     {
         return true;
     }

@@ -1,13 +1,17 @@
 //! What no ring shows about an installation: whether requests have a way through it, and whether they get there.
 
+use crate::cluster::access::request_error::RequestError;
+use crate::cluster::command::Action;
 use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::logs::{CauseKind, Incident};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
-use crate::doctor::rings::wording::{fetch_all_rings_step, format_names};
+use crate::doctor::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
 use crate::doctor::rings::{Check, Readiness};
+use crate::dskit::ring::InstanceState;
 
-pub(super) const CHECKS: &[Check] = &[missing_component, stalled, listed_as_down];
+pub(super) const CHECKS: &[Check] =
+    &[missing_component, missing_service, hung_component, stalled, listed_as_down];
 
 /// With the chart's settings, new pods find each other and are ready well within this time.
 const MAX_START_SECS: i64 = 90;
@@ -75,12 +79,53 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     }))
 }
 
+fn missing_service<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let census = &evidence.background.census;
+    let has_service = |name: &&String| census.gets_requests_while_unready(name).is_some();
+    let pods = || census.listed().map(|pod| &pod.name);
+    // Without any Service, clients must have another way.
+    pods().find(has_service)?;
+    let entries = [(Component::Distributor, "pushes"), (Component::Frontend, "queries")];
+    entries.into_iter().zip(census.request_counts()).find_map(|((component, requests), counts)| {
+        let names: Vec<_> = pods().filter(|name| component.may_run_in(name)).collect();
+        if names.is_empty() || names.iter().any(has_service) || counts.succeeded > 0 {
+            return None;
+        }
+        let step =
+            Step::new("Compare its labels with the selector of the Service", Action::Describe.on(names[0]));
+        Some(Diagnostic::new(Kind::MissingService, Verdict::CantTell, step).describe(move |text| {
+            text.state(format!("No Service leads to {}.", format_names(names)));
+            text.state(format!("Unless clients have another way there, {requests} fail."));
+        }))
+    })
+}
+
+/// Hung ingesters show in the ring, and have their own check.
+fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let census = &evidence.background.census;
+    let timed_out = evidence.processes.iter().filter(|it| it.request_error() == Some(RequestError::TimedOut));
+    let is_hung = |name: &&String| census.is_running(name) && !role::may_be_ingester(name);
+    let names: Vec<_> = timed_out.map(|process| &process.name).filter(is_hung).collect();
+    // If no pod responds, it is more likely the way from here.
+    let name = names.first().filter(|_| !evidence.views.is_empty())?;
+    let step = Step::new(format!("See what {name} is doing"), Action::Describe.on(name));
+    let do_requests_hang = census.request_counts().iter().any(|counts| counts.hangs());
+    let verdict = if do_requests_hang { Verdict::Act } else { Verdict::CantTell };
+    Some(Diagnostic::new(Kind::HungComponent, verdict, step).about(&names).describe(move |text| {
+        let effect = if do_requests_hang { ", and requests hang" } else { "" };
+        text.state(format!("{} {}{effect}.", format_names(&names), not_responding_text(names.len())));
+        text.explain("A pod that is shown as running may be hung, or its node may be down.");
+        text.fix = "If a pod stays so, delete it, so that it is replaced.".into();
+    }))
+}
+
 fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let mut requests = ["Pushes", "Queries"].into_iter().zip(evidence.background.census.request_counts());
-    let (requests, _) = requests.find(|(_, counts)| counts.is_stalled())?;
+    let (requests, counts) = requests.find(|(_, counts)| counts.is_stalled())?;
     let step = Step::in_words("Check again. If it stays so, read the error that a client gets");
     Some(Diagnostic::new(Kind::Stalled, Verdict::CantTell, step).describe(move |text| {
-        text.state(format!("{requests} arrive, but none succeeded during the check."));
+        let share = if counts.succeeded == 0 { "none" } else { "at most half" };
+        text.state(format!("{requests} arrive, but {share} succeeded during the check."));
         text.explain("They may hang, be rejected by a limit, or only take longer than the check.");
     }))
 }
@@ -133,8 +178,10 @@ pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diag
         .processes
         .iter()
         .any(|process| matches!(process.readiness, Some(Readiness::NotYet | Readiness::Starting)));
-    let is_intact = evidence.instances.iter().all(|instance| instance.is_responding)
-        && census.listed().all(|pod| pod.is_down.is_none() && !pod.has_restarted());
+    // A process registers before it opens its port.
+    let is_intact =
+        evidence.instances.iter().all(|it| it.is_responding || it.state == InstanceState::Pending)
+            && census.listed().all(|pod| pod.is_down.is_none() && !pod.has_restarted());
     if !census.is_snapshot() || !(0..=MAX_START_SECS).contains(&age_secs) || !is_starting || !is_intact {
         return None;
     }

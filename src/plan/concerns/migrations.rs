@@ -76,6 +76,7 @@ const TO_DISTRIBUTED_STEPS: [&str; 4] = [
 pub(super) fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
     let is_mixed = |cluster: &DeployedCluster| {
         cluster.has_stateful_set_per_zone()
+            && cluster.stateful_sets().any(|set| set.target == Target::Ingester)
             && cluster.stateful_sets().any(|set| set.target != Target::Ingester)
     };
     let touches_ingesters = comparison.upgrade.strategy != RolloutStrategy::NoRestart

@@ -568,7 +568,7 @@ fn no_change_of_replicas_zones_copies_ordinals_or_volumes_is_called_nothing() {
         }
     }
     for (old, changes) in forms {
-        for subset in 1..1_u32 << changes.len() {
+        for subset in (0..changes.len()).map(|index| 1_u32 << index).chain([(1 << changes.len()) - 1]) {
             let chosen = changes.iter().enumerate().filter(|(index, _)| subset >> index & 1 == 1);
             let new = edit(&old, &chosen.map(|(_, change)| *change).collect::<Vec<_>>());
             let (from, to) = if subset.count_ones() % 2 == 0 { (&new, &old) } else { (&old, &new) };

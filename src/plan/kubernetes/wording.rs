@@ -222,7 +222,10 @@ fn describe_question(question: &Question) -> Concern {
 fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> Concern {
     let ids: Vec<_> = refusals.iter().map(|(id, _)| id.clone()).collect();
     let mut reasons = Vec::new();
-    for (id, refusal) in refusals.iter().take(3) {
+    for group in refusals.chunk_by(|a, b| a.1 == b.1).take(3) {
+        let (first, refusal) = &group[0];
+        let id =
+            if group.len() > 1 { format!("{first} and {} more", group.len() - 1) } else { first.to_string() };
         reasons.push(match refusal {
             Refusal::Immutable(field) => format!("spec.{field} of {id} can’t be changed."),
             Refusal::ClaimAdded => format!("spec.volumeClaimTemplates of {id} can’t be changed."),

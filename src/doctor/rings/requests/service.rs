@@ -210,8 +210,10 @@ impl ClusterEvidence<'_> {
         let is_passing = text.verdict == Verdict::Wait;
         if cause == Kind::Split && !do_requests_fail {
             let quorum = push_quorum(self.assumptions.ring.replication_factor);
-            let alone =
-                self.views.iter().filter(|it| it.takes_pushes && it.page.desc.ingesters.len() < quorum);
+            let alone = self
+                .views
+                .iter()
+                .filter(|it| (it.takes_pushes || it.takes_queries) && it.page.desc.ingesters.len() < quorum);
             let alone: Vec<_> =
                 alone.map(|view| &view.name).filter(|name| !self.is_out_of_service(name)).collect();
             let until = if is_passing { "until the rings merge, " } else { "" };
