@@ -36,7 +36,7 @@ endif
 # Cargo's arguments for the browser: without and with the web UI.
 WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
-MODULES := $(foreach name,web simulator whatif figure explainer gossip,--bin ringside-$(name))
+MODULES := $(foreach name,web simulator whatif figure views explainer gossip,--bin ringside-$(name))
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
@@ -138,7 +138,7 @@ test-helm: toolchain .tools/helm-$(HELM) ## Tests of `plan --chart` with the rea
 test-traefik: toolchain .tools/traefik-$(TRAEFIK) ## The example for Traefik, with the real one; needs micromamba
 	cargo test --locked --quiet --test reach traefik -- --ignored
 
-test-package: package chromium node ## Figures installed with npm, in pages built by Vite, webpack, esbuild and MkDocs; needs Node
+test-package: package chromium node ## Figures installed with npm, in pages built by three bundlers, MkDocs, VitePress and Docusaurus; needs Node
 	node tests/package/run.mjs target/release/ringside-figure.tgz
 
 # Runs the tests, but not the compiler, in a network namespace.
@@ -178,7 +178,7 @@ doc: toolchain
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker
-TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js))
+TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) tests/package/sites.mjs
 
 lint-js: node ## TypeScript's checks and ESLint for the site's scripts; needs Node
 	@npm install --silent --no-audit --no-fund --prefix .tools/js $(JS_TOOLS)

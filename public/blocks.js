@@ -8,6 +8,7 @@ const ATTRIBUTES = customElements.get("ringside-figure").observedAttributes;
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync(`
+  :has(+ .ringside-made) { display: none !important; }
   .ringside-made { margin: 1em 0; }
   .ringside-made fieldset { margin: 0 0 0.75em; padding: 0; border: 0; min-width: 0; }
   .ringside-made legend { padding: 0; font-weight: 600; }
@@ -44,51 +45,29 @@ const seconds = (time) => {
   return [...time.matchAll(/([\d.]+)(ms|h|m|s)/g)].reduce((sum, [, count, unit]) => sum + count * units[unit], 0);
 };
 
-const command = (text) => {
-  try {
-    JSON.parse(text);
-    return text;
-  } catch {
-    throw new Error(`"${text}" isn't a command such as {"kill": {"pod": "ingester-1"}}`);
-  }
-};
-
-/** Lets the figure of a block begin where its `do` and `wait` lines lead. */
-const prepare = (figure, actions) => {
-  const [play, goal] = ["play", "goal"].map((name) => figure.getAttribute(name));
-  figure.setAttribute("play", "click");
-  // It counts from there on.
-  figure.removeAttribute("goal");
-  const act = async () => {
-    for (const [key, value] of actions) {
-      if (key === "do") await figure.apply(JSON.parse(value));
-      else await figure.until(`at:${figure.currentTime + seconds(value)}s`);
-    }
-    const { state } = await figure.snapshot();
-    for (const name of ["scenario", "seed", "t", "observer", "play"]) figure.removeAttribute(name);
-    if (play) figure.setAttribute("play", play);
-    if (goal) figure.setAttribute("goal", goal);
-    figure.setAttribute("state", state);
-  };
-  figure.addEventListener("ready", () => act().catch((error) => figure.replaceWith(refusal(error))), { once: true });
-};
+/** An action in words or as JSON, as JSON. */
+const command = (text) => JSON.stringify(text.startsWith("{") ? JSON.parse(text) : text);
 
 const figureOf = (lines) => {
   const figure = document.createElement("ringside-figure");
+  // Each action stays on its line, so that an error can name it.
   const actions = [];
-  for (const [key, value] of lines.map(pair)) {
-    if (key === "do") actions.push([key, command(value)]);
-    else if (key === "wait") actions.push([key, seconds(value) && value]);
-    else if (!ATTRIBUTES.includes(key)) throw unknown(key, [...ATTRIBUTES, "do", "wait"]);
+  for (const [index, line] of lines.entries()) {
+    if (!line.trim()) continue;
+    const [key, value] = pair(line);
+    if (key === "do") actions[index] = value;
+    else if (key === "wait") actions[index] = `wait ${value}`;
+    else if (!ATTRIBUTES.includes(key)) throw new Error(`Line ${index + 1}: ${unknown(key, [...ATTRIBUTES, "wait"]).message}`);
     else if (figure.hasAttribute(key)) throw new Error(`"${key}" is there twice`);
     else figure.setAttribute(key, value);
   }
-  if (actions.length > 0) prepare(figure, actions);
+  if (actions.length > 0) figure.setAttribute("do", actions.join("\n"));
   return figure;
 };
 
 /** A question about the figure before it. */
-const question = (lines, block) => {
+const question = (allLines, block) => {
+  const lines = allLines.filter((line) => line.trim());
   const before = (figure) => figure.compareDocumentPosition(block) & Node.DOCUMENT_POSITION_FOLLOWING;
   const figure = [...document.querySelectorAll("ringside-figure")].findLast(before);
   if (!figure) throw new Error("A question needs a figure before it: a block `ringside`");
@@ -143,9 +122,11 @@ const meaning = async (line) => {
 /** What a pod logs, each line with what it means. */
 const log = (lines) => {
   const own = { pod: "", only: "" };
-  const rest = lines.filter((line) => {
-    const [key, value] = pair(line);
-    return !(key in own && ((own[key] = value), true));
+  const rest = lines.map((line) => {
+    const [key, value] = line.trim() ? pair(line) : [];
+    if (!Object.hasOwn(own, key)) return line;
+    own[key] = value;
+    return "";
   });
   if (!own.pod) throw new Error("A log needs a line `pod: …`");
   const figure = figureOf([...rest, "play: click"]);
@@ -186,21 +167,33 @@ const kindOf = (element) => {
   return KINDS[names.find((name) => Object.hasOwn(KINDS, name))];
 };
 
+const sourceOf = (block) => block.querySelector("code") ?? block;
+
 /** The lines of a block. Some tools end them with an element. */
 const linesOf = (block) => {
-  const copy = (block.querySelector("code") ?? block).cloneNode(true);
+  const copy = sourceOf(block).cloneNode(true);
   for (const end of copy.querySelectorAll("br")) end.replaceWith("\n");
-  return copy.textContent.split("\n").filter((line) => line.trim());
+  return copy.textContent.split("\n");
 };
 
-/** What was made of each block. The block stays where it is, unseen, as the page's own scripts may look for it. */
+/** What was made of each block, and from which text. */
 const made = new Map();
 
+/**
+ * Shows `result` in place of `block`, whose markup stays as it is. A framework may take over the page at any time, and
+ * pairs its nodes with the page's by walking `nextSibling`. One node too many would shift all later pairs, so that walk
+ * passes over ours.
+ */
+const cover = (block, result) => {
+  const next = () => Reflect.get(Node.prototype, "nextSibling", block);
+  Object.defineProperty(block, "nextSibling", { configurable: true, get: () => (next() === result ? result.nextSibling : next()) });
+  block.after(result);
+};
+
 const scan = () => {
-  // Docusaurus is still taking over the page, and refuses one that has been changed.
-  if (document.documentElement.dataset.hasHydrated === "false") return;
-  for (const [block, result] of made) {
-    if (block.isConnected) continue;
+  for (const [block, { result, text }] of made) {
+    // A framework may also move a block, or use it again for another text.
+    if (block.isConnected && block.nextElementSibling === result && sourceOf(block).textContent === text) continue;
     result.remove();
     made.delete(block);
   }
@@ -215,18 +208,15 @@ const scan = () => {
       result = refusal(error);
     }
     result.classList.add("ringside-made");
-    made.set(block, result);
-    block.style.setProperty("display", "none", "important");
-    block.after(result);
+    made.set(block, { result, text: sourceOf(block).textContent });
+    cover(block, result);
   }
 };
 
 // Some tools change pages without loading them, and some take over the page's elements once it has loaded.
 const start = () => {
   scan();
-  const changes = new MutationObserver(scan);
-  changes.observe(document.body, { childList: true, subtree: true });
-  changes.observe(document.documentElement, { attributeFilter: ["data-has-hydrated"] });
+  new MutationObserver(scan).observe(document.body, { childList: true, subtree: true, characterData: true });
 };
 if (document.readyState === "complete") start();
 else addEventListener("load", start);

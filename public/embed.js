@@ -2,7 +2,12 @@
 // can send the element's verbs as messages. docs/embedding.md describes both.
 
 const VERSION = 1;
-const ATTRIBUTES = ["tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal", "idle"];
+const ATTRIBUTES = [
+  "tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal", "idle",
+  "ingesters", "zones", "zone-awareness", "replication-factor", "names", "do",
+];
+// Shared links also have names of pictures that no longer exist, and get the ring for those.
+const VIEWS = ["messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none }");
@@ -10,9 +15,10 @@ document.adoptedStyleSheets = [sheet];
 
 const figure = document.querySelector("ringside-figure");
 // The rest of the address is a shared moment, in any version.
-figure.setAttribute("state", location.search.slice(1));
+if (new URLSearchParams(location.search).has("ingesters")) ATTRIBUTES.push("t", "seed", "observer");
+else figure.setAttribute("state", location.search.slice(1));
 for (const [name, value] of new URLSearchParams(location.search)) {
-  if (ATTRIBUTES.includes(name)) figure.setAttribute(name, value);
+  if (ATTRIBUTES.includes(name) || (name === "view" && VIEWS.includes(value))) figure.setAttribute(name, value);
 }
 const system = matchMedia("(prefers-color-scheme: dark)");
 // Most handbooks are light, even if the reader's system is dark.

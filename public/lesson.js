@@ -8,6 +8,14 @@ import "./progress.js";
 /** @typedef {import("./predict.js").Figure} Figure */
 /** @typedef {{ pod: string | null, entries: { id: string, state: string, heartbeatAge: number, tokens: number }[] }} Ring */
 
+// In a frame, `?figure=modulo` leaves only the first explainer with that idea.
+const wanted = new URLSearchParams(location.search).get("figure");
+const alone = all(document, ".explainer", HTMLElement).find(({ dataset }) => wanted && new URLSearchParams(dataset.settings).get("idea") === wanted);
+if (alone) {
+  one(document, "main", HTMLElement).replaceChildren(alone);
+  document.body.classList.add("figure-alone");
+}
+
 const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
 
 /** @param {Element} element A block of a step that has a figure. */

@@ -1,6 +1,6 @@
 // A question that readers answer before the run does, in lessons and in pages of others.
 
-import { holds } from "./ringside.js";
+import { holds, RUN_ATTRIBUTES } from "./ringside.js";
 
 /** @typedef {{ apply(command: any): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
 /**
@@ -19,7 +19,7 @@ import { holds } from "./ringside.js";
  */
 
 const moves = !matchMedia("(prefers-reduced-motion: reduce)").matches;
-const ATTRIBUTES = ["state", "scenario", "seed", "t", "observer", "tokens", "stream", "show", "follow", "speed"];
+const ATTRIBUTES = [...RUN_ATTRIBUTES, "tokens", "stream", "show", "follow", "speed"];
 
 /**
  * Brings a figure to a state of a run.

@@ -6,21 +6,31 @@
 const inside = globalThis.ringsideInside;
 const site = inside ? "" : new URL(".", import.meta.url).href;
 
-let program;
-const load = () => (program ??= start());
+/** The program for the ring, and the larger one that also has the other views and reads ring pages. */
+let programs = {};
+const load = (kind) => (programs[kind] ??= start(kind));
 /** Added to the address of its script, as a browser runs the same address only once. */
 let again = "";
 
-async function start() {
-  // Bundlers find both files by these very words.
-  const program = inside?.program ?? fetch(new URL("./ringside-figure_bg.wasm", import.meta.url));
-  const glue = inside?.glue ?? new URL("./ringside-figure.js", import.meta.url).href;
-  const { default: init, Figure, stylesheet } = await import(/* @vite-ignore */ /* webpackIgnore: true */ glue + again);
+// Bundlers find the files by these very words.
+const FILES = {
+  ring: () => [new URL("./ringside-figure_bg.wasm", import.meta.url), new URL("./ringside-figure.js", import.meta.url)],
+  views: () => [new URL("./ringside-views_bg.wasm", import.meta.url), new URL("./ringside-views.js", import.meta.url)],
+};
+
+/** The attributes that choose a run. */
+export const RUN_ATTRIBUTES = [
+  "scenario", "state", "seed", "t", "observer", "ingesters", "zones", "zone-awareness", "replication-factor", "names", "ring", "do",
+];
+
+async function start(kind) {
+  const [program, glue] = inside && kind === "ring" ? [inside.program, inside.glue] : [fetch(FILES[kind]()[0]), FILES[kind]()[1].href];
+  const { default: init, Figure, stylesheet, readRing } = await import(/* @vite-ignore */ /* webpackIgnore: true */ glue + again);
   await init({ module_or_path: program });
   const sheet = new CSSStyleSheet();
   // The page may set each colour: `--ringside-ground` for `--ground`.
   sheet.replaceSync(stylesheet().replace(/--([\w-]+): (#\w{6})/g, "--$1: var(--ringside-$1, $2)"));
-  return { Figure, sheet };
+  return { Figure, sheet, readRing };
 }
 
 /** The place that a figure takes, whether it runs already or not. */
@@ -54,6 +64,9 @@ const colour = (element, property) => {
   return known.get(text);
 };
 
+/** PowerShell saves what it downloads as UTF-16. */
+const decode = (bytes) => new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]]).decode(bytes);
+
 /** Whether an answer of the run confirms a claim: a word, or a range of numbers such as `5..25`. */
 export const holds = (claim, answer) => {
   const [from, to] = claim.split("..").map(Number);
@@ -74,7 +87,7 @@ matchMedia("(prefers-color-scheme: dark)").addEventListener("change", restyle);
 
 class RingsideFigure extends HTMLElement {
   static observedAttributes = [
-    "scenario", "state", "seed", "t", "tokens", "stream", "observer", "follow", "speed", "play", "controls", "caption", "hint",
+    ...RUN_ATTRIBUTES, "view", "tokens", "stream", "follow", "speed", "play", "controls", "caption", "hint",
     "show", "goal", "idle", "theme", "height",
   ];
 
@@ -160,9 +173,9 @@ class RingsideFigure extends HTMLElement {
     (await this.#run())?.seek(seconds);
   }
 
-  /** Runs a command, as in a step of a scenario: { kill: { pod: "ingester-1" } }. */
+  /** Runs a command, in words or as in a step of a scenario: "kill ingester-1", or { kill: { pod: "ingester-1" } }. */
   async apply(command) {
-    (await this.#run())?.apply(JSON.stringify(command));
+    (await this.#run())?.apply(typeof command === "string" ? command : JSON.stringify(command));
   }
 
   /** Runs until a condition is true, such as "push-fails". Returns { at, text }, or null if it never is. */
@@ -193,18 +206,21 @@ class RingsideFigure extends HTMLElement {
   /** Returns the figure once it runs, or nothing if it was stopped before. */
   async #open(text) {
     const turn = (this.#turn = {});
-    const address = this.getAttribute("scenario");
+    const ring = this.getAttribute("ring");
+    const address = ring ?? this.getAttribute("scenario");
+    let file;
     // Built-in scenarios have names without a slash or a dot.
-    if (text === undefined && /[./]/.test(address ?? "")) {
+    if (text === undefined && (ring || /[./]/.test(address ?? ""))) {
       const answer = await fetch(new URL(address, document.baseURI));
       if (!answer.ok) throw new Error(`${answer.url}: ${answer.status} ${answer.statusText}`);
-      text = await answer.text();
+      file = decode(new Uint8Array(await answer.arrayBuffer()));
     }
-    const { Figure, sheet } = await load();
+    const { Figure, sheet, readRing } = await load(ring || (this.getAttribute("view") ?? "ring") !== "ring" ? "views" : "ring");
+    if (ring && file !== undefined) file = readRing(file);
     if (turn !== this.#turn) return undefined;
     this.shadowRoot.adoptedStyleSheets = [place, sheet];
     const begun = new Promise((done) => (this.#begin = done));
-    this.#figure = new Figure(this, this.shadowRoot, text, site, isOnDark(this));
+    this.#figure = new Figure(this, this.shadowRoot, file, text, site);
     this.restyle();
     return begun;
   }
@@ -221,8 +237,8 @@ class RingsideFigure extends HTMLElement {
       const onward = document.createElement("button");
       onward.textContent = "Continue from there";
       onward.onclick = () => {
+        for (const name of RUN_ATTRIBUTES) this.removeAttribute(name);
         this.setAttribute("state", state);
-        for (const name of ["scenario", "seed", "t", "observer"]) this.removeAttribute(name);
         this.load();
       };
       message.append(onward);
@@ -233,7 +249,7 @@ class RingsideFigure extends HTMLElement {
   static {
     // A fault stops the program and all its figures for good. Their methods must not be called any more.
     addEventListener("ringside-figures-stopped", ({ detail }) => {
-      program = undefined;
+      programs = {};
       again += "#";
       for (const figure of all) if (figure.#running) figure.#halt(detail.get(figure));
     });

@@ -1,6 +1,7 @@
 //! Diagrams as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. This module
 //! doesn't depend on browser APIs.
 
+pub(crate) mod adaptive_svg;
 pub mod beliefs;
 pub mod camera;
 mod cluster;

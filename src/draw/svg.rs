@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use super::geometry::{Point, Size};
 use super::palette::Role;
-use super::scene::{Anchor, Layer, Scene, Style};
+use super::scene::{Anchor, Image, Layer, Scene, Style};
 
 /// The source of the colours in an SVG.
 #[derive(Debug, Clone, Copy)]
@@ -48,7 +48,7 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
 /// The elements of `scene`, for use inside an SVG document.
 pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
     let css_colour = |role: Role| colours.css(role);
-    let mut svg = String::new();
+    let mut svg = scene.current_image().map(|image| render_image(image, colours)).unwrap_or_default();
     for layer in scene.layers() {
         let paint_attributes = match layer.style {
             Style::Fill => format!("fill=\"{}\"", css_colour(layer.role)),
@@ -110,6 +110,29 @@ pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
             css_colour(label.role),
             escape_xml(text)
         );
+    }
+    svg
+}
+
+/// A bitmap as rectangles: equal rows are joined, and so are equal pixels in them.
+fn render_image(image: &Image, colours: SvgColours<'_>) -> String {
+    let mut paths = vec![String::new(); image.tints.len()];
+    let rows: Vec<_> = image.texels.chunks(image.columns).collect();
+    let mut y = image.at.y as usize;
+    for band in rows.chunk_by(PartialEq::eq) {
+        let mut x = image.at.x as usize;
+        for run in band[0].chunk_by(PartialEq::eq) {
+            let _ = write!(paths[usize::from(run[0])], "M{x} {y}h{}v{}H{x}z", run.len(), band.len());
+            x += run.len();
+        }
+        y += band.len();
+    }
+    let mut svg = String::new();
+    for (tint, path) in image.tints.iter().zip(&paths).filter(|(_, path)| !path.is_empty()) {
+        for (role, opacity) in tint.0.into_iter().filter(|(_, opacity)| *opacity > 0.0) {
+            let (fill, opacity) = (colours.css(role), format_number(opacity));
+            let _ = write!(svg, r#"<path fill="{fill}" opacity="{opacity}" d="{path}"/>"#);
+        }
     }
     svg
 }

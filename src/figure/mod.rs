@@ -3,6 +3,7 @@
 //! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
 //! draw.
 
+pub(crate) mod block;
 mod entries;
 pub mod explainer;
 mod goal;
@@ -12,6 +13,7 @@ mod status;
 mod stream;
 #[cfg(test)]
 mod tests;
+pub(crate) mod views;
 
 use std::sync::Arc;
 use std::time::Duration;

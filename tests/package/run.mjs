@@ -8,23 +8,15 @@ import { createRequire } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
+import { describeSites, PYTHON_TOOLS, SITE_TOOLS, TEXTS } from "./sites.mjs";
+
 const TOOLS = ["vite@8", "webpack@5", "webpack-cli@7", "esbuild@0.28", "typescript@7", "marked@16", "playwright-core@1"];
-const PYTHON = ["mkdocs==1.6.*", "pymdown-extensions==10.*"];
-const TYPES = { ".html": "text/html", ".js": "text/javascript", ".json": "application/json", ".wasm": "application/wasm" };
+const TYPES = { ".css": "text/css", ".xml": "text/xml", ".html": "text/html", ".js": "text/javascript", ".json": "application/json", ".wasm": "application/wasm" };
 
 const here = dirname(fileURLToPath(import.meta.url));
 const root = resolve("target/package-test");
 const run = (command, ...given) => execFileSync(command, given, { cwd: root, stdio: ["ignore", "pipe", "inherit"] });
 const tool = (name, ...given) => run(join(root, "node_modules/.bin", name), ...given);
-/** Whether a command succeeds. A registry that doesn't answer is not waited for longer than 4 minutes. */
-const isThere = (command, ...given) => {
-  try {
-    execFileSync(command, given, { cwd: root, stdio: "ignore", timeout: 240_000 });
-    return true;
-  } catch {
-    return false;
-  }
-};
 const page = (folder, script) => {
   mkdirSync(join(root, folder), { recursive: true });
   writeFileSync(join(root, folder, "index.html"), readFileSync(join(here, "index.html"), "utf8").replace("SCRIPT", script));
@@ -40,7 +32,7 @@ const serve = (folder) =>
         response.writeHead(200, { "content-type": TYPES[extname(path)] ?? "text/plain", "access-control-allow-origin": "*" });
         response.end(content);
       } catch {
-        response.writeHead(404).end();
+        response.writeHead(path === "/favicon.ico" ? 204 : 404).end();
       }
     });
     server.listen(0, "127.0.0.1", () => done(`http://127.0.0.1:${server.address().port}/`));
@@ -50,11 +42,7 @@ rmSync(root, { recursive: true, force: true });
 page(".", "/main.ts");
 cpSync(join(here, "main.ts"), join(root, "main.ts"));
 writeFileSync(join(root, "package.json"), JSON.stringify({ private: true, type: "module" }));
-if (!isThere("npm", "install", "--no-audit", "--no-fund", ...TOOLS)) {
-  console.log(`The npm package was not tested: npm can't install ${TOOLS.join(", ")} here.`);
-  process.exit();
-}
-run("npm", "install", "--no-audit", "--no-fund", "--silent", resolve(process.argv[2]));
+run("npm", "install", "--no-audit", "--no-fund", "--silent", ...TOOLS, resolve(process.argv[2]));
 
 const { chromium } = createRequire(join(root, "x.js"))("playwright-core");
 const browser = await chromium.launch({ executablePath: run("sh", "-c", "command -v chromium").toString().trim() });
@@ -108,6 +96,7 @@ const goal = async (tab) => {
 
 /** The three blocks of the manual: a figure, a question that the run answers, and log lines with their meaning. */
 const lesson = async (tab) => {
+  await tab.locator("ringside-figure[goal]").evaluate((figure) => figure.scrollIntoView());
   await tab.getByText("Goal: queries fail.", { exact: true }).waitFor();
   await tab.locator("ol.ringside-made").evaluate((list) => list.scrollIntoView());
   await tab.locator("li", { hasText: "The fast-join" }).first().waitFor();
@@ -115,6 +104,16 @@ const lesson = async (tab) => {
   await tab.locator("form.ringside-made button").click();
   await tab.getByText("You were right.").waitFor();
   await tab.getByText(/Goal reached.*: queries fail/).waitFor();
+};
+
+/** The page still has all its text, and the manual's first block runs in the page's theme. */
+const runbook = async (tab, theme) => {
+  const figure = tab.locator("ringside-figure[ingesters]");
+  await figure.evaluate((element) => element.scrollIntoView());
+  await figure.locator(`.figure[data-theme=${theme}]`).waitFor();
+  const answer = await figure.evaluate((element) => element.ask("state ingester-1"));
+  if (answer !== "UNHEALTHY") throw new Error(`an ingester of the lost zone is ${answer}`);
+  for (const text of TEXTS) await tab.getByText(text).waitFor();
 };
 
 try {
@@ -167,13 +166,33 @@ try {
   writeFileSync(join(root, "plain/index.html"), `<!doctype html><title>Plain</title><link rel="icon" href="data:,">${html}${script.join("")}`);
   await works("Markdown and copied files", await serve("plain"), lesson);
 
-  if (isThere("python3", "-m", "venv", "python") && isThere("python/bin/pip", "install", ...PYTHON)) {
-    const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("SITE/", packed);
-    writeFileSync(join(root, "handbook/mkdocs.yml"), `site_name: Handbook\ntheme: { name: mkdocs, highlightjs: false }\n${settings}`);
-    run("python/bin/mkdocs", "--quiet", "build", "--config-file", "handbook/mkdocs.yml", "--site-dir", join(root, "mkdocs"));
-    await works("MkDocs", await serve("mkdocs"), lesson);
-  } else {
-    console.log("MkDocs was not tested: Python can't install it here.");
+  // The generators bring their own versions of the bundlers.
+  mkdirSync(join(root, "sites"));
+  run("npm", "install", "--no-audit", "--no-fund", "--silent", "--prefix", "sites", ...SITE_TOOLS);
+  run("python3", "-m", "venv", "sites/python");
+  run("sites/python/bin/pip", "install", "--quiet", "--no-compile", ...PYTHON_TOOLS);
+  const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("SITE/", packed);
+  for (const site of describeSites(`${packed}blocks.js`, blocks, settings)) {
+    const [cwd, address] = [join(root, "sites", site.name), await serve(`sites/${site.name}/out`)];
+    for (const [name, text] of Object.entries(site.files)) {
+      mkdirSync(dirname(join(cwd, name)), { recursive: true });
+      writeFileSync(join(cwd, name), text.replace("ADDRESS", address));
+    }
+    execFileSync(join(root, "sites", site.command[0]), site.command.slice(1), { cwd, env: { ...process.env, NO_UPDATE_NOTIFIER: "1" } });
+    await works(`${site.name}, loaded directly`, address + site.runbook, async (tab) => {
+      await tab.waitForLoadState("networkidle");
+      await runbook(tab, "light");
+      await lesson(tab);
+      await tab.locator(site.themeSwitch).click();
+      await runbook(tab, "dark");
+    });
+    await works(`${site.name}, after navigation`, address, async (tab) => {
+      await tab.waitForLoadState("networkidle");
+      await tab.getByText("Open the runbook").click();
+      await runbook(tab, "light");
+      await tab.goBack();
+      await tab.locator(".ringside-made").first().waitFor({ state: "detached" });
+    });
   }
   console.log(`${passed} passed, 0 failed`);
 } catch (error) {

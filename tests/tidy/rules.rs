@@ -80,7 +80,10 @@ fn machine_specific_path_is_caught() {
 
 fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
     if source_path(path).is_none()
-        || matches!(module_of(path)[..], ["web" | "main", ..] | ["bin", "figure" | "explainer" | "gossip"])
+        || matches!(
+            module_of(path)[..],
+            ["web" | "main", ..] | ["bin", "figure" | "views" | "explainer" | "gossip", ..]
+        )
     {
         return Vec::new();
     }

@@ -13,13 +13,15 @@ use crate::pack::{self, SiteError};
 
 /// The files to rename. The order matters: a file may only refer to the files before it, so that its content
 /// is final when it is hashed.
-const HASHED_FILES: [&str; 11] = [
+const HASHED_FILES: [&str; 13] = [
     "ringside-simulator_bg.wasm",
     "ringside-simulator.js",
     "ringside-whatif_bg.wasm",
     "ringside-whatif.js",
     "ringside-figure_bg.wasm",
     "ringside-figure.js",
+    "ringside-views_bg.wasm",
+    "ringside-views.js",
     "embed.js",
     "ringside-explainer_bg.wasm",
     "ringside-explainer.js",

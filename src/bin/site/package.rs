@@ -65,9 +65,8 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
     pack::write(&out.join("package.json"), MANIFEST.replace("VERSION", env!("CARGO_PKG_VERSION")))?;
     pack::write(&out.join(ENTRY_SCRIPTS[0]), &element_script)?;
     pack::write(&out.join(ANSWER_SCRIPT), answer_script)?;
-    for file in
-        single_file::asset_file_names(&element_script).iter().chain(&ENTRY_SCRIPTS[1..]).chain(&SUPPORT_FILES)
-    {
+    let modules = element_script.split('"').filter_map(|literal| literal.strip_prefix("./"));
+    for file in modules.chain([ENTRY_SCRIPTS[1]]).chain(SUPPORT_FILES) {
         pack::write(&out.join(file), pack::read_bytes(&dist.join(file))?)?;
     }
     pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element_script)?)?;

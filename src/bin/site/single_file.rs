@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-pub(crate) use ringside::simulator::share::asset_file_names;
-use ringside::simulator::share::{FigureAssets, standalone_html};
+use ringside::simulator::share::{FigureAssets, asset_file_names, standalone_html};
 
 use crate::pack::{self, SiteError};
 use crate::stills;

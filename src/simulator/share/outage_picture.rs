@@ -33,10 +33,10 @@ const ERROR_X: f64 = 360.0;
 const MAX_EVENTS: usize = 12;
 
 #[derive(Debug, Clone)]
-pub(crate) struct Picture {
-    pub(crate) scene: Scene,
-    pub(crate) size: Size,
-    pub(crate) title: String,
+pub struct Picture {
+    pub scene: Scene,
+    pub size: Size,
+    pub title: String,
 }
 
 /// Paints the picture in slices of work, because its key frames have to be simulated again.

@@ -110,7 +110,7 @@ impl FigureElements {
             pause: button("freeze", "", &[Full])?,
             partition: button("cut", "", &[Few, Full])?,
             follow: button("follow", "", &[Few, Full])?,
-            kill_second: button("kill-second", "Kill a second one", &[Few])?,
+            kill_second: button("kill-second", "", &[Few, Full])?,
             play: button("play", "", &[Time, Few, Full])?,
             replay: button("replay", "Replay", &[Time, Full])?,
             time_slider: control("input", "figure-time", &[Time, Full])?.unchecked_into(),
@@ -190,9 +190,14 @@ impl FigureElements {
         let ingesters = &model.ring_view().ingesters;
         let down_count = ingesters.iter().filter(|ingester| ingester.process == ProcessState::Down).count();
         let offers_second =
-            kill_second.is_connected() && down_count == 1 && ingesters.len() > 1 && !model.is_following();
+            kill_second.is_connected() && (1..ingesters.len()).contains(&down_count) && !model.is_following();
         let _ = kill_second.toggle_attribute_with_force("hidden", !offers_second);
-        let _ = follow.toggle_attribute_with_force("hidden", offers_second);
+        kill_second.set_text_content(Some(if down_count > 1 {
+            "Kill one more"
+        } else {
+            "Kill a second one"
+        }));
+        let _ = follow.toggle_attribute_with_force("hidden", offers_second && !pause.is_connected());
         let set_text = |button: &Element, text: &str| button.set_text_content(Some(text));
         let toggle_label =
             |apply: &str, undo: &str, is_applied: fn(&Pod) -> bool| match button_target(model, is_applied) {

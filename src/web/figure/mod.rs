@@ -6,6 +6,7 @@
 mod dom;
 mod elements;
 mod input;
+pub(crate) mod setup;
 mod zone_menu;
 
 use std::cell::RefCell;
@@ -25,6 +26,7 @@ use super::surface::Surface;
 use crate::base::time::Instant;
 use crate::draw::palette;
 use crate::draw::pointer::PointerState;
+use crate::figure::views::View;
 use crate::figure::{
     Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached,
     ListedEntry, RingListing, StatusBadge,
@@ -65,6 +67,9 @@ pub enum FigureError {
 
 struct FigureState {
     model: FigureModel,
+    /// What is shown in place of the ring.
+    view: Option<Box<dyn View>>,
+    view_caption: Option<String>,
     host: HtmlElement,
     surface: Surface,
     elements: FigureElements,
@@ -112,6 +117,15 @@ impl Figure {
             Some(text) => FigureOptions::from_permalink(Permalink::from_file(text)?, attribute)?,
             None => FigureOptions::from_attributes(attribute)?,
         };
+        Self::with_options(host, root, options, site_url).inspect(|figure| figure.restyle(is_host_dark))
+    }
+
+    fn with_options(
+        host: HtmlElement,
+        root: &web_sys::Node,
+        options: FigureOptions,
+        site_url: &str,
+    ) -> Result<Self, FigureError> {
         let (autoplay, controls) = (options.play, options.controls);
         let mut model = FigureModel::new(options)?;
         model.look.reduced_motion = browser::prefers_reduced_motion();
@@ -120,6 +134,8 @@ impl Figure {
         let surface = Surface::new(elements.canvas.clone()).ok_or(FigureError::NoCanvas)?;
         let state = Rc::new(RefCell::new(FigureState {
             model,
+            view: None,
+            view_caption: None,
             recovery_point: RecoveryPoint::register(host.clone().into()),
             host,
             surface,
@@ -147,7 +163,6 @@ impl Figure {
         input::attach_listeners(&state);
         let visibility_observer = observe_visibility(&state);
         let figure = Self { state, visibility_observer };
-        figure.restyle(is_host_dark);
         figure.update_labels();
         Ok(figure)
     }
@@ -380,8 +395,23 @@ impl FigureState {
         }
     }
 
-    /// Paints the diagram, `elapsed` after the previous frame. Returns whether the walk’s arrow is on its way.
+    /// Paints the diagram, `elapsed` after the previous frame. Returns whether it needs another frame.
     fn paint(&mut self, elapsed: Duration) -> bool {
+        if let Some(view) = &mut self.view {
+            let deadline = browser::performance_now() + SEEK_BUDGET_MILLIS;
+            let Some(caption) = view.update(&mut self.model, &mut || browser::performance_now() < deadline)
+            else {
+                return true;
+            };
+            self.view_caption = Some(caption);
+            if let Some(size) = self.surface.fit_to_element() {
+                self.surface.paint(|scene| {
+                    scene.clear();
+                    view.paint(&self.model, size, scene);
+                });
+            }
+            return false;
+        }
         if self.is_visible && !std::mem::replace(&mut self.has_been_seen, true) {
             self.model.start_walk();
         }
@@ -419,6 +449,7 @@ impl FigureState {
         let model = &self.model;
         let idle_text = self.host.get_attribute("idle");
         let narration = idle_text.map_or_else(|| model.narration(), |text| model.narration_or(&text));
+        let narration = self.view_caption.clone().unwrap_or(narration);
         let badges = model.badges();
         let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
         let key = format!("{narration}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());

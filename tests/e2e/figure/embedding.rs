@@ -220,6 +220,36 @@ fn fenced_blocks_become_figures_and_report_their_goals() {
 }
 
 #[test]
+fn a_block_draws_your_own_cluster_and_loads_other_views_on_demand() {
+    let site = Site::start();
+    let html = "<!doctype html><title>x</title><script type=module src=RINGSIDE/blocks.js></script>
+        <pre class=ringside>ingesters: 6\nzones: a, b, c\nnames: &lt;b>{n}\ndo: lose zone b\nwait: 70s</pre>";
+    let page = Page::open(
+        &serve_host_page(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
+    );
+    page.wait_for_text("ringside-figure >> [data-action=kill]", "Start <b>1");
+    page.click("ringside-figure >> [data-action=kill-second]");
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "queries fail");
+    let has_views = "return performance.getEntriesByType('resource').some(it => it.name.includes('-views'))";
+    assert_eq!(page.eval(has_views, &[]), false);
+    page.eval("document.querySelector('ringside-figure').setAttribute('view', 'wave')", &[]);
+    page.wait_for_text("ringside-figure >> .figure-sentence", "A heartbeat of <b>0");
+    page.eval("document.querySelector('pre').append('\\ndo: lose zone d')", &[]);
+    page.wait_for_text("ringside-figure >> [role=alert]", "Line 6, “lose zone d”");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_figure_of_an_essay_can_stand_alone() {
+    let site = Site::start();
+    let page =
+        Page::open(&format!("{}learn/who-keeps-my-logs.html?figure=modulo", site.address), Screen::DESKTOP);
+    page.wait_for_text(".figure-alone main > .explainer:only-child", "streams");
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn a_ring_with_its_verdict_fits_into_an_iframe() {
     let site = Site::start();
     for address in ["?embed=1#/ring?sample=one-unhealthy&rf=3", "#/cluster?embed=1&sample=one-unhealthy"] {

@@ -4,6 +4,8 @@ pub(super) mod cost;
 mod describe;
 pub(super) mod error;
 pub(super) mod options;
+#[cfg(test)]
+mod schema_tests;
 pub(super) mod span;
 pub(super) mod validate;
 
@@ -15,6 +17,7 @@ use crate::base::json::{self, JsonError};
 
 /// A cluster, the commands for it, and the expected results.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// The short name used in commands and links.
@@ -45,6 +48,7 @@ pub struct Scenario {
 
 /// A command and the time at which it runs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TimedCommand {
     /// Time since the start of the run.
@@ -58,6 +62,7 @@ pub struct TimedCommand {
 
 /// An action on the cluster, such as a fault or a request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Command {
     /// Sends SIGKILL to a pod's process. The host stays up and refuses connections, unless `dark` is set.
@@ -220,6 +225,7 @@ pub enum Command {
 
 /// Changes to the settings in `options.workload`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadChange {
     /// The push rate, in total over all distributors.
@@ -247,6 +253,7 @@ pub struct WorkloadChange {
 
 /// A condition that must hold at a given time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Expectation {
     /// When the condition is checked, by default at the end.
@@ -258,6 +265,7 @@ pub struct Expectation {
 
 /// A statement about the cluster that a scenario can expect to be true.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Condition {
     /// The `/ring` endpoint of the pod `via` shows the instance `id` in the given state.

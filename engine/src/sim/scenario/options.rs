@@ -14,6 +14,7 @@ use crate::sim::GoDuration;
 
 /// Describes a cluster and its environment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Options {
     /// One entry per StatefulSet or Deployment.
@@ -55,6 +56,7 @@ pub struct Options {
 
 /// A set of identical pods, such as a StatefulSet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct PodGroup {
     /// The pods are called `name-0`, `name-1` and so on.
@@ -92,6 +94,7 @@ pub struct PodGroup {
 /// The components that a process runs, as selected by `-target` (loki pkg/loki/loki.go:826-874). Read, write
 /// and backend exist up to Loki 3.7.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
     /// Everything in one process.
@@ -174,6 +177,7 @@ impl Target {
 
 /// Where rings are stored (`kvstore.store`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum StoreKind {
     /// On every node, by gossip.
@@ -187,6 +191,7 @@ pub enum StoreKind {
 
 /// Loki's `memberlist:` block, with the same names and defaults.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct MemberlistOptions {
     /// `join_members`: `host`, `host:port`, `dns+host:port`.
@@ -223,6 +228,7 @@ pub struct MemberlistOptions {
 
 /// The lifecyclers' and rings' settings.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct LifecyclerOptions {
     /// `heartbeat_period` of all rings whose default period is 5 s.
@@ -245,6 +251,7 @@ pub struct LifecyclerOptions {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct IngesterOptions {
     pub autoforget_unhealthy: bool,
@@ -262,6 +269,7 @@ pub struct IngesterOptions {
 
 /// The behaviour of a central store (Consul or etcd).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct CentralStoreOptions {
     /// The minimum one-way latency.
@@ -273,6 +281,7 @@ pub struct CentralStoreOptions {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct NetworkOptions {
     /// The minimum one-way latency.
@@ -290,6 +299,7 @@ pub struct NetworkOptions {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct DnsOptions {
     /// The name of the headless Service that lists all pods.
@@ -308,6 +318,7 @@ pub struct DnsOptions {
 
 /// How pods are started and restarted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct DeploymentOptions {
     /// `podManagementPolicy`.
@@ -333,6 +344,7 @@ pub struct DeploymentOptions {
 
 /// In which order a StatefulSet's pods start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, Default)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "PascalCase")]
 pub enum PodManagement {
     #[default]
@@ -343,6 +355,7 @@ pub enum PodManagement {
 
 /// The clients that push and query.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct WorkloadOptions {
     /// The push rate, in total over all distributors.

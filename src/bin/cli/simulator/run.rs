@@ -87,10 +87,13 @@ pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
             "there is no scenario {name:?}; there are {known_names}, or give a file"
         )));
     }
-    let text = input::read(path, MAX_FILE_BYTES)?;
-    Permalink::from_file(&text).map_err(|error| {
+    parse_permalink(path, &input::read(path, MAX_FILE_BYTES)?)
+}
+
+pub(crate) fn parse_permalink(path: &Path, text: &str) -> Result<Permalink, InputError> {
+    Permalink::from_file(text).map_err(|error| {
         let error = InputError::in_file(path, error);
-        input::wrong_command_or(path, &text, Err(UnsupportedInput::Simulation), error)
+        input::wrong_command_or(path, text, Err(UnsupportedInput::Simulation), error)
     })
 }
 

@@ -10,7 +10,7 @@ use super::page_layout::{PageHead, PageLayout};
 use crate::pack::{self, SiteError};
 
 /// The pages below `docs/`, in the order of the navigation. The first one is the manual's index.
-const PAGES: [&str; 15] = [
+const PAGES: [&str; 16] = [
     "install",
     "my-cluster",
     "connecting",
@@ -26,6 +26,7 @@ const PAGES: [&str; 15] = [
     "benchmarks",
     "reference/commands",
     "reference/rules",
+    "reference/scenarios",
 ];
 
 pub(super) struct Manual {

@@ -2,6 +2,19 @@
 
 /** What the element and the address of a frame can say. */
 export interface RingsideAttributes {
+  /** The size of your own cluster, from 1 to 1000. */
+  ingesters?: string;
+  /** A number, or names with commas between them. */
+  zones?: string;
+  "zone-awareness"?: "true" | "false";
+  "replication-factor"?: string;
+  /** A pattern such as `loki-{zone}-{n}`. */
+  names?: string;
+  /** The address of a saved ring page. */
+  ring?: string;
+  /** What happens before readers see it, such as `kill ingester-1; wait 1m`. */
+  do?: string;
+  view?: "ring" | "messages" | "beliefs" | "wave" | "lanes" | "outage";
   /** A built-in scenario, or the address of a file saved by the simulator. */
   scenario?: string;
   /** A link shared from the simulator. */
@@ -74,7 +87,7 @@ export interface RingsideFigure extends HTMLElement {
   pause(): Promise<void>;
   seek(seconds: number): Promise<void>;
   /** Runs a command of a scenario: `{ kill: { pod: "ingester-1" } }`. */
-  apply(command: Record<string, unknown>): Promise<void>;
+  apply(command: string | Record<string, unknown>): Promise<void>;
   /** Runs until a condition holds, such as `push-fails`; `null` if it doesn't within an hour of virtual time. */
   until(condition: string): Promise<Happened | null>;
   /** Starts again, with the current attributes or with a scenario. */

@@ -5,7 +5,7 @@ mod share;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use share::ShareForm;
+use share::{DocsForm, ShareForm};
 
 use super::logs::worker::ask_worker;
 use super::session::ClusterSession;
@@ -89,7 +89,7 @@ fn answer_in_background(
 #[component]
 fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
     let (answered, is_busy) = answer_in_background(cluster);
-    let is_sharing = RwSignal::new(false);
+    let (is_sharing, is_embedding) = (RwSignal::new(false), RwSignal::new(false));
     let open_unbroken = move |_| {
         if let Some(cluster) = cluster.get_untracked() {
             open_in_simulator(&cluster.scenario(&Fault::default()));
@@ -108,7 +108,12 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
                     on:click=move |_| is_sharing.update(|is_sharing| *is_sharing = !*is_sharing)>
                     "Share without names"
                 </button>
+                <button type="button" class="chip" id="breaking-docs" aria-expanded=move || is_embedding.get().to_string()
+                    on:click=move |_| is_embedding.update(|is_embedding| *is_embedding = !*is_embedding)>
+                    "Put this in your docs"
+                </button>
             </div>
+            <Show when=move || is_embedding.get()><DocsForm answered /></Show>
             <Show when=move || is_sharing.get()><ShareForm answered /></Show>
         </section>
     }

@@ -1,4 +1,4 @@
-//! Shares a line of the card as a link or a file, with the cluster's names replaced.
+//! Shares the cluster: without its names as a link or a file, or with them as a figure.
 
 use std::sync::Arc;
 
@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use super::Answered;
 use crate::base::text::format_count;
-use crate::simulator::share::MAX_LINK_BYTES;
+use crate::simulator::share::{MAX_LINK_BYTES, Permalink};
 use crate::web::browser;
 use crate::web::page::PageContext;
-use crate::whatif::breaking_points::LABELS;
+use crate::whatif::breaking_points::{Fault, LABELS};
 
 #[component]
 pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
@@ -67,6 +67,33 @@ pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
             <p class="note">
                 "Ingesters and zones get generic names, and tokens stay. Addresses, the namespace, the cluster label and tenants are left out. "
                 {move || url.get().map(|url| view! { <a id="breaking-link" href=url target="_blank" rel="noopener">"See what others get"</a> })}
+            </p>
+        </div>
+    }
+}
+#[component]
+pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
+    const FILE: &str = "our-cluster.json";
+
+    let page = expect_context::<PageContext>();
+    let block = || format!("```ringside\nscenario: {FILE}\n```");
+    let save = move |_| {
+        if let Some(answered) = answered.get_untracked() {
+            let copy = answered.0.scenario(&Fault::default());
+            let file = Permalink { at: copy.at, ..Permalink::new(copy.scenario) }.to_file();
+            browser::download(FILE, &file, "application/json");
+        }
+    };
+    view! {
+        <div class="breaking-share">
+            <pre id="breaking-block">{block()}</pre>
+            <div class="row wrap">
+                <button type="button" class="chip" disabled=move || answered.with(Option::is_none) on:click=save>"Save "{FILE}</button>
+                <button type="button" class="chip" on:click=move |_| page.copy_to_clipboard(block(), "Select the block instead.")>"Copy the block"</button>
+            </div>
+            <p class="note">
+                "Publish the file beside your page. It has your real names, tokens and settings. "
+                <a href="manual/embedding.html">"How to set up your docs"</a>
             </p>
         </div>
     }

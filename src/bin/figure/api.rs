@@ -1,0 +1,105 @@
+//! What `public/ringside.js` calls, in both WASM modules of `<ringside-figure>`.
+
+#![allow(unreachable_pub, reason = "what the script calls must be public")]
+
+use ringside::internal::{apply_action, find_view, start_figure};
+use ringside::loki::Labels;
+use ringside::web::figure;
+use wasm_bindgen::prelude::*;
+use web_sys::{HtmlElement, Node};
+
+pub(crate) fn main() {
+    // After a panic, this event makes ringside.js tell the user that the figures have stopped.
+    ringside::web::stopped::install_panic_hook("ringside-figures-stopped");
+}
+
+/// The style sheet for the shadow roots of all figures.
+#[wasm_bindgen]
+pub fn stylesheet() -> String {
+    figure::stylesheet()
+}
+
+/// The figure in one `<ringside-figure>` element.
+#[wasm_bindgen]
+pub struct Figure(figure::Figure);
+
+#[wasm_bindgen]
+impl Figure {
+    /// Creates and starts the figure; see [`start_figure`].
+    #[wasm_bindgen(constructor)]
+    pub fn new(
+        host: HtmlElement,
+        root: &Node,
+        file: Option<String>,
+        loaded: Option<String>,
+        site: &str,
+    ) -> Result<Self, JsError> {
+        let view = match host.get_attribute("view") {
+            Some(name) if crate::HAS_VIEWS => find_view(&name)?,
+            _ => None,
+        };
+        start_figure(host, root, [file, loaded], site, view).map(Self)
+    }
+
+    /// Renders the element's caption, hint and goal.
+    pub fn label(&self) {
+        self.0.update_labels();
+    }
+
+    /// Updates the theme. `is_on_dark` is whether the host page has a dark background.
+    pub fn restyle(&self, is_on_dark: bool) {
+        self.0.restyle(is_on_dark);
+    }
+
+    /// Updates the colours from CSS. The callback `read` returns the value of an element's CSS property, as
+    /// #rrggbb.
+    pub fn recolour(&self, read: &js_sys::Function) {
+        self.0.recolour(read);
+    }
+
+    /// Starts playback if `plays` is true, and pauses it otherwise.
+    pub fn play(&self, plays: bool) {
+        self.0.set_playing(plays);
+    }
+
+    pub fn seek(&self, seconds: f64) {
+        self.0.seek(seconds);
+    }
+
+    /// Applies a command, given in words or as JSON.
+    pub fn apply(&self, command: &str) -> Result<(), JsError> {
+        apply_action(&self.0, command)
+    }
+
+    /// Runs until a stop condition such as `push-fails` is met, then calls `done`.
+    pub fn until(&self, until: &str, done: js_sys::Function) -> Result<(), JsError> {
+        self.0.run_until(until.parse()?, done);
+        Ok(())
+    }
+
+    /// The simulated time, in seconds since the start.
+    pub fn now(&self) -> f64 {
+        self.0.now()
+    }
+
+    /// Sets the playback speed.
+    pub fn speed(&self, speed: &str) {
+        self.0.set_speed(speed);
+    }
+
+    /// Traces a stream to its ingesters. `labels` is a label string in Loki's format: `{app="blog"}`.
+    pub fn trace(&self, labels: &str) -> Result<(), JsError> {
+        self.0.trace_stream(Labels::parse(labels)?);
+        Ok(())
+    }
+
+    /// Evaluates a probe such as `owns ingester-1`. Returns `None` if the pod doesn't exist.
+    pub fn ask(&self, question: &str) -> Result<Option<String>, JsError> {
+        Ok(self.0.evaluate(&question.parse()?))
+    }
+
+    /// The state of the figure, as JSON.
+    pub fn snapshot(&self) -> String {
+        self.0.snapshot().to_string()
+    }
+}

@@ -1,0 +1,83 @@
+//! The reader's own cluster, from a few numbers and names or from a saved ring page.
+
+use std::time::Duration;
+
+use super::{Attributes, BlockError};
+use crate::base::time::Instant;
+use crate::cluster::endpoints::ring;
+use crate::dskit::ring::{DisplayedState, Ring, RingConfig};
+use crate::sim::Options;
+use crate::simulator::setup::from_ring::{list_ingesters, scenario_from_ingesters};
+use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::share::{LinkError, Permalink};
+
+/// By then, clients have pushed and queried.
+const START: Duration = Duration::from_secs(10);
+
+pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<Permalink>, BlockError> {
+    let given = |keys: &[&'static str]| keys.iter().copied().find(|key| attributes.get(key).is_some());
+    let Some(ingesters) = attributes.get("ingesters") else {
+        return given(&["zones", "names"])
+            .map_or(Ok(None), |key| Err(attributes.error(key, "This needs “ingesters” too.")));
+    };
+    if let Some(key) = given(&["scenario", "ring", "state"]) {
+        return Err(attributes.error(key, "This has its own cluster. Give either it or “ingesters”."));
+    }
+    let zones = attributes.get("zones").unwrap_or_else(|| "1".to_owned());
+    let names: Vec<_> = zones.split([',', ' ', '[', ']']).filter(|name| !name.is_empty()).collect();
+    let is_count = zones.parse::<i64>().is_ok();
+    let zone_count = if is_count { zones.clone() } else { names.len().to_string() };
+    let shape =
+        ClusterShape::parse(&ingesters, &zone_count, "3").map_err(|errors| match errors.ingesters {
+            Some(reason) => attributes.error("ingesters", &reason),
+            None => attributes.error("zones", &errors.zones.unwrap_or_default()),
+        })?;
+    if (1..names.len()).any(|index| names[..index].contains(&names[index])) {
+        return Err(attributes.error("zones", "Name each zone once."));
+    }
+    let mut scenario =
+        ClusterShape { is_zone_aware: shape.zones > 1, ..shape }.preset().map_err(LinkError::from)?;
+    for group in scenario.options.groups.iter_mut().filter(|_| !is_count) {
+        group.zones = names.iter().map(|name| (*name).to_owned()).collect();
+    }
+    if let Some(pattern) = attributes.get("names") {
+        let group = &mut scenario.options.groups[0];
+        let is_per_zone = pattern.contains("{zone}");
+        if !pattern.contains("{n}") || is_per_zone && group.zones.is_empty() {
+            return Err(
+                attributes.error("names", "Use {n} for the number and, with zones, {zone}: loki-{zone}-{n}.")
+            );
+        }
+        let name = |index: usize| {
+            let zone = group.zones.get(index % shape.zones).map_or("", String::as_str);
+            let ordinal = if is_per_zone { index / shape.zones } else { index };
+            pattern.replace("{n}", &ordinal.to_string()).replace("{zone}", zone)
+        };
+        group.names = (0..shape.ingesters).map(name).collect();
+    }
+    Ok(Some(Permalink { at: Instant::START + START, ..Permalink::new(scenario) }))
+}
+
+pub(super) fn set_replication(attributes: Attributes<'_>, options: &mut Options) -> Result<(), BlockError> {
+    let factor = attributes.parse("replication-factor", "Enter a whole number from 1 to 100.", |text| {
+        text.parse().ok().filter(|factor| (1..=100).contains(factor))
+    })?;
+    let is_zone_aware =
+        attributes.parse("zone-awareness", "Enter true or false.", |text| text.parse().ok())?;
+    options.replication_factor = factor.unwrap_or(options.replication_factor);
+    options.zone_awareness_enabled = is_zone_aware.unwrap_or(options.zone_awareness_enabled);
+    Ok(())
+}
+
+/// A scenario file with the names, zones and tokens of a ring page. Ingesters that aren't ACTIVE are down.
+pub fn scenario_from_ring_page(text: &str) -> Result<String, Box<dyn std::error::Error>> {
+    let page = ring::parse(text)?;
+    if page.lacks_tokens() {
+        return Err("this ring page has no tokens: save it as JSON, or with ?tokens=true".into());
+    }
+    let ring = Ring::new(&page.desc, RingConfig::default());
+    let ingesters = list_ingesters(&ring, |id, _| page.shown_state(id) != DisplayedState::ACTIVE)?;
+    let shape = ClusterShape { is_zone_aware: page.zones().len() > 1, ..ClusterShape::new(3, 3) };
+    let copy = scenario_from_ingesters(&ingesters, shape.scenario()?.options);
+    Ok(Permalink { at: copy.at + START, ..Permalink::new(copy.scenario) }.to_file())
+}
