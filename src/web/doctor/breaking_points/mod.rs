@@ -45,7 +45,7 @@ pub(super) fn BreakingPoints() -> impl IntoView {
     let cluster = Memo::new(move |_| observed.get()?.ok());
     let has_cluster = Memo::new(move |_| cluster.with(Option::is_some));
     let needs_attention = diagnosis.select(|result| result.diagnosis.verdict.needs_attention());
-    let is_calm = Memo::new(move |_| needs_attention.get() == Some(false));
+    let is_open = Memo::new(move |_| needs_attention.get() == Some(false) && !session.is_following());
     let too_large = move || match observed.get()? {
         Err(error @ FromRingError::TooMany(_)) => {
             Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
@@ -54,7 +54,7 @@ pub(super) fn BreakingPoints() -> impl IntoView {
     };
     view! {
         <Show when=move || has_cluster.get()>
-            <Fold title="Your cluster, ready to break" open=is_calm><CardView cluster /></Fold>
+            <Fold title="Your cluster, ready to break" open=is_open><CardView cluster /></Fold>
         </Show>
         {too_large}
     }
