@@ -163,11 +163,9 @@ fn a_list_of_running_pods_hides_no_ring_and_a_crashing_pod_is_reported() {
     page.drop_files("#main", &[(name, &rings)]);
     page.wait_for_verdict("healthy");
     let pod_list = |last_status: &str| {
-        let row = |number: usize, status: &str| {
-            format!("loki-{number}  {status}  0  2d  10.1.0.{number}  node-a\n")
-        };
+        let row = |number: usize, status: &str| format!("loki-{number}  {status}  0  2d\n");
         format!(
-            "NAME  READY  STATUS  RESTARTS  AGE  IP  NODE\n{}{}{}",
+            "NAME  READY  STATUS  RESTARTS  AGE\n{}{}{}",
             row(0, RUNNING_COLUMNS),
             row(1, RUNNING_COLUMNS),
             row(2, last_status)
