@@ -25,7 +25,7 @@ pub(crate) struct Report {
     /// The label, such as `ACT NOW`.
     pub(crate) verdict: String,
     /// Everything below the label.
-    text: String,
+    pub(crate) text: String,
     has_passed: bool,
     /// Whether all of the client's requests succeeded.
     pub(crate) works: bool,

@@ -83,8 +83,11 @@ fn forgetting_ingesters_that_are_gone_for_good_ends_the_outage() {
     cluster.stop(8, "KILL");
     wait(UNTIL_UNHEALTHY);
     let report = cluster.check("two of five gone");
-    assert!(!report.works);
-    cluster.referee.follow(&report);
+    assert!(!report.works && report.text.contains("Forget the entries"));
+    // This is what the button on /ring sends.
+    for index in [7, 8] {
+        client::agent().post(cluster.url(3) + "/ring").send_form([("forget", cluster.name(index))]).unwrap();
+    }
     cluster.targets.truncate(7);
     cluster.recover(&[], "forgotten");
 }

@@ -31,6 +31,8 @@ fn queries_fail_without_a_backend_and_without_read_pods() {
 #[test]
 fn a_rollout_with_a_wrong_join_name_is_fixed_by_the_name_that_worked() {
     let loki = Loki::start("join", &SIMPLE_SCALABLE);
+    // A cluster that has just started gets Wait, whatever its join list.
+    wait(90);
     loki.roll_out("statefulset/loki-write", &[("loki-memberlist.join.", "loki-memberlist.logging.")]);
     wait(20);
     loki.check("rollout begun");
