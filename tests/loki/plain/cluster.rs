@@ -8,7 +8,9 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use crate::client::agent;
 use crate::harness::api::run;
 use crate::referee::{Referee, Report};
-use crate::{loki_path, mortal_command, wait_until};
+use crate::{loki_path, mortal_command, wait, wait_until};
+
+const GRACE_SECS: u32 = 30;
 
 pub(crate) struct Cluster {
     pub(crate) referee: Referee,
@@ -112,8 +114,16 @@ impl Cluster {
 
     pub(crate) fn stop(&mut self, index: usize, signal: &str) {
         self.signal(index, signal);
-        self.processes.remove(&index).unwrap().wait().unwrap();
+        let mut child = self.processes.remove(&index).unwrap();
         self.route();
+        // While queries keep coming, a single binary may never finish its shutdown.
+        for _ in 0..GRACE_SECS {
+            if child.try_wait().unwrap().is_some() {
+                return;
+            }
+            wait(1);
+        }
+        child.kill().and_then(|()| child.wait()).unwrap();
     }
 
     /// Asks all of them, as a kubelet does: an ingester's last 15 seconds begin with the first request.
