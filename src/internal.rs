@@ -9,14 +9,13 @@ pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
 pub use crate::doctor::case::live::{add_found_file, has_unread_input};
 pub use crate::draw::adaptive_svg::render_adaptive_svg;
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
-pub use crate::figure::block::{parse_block, resolve_options, scenario_from_ring_page};
+pub use crate::figure::block::{BlockError, parse_block, resolve_options, scenario_from_ring_page};
 pub use crate::figure::explainer::drawing::Drawing;
 pub use crate::figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
-pub use crate::figure::views::{find_view, paint_still};
+pub use crate::figure::views::{View, find_view, paint_still};
 pub use crate::plan::context::{MissingOld, PlanContext};
 pub use crate::plan::kubernetes::launch::{Launch, read_launches};
-pub use crate::plan::review_in_context;
-pub use crate::simulator::share::outage_picture::paint_lanes;
+pub use crate::simulator::share::outage_picture::{Picture, paint_lanes};
 #[cfg(feature = "web")]
 pub use crate::web::figure::setup::{apply_action, start_figure};
 pub use crate::whatif::compare::comparison_as_markdown;

@@ -1,7 +1,9 @@
 //! What the command line knows beyond the two texts: where they came from, and what the real Loki said.
 
 use super::concerns::{Concern, open_question, regression};
-use super::report::obstacle::quote;
+use crate::base::redact::redact;
+
+const MAX_MESSAGE_CHARS: usize = 600;
 
 #[derive(Debug, Clone, Default)]
 pub struct PlanContext {
@@ -59,4 +61,12 @@ impl PlanContext {
         notes.extend(self.missing_old.map(|_| "What runs today, and so what changes.".to_owned()));
         notes
     }
+}
+/// A message as one line, without credentials.
+pub(in crate::plan) fn quote(message: &str) -> String {
+    let line = redact(message).split_whitespace().collect::<Vec<_>>().join(" ");
+    let chars: Vec<_> = line.chars().filter(|c| !c.is_control()).collect();
+    // The cause of an error in a template comes after the chain of its callers.
+    let start = chars.len().saturating_sub(MAX_MESSAGE_CHARS);
+    (start > 0).then_some(&'…').into_iter().chain(&chars[start..]).collect()
 }

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::PlanError;
-use super::concerns::values_alone::is_whole;
 use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
 use super::values::facts::AUTOSCALERS;
 use crate::base::text::plural_without_separators;
 use crate::cluster::endpoints::ring::RingPage;
+use crate::cluster::version::Version;
 use crate::doctor::config;
 use crate::doctor::config::ChartValues;
 use crate::doctor::config::{
@@ -365,4 +365,13 @@ pub(super) fn request_path_groups(cluster: &DeployedCluster) -> Vec<PodGroup> {
         ..group.clone()
     };
     cluster.options.groups.iter().filter(serves_requests).map(single_pod).collect()
+}
+pub(super) fn is_excerpt(cluster: &DeployedCluster) -> bool {
+    let version = cluster.rollout_settings().and_then(|rollout| Version::parse(&rollout.release));
+    ChartValues::parse(&cluster.text).zip(version).is_some_and(|(values, version)| values.is_overlay(version))
+}
+
+/// Whether nothing suggests that the cluster has more values than the file.
+fn is_whole(cluster: &DeployedCluster) -> bool {
+    !is_excerpt(cluster) && ChartValues::parse(&cluster.text).and_then(|values| values.blind_spot()).is_none()
 }

@@ -136,7 +136,7 @@ impl PlanRequest {
 
     /// The complete plan, and which of its findings `gate` lets pass.
     pub fn review(&self, gate: &Gate) -> Result<PlanReview, PlanError> {
-        review_in_context(self, gate, PlanContext::default())
+        PlanContext::default().review(self, gate)
     }
 
     /// Answers "can't tell" if `error` is about a valid way to deploy Loki that has too little to compare.
@@ -258,25 +258,23 @@ impl PlanRequest {
     }
 }
 
-pub fn review_in_context(
-    request: &PlanRequest,
-    gate: &Gate,
-    context: PlanContext,
-) -> Result<PlanReview, PlanError> {
-    let mut comparison = match request.compare(gate, context) {
-        Ok(comparison) => comparison,
-        Err(error) => return request.review_unreadable(error, gate),
-    };
-    comparison.simulate();
-    let mut concerns = concerns::find_concerns(&comparison);
-    // A fix is an edit of the user's file, which manifests aren't.
-    let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
-    let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
-    let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
-    let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
-    let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
-    concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
-    Ok(PlanReview::new(plan, steps, &concerns, gate))
+impl PlanContext {
+    pub fn review(self, request: &PlanRequest, gate: &Gate) -> Result<PlanReview, PlanError> {
+        let mut comparison = match request.compare(gate, self) {
+            Ok(comparison) => comparison,
+            Err(error) => return request.review_unreadable(error, gate),
+        };
+        comparison.simulate();
+        let mut concerns = concerns::find_concerns(&comparison);
+        // A fix is an edit of the user's file, which manifests aren't.
+        let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
+        let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
+        let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
+        let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
+        let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
+        concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
+        Ok(PlanReview::new(plan, steps, &concerns, gate))
+    }
 }
 
 fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {

@@ -65,6 +65,12 @@ fn faults_that_no_ring_shows_are_found_by_counters_services_and_logs() {
 }
 
 #[test]
+fn counters_outweigh_failed_connections_in_a_log() {
+    let text = output(&["check", "grpc-repaired.tar.gz"], "");
+    assert!(!text.starts_with("ACT NOW") && !text.contains("queries fail."), "{text}");
+}
+
+#[test]
 fn counters_outweigh_a_healthy_ring() {
     for (succeeded, failed, in_flight, verdict) in
         [(9, 0, 1, "HEALTHY"), (0, 0, 0, "HEALTHY"), (3, 6, 0, "ACT NOW"), (0, 0, 2, "CHECK")]

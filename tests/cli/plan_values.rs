@@ -144,7 +144,7 @@ fn other_files_of_a_diff_are_named() {
     let diff = "--- a/loki/values.yaml\n+++ b/loki/values.yaml\n@@ -8 +8 @@\n-  replicas: 3\n+  replicas: 4\n\
                 --- a/loki/prod.yaml\n+++ b/loki/prod.yaml\n@@ -2 +2 @@\n-  replicas: 3\n+  replicas: 1\n";
     let (status, text) = run(&fixtures("forms"), "plan loki/values.yaml -", diff);
-    assert!(status == 3 && text.starts_with("Can’t tell: the diff also changes loki/prod.yaml"), "{text}");
+    assert!(status == 3 && text.starts_with("Can’t tell: this also changes loki/prod.yaml"), "{text}");
     assert_eq!(run(&fixtures("forms"), "plan loki/values.yaml - --chart unused", diff), (status, text));
 }
 

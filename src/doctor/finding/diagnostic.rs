@@ -69,7 +69,7 @@ impl<'a> Diagnostic<'a> {
     /// Writes the sentences, and the commands for the platform on which the cluster runs.
     pub(crate) fn into_finding(self, environment: &Environment) -> Finding {
         let mut finding = Finding {
-            scenario: scenarios::for_diagnostic(&self),
+            scenario: scenarios::for_finding((self.kind, self.verdict), self.subjects.len()),
             key: self.kind.key(),
             verdict: self.verdict,
             about: self.subjects,

@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Diagnostic, FindingKind, Verdict};
+use super::{FindingKind, Verdict};
 
 const ANY_COUNT: RangeInclusive<usize> = 0..=usize::MAX;
 const TWO_OR_MORE: RangeInclusive<usize> = 2..=usize::MAX;
@@ -67,11 +67,10 @@ const CAUSE_SCENARIOS: &[(&str, &str)] = &[
 /// The variant of the cause `lost` in which several instances are down and requests fail.
 pub(crate) const SEVERAL_LOST: &str = "several lost";
 
-pub(crate) fn for_diagnostic(diagnostic: &Diagnostic<'_>) -> Option<String> {
+pub(crate) fn for_finding(found: (FindingKind, Verdict), subject_count: usize) -> Option<String> {
     let is_match =
         |(kind, verdict, instance_counts, _): &&(FindingKind, Verdict, RangeInclusive<usize>, &str)| {
-            (*kind, *verdict) == (diagnostic.kind, diagnostic.verdict)
-                && instance_counts.contains(&diagnostic.subjects.len())
+            (*kind, *verdict) == found && instance_counts.contains(&subject_count)
         };
     FINDING_SCENARIOS.iter().find(is_match).map(|(.., scenario)| (*scenario).to_owned())
 }

@@ -2,11 +2,12 @@
 
 use super::find_concerns;
 use super::questions::to_question;
-use super::values_alone::{find_doubts, is_excerpt, touches_loki};
+use super::values_alone::{find_doubts, touches_loki};
 use crate::doctor::config::ChartValues;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::deployment::DeployedCluster;
+use crate::plan::deployment::is_excerpt;
 use crate::plan::gate::Scope;
 use crate::plan::values::ValueEffects;
 

@@ -306,7 +306,8 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
     // One pair of rings is enough to rule it out for most changes.
     let [before, after] = comparison.rings_after.load_change(&comparison.rings_before, 0).busiest;
-    let [share_before, share_after] = (after > before).then(|| comparison.load_change().busiest)?;
+    let [share_before, share_after] =
+        (before > 0.0 && after > before).then(|| comparison.load_change().busiest)?;
     (share_after > share_before * LOAD_WARNING_FACTOR).then(|| {
         let concern = open_question(
             "more-load",

@@ -1,13 +1,12 @@
 //! Finds what a comparison of values can't know. Without these doubts, the plan would take what it doesn't
 //! understand for harmless.
 
-use crate::cluster::version::Version;
 use crate::doctor::config::{
     BlindSpot, CHART_KEY, ChartValues, ConfigFlavour, ConfigValue, DeploymentMode, known_component,
 };
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
-use crate::plan::deployment::DeployedCluster;
+use crate::plan::deployment::{DeployedCluster, is_excerpt};
 use crate::plan::rollout::RolloutStrategy;
 use crate::plan::values::facts::Effect;
 use crate::sim::Target;
@@ -22,7 +21,10 @@ pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt>
     let new = &comparison.new;
     let (old_values, new_values) = (ChartValues::parse(&old.text), ChartValues::parse(&new.text));
     let blind_spot = [&new_values, &old_values].into_iter().flatten().find_map(ChartValues::blind_spot);
-    let lacks_values = !comparison.settings.completes_excerpts && (is_excerpt(old) || is_excerpt(new));
+    // With another chart version, the new values may be whole and still lack what it asks for.
+    let releases = [old, new].map(|cluster| cluster.rollout_settings().map(|rollout| &rollout.release));
+    let lacks_values = !comparison.settings.completes_excerpts
+        && (is_excerpt(old) || releases[0] == releases[1] && is_excerpt(new));
     let blind_spot = blind_spot.or(lacks_values.then_some(BlindSpot::Overlay));
     let uses_kafka = [&old_values, &new_values]
         .into_iter()
@@ -50,16 +52,6 @@ pub(in crate::plan) fn touches_loki(comparison: &ClusterComparison) -> bool {
         let section = key.split('.').next().unwrap_or(key);
         *effect > Effect::OtherPods || key == CHART_KEY || known_component(section).is_some()
     })
-}
-
-pub(in crate::plan) fn is_excerpt(cluster: &DeployedCluster) -> bool {
-    let version = cluster.rollout_settings().and_then(|rollout| Version::parse(&rollout.release));
-    ChartValues::parse(&cluster.text).zip(version).is_some_and(|(values, version)| values.is_overlay(version))
-}
-
-/// Whether nothing suggests that the cluster has more values than the file.
-pub(in crate::plan) fn is_whole(cluster: &DeployedCluster) -> bool {
-    !is_excerpt(cluster) && ChartValues::parse(&cluster.text).and_then(|values| values.blind_spot()).is_none()
 }
 
 fn unknown_ingesters(comparison: &ClusterComparison, old: &DeployedCluster) -> Option<Doubt> {

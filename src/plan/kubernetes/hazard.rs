@@ -29,6 +29,8 @@ pub(super) enum Hazard {
         id: ObjectId,
         count: usize,
         needs_feature_gate: bool,
+        /// Whether the change brings that way of restarting.
+        is_new: bool,
     },
     /// The chunks are in a folder that goes with the pod. `is_new` is whether the change moves them there.
     ChunksInPod {

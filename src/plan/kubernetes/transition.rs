@@ -381,7 +381,12 @@ impl<'a> Sides<'a> {
                 .min(before.pod_count());
             if count > 1 && !is_zoned {
                 let needs_feature_gate = id.kind == "StatefulSet" && !is_by_operator;
-                hazards.push(Hazard::DownTogether { id: id.clone(), count, needs_feature_gate });
+                hazards.push(Hazard::DownTogether {
+                    id: id.clone(),
+                    count,
+                    needs_feature_gate,
+                    is_new: true,
+                });
             }
             let (was_in_pod, is_in_pod) =
                 (self.old.stores_chunks_in_pod(before), self.new.stores_chunks_in_pod(after));
@@ -400,7 +405,7 @@ impl<'a> Sides<'a> {
         let used_names = self.new.names_mentioned_by(self.new.ingesters());
         let used_services = self.new.services.iter().filter(|(id, _)| used_names.contains(&id.name));
         let dependencies: BTreeSet<_> = used_services.flat_map(|(_, service)| &service.backends).collect();
-        for (_, after) in &self.updated {
+        for (before, after) in &self.updated {
             let (id, count) = (after.id.clone(), after.pod_count());
             let serves_clients = after.runs(|target| {
                 matches!(target, Target::Distributor | Target::Querier | Target::QueryFrontend | Target::Read)
@@ -413,7 +418,8 @@ impl<'a> Sides<'a> {
             }
             // The gap of Loki's only pod of a target is found with the other gaps in the path of a request.
             if serves_clients && count > 1 || proxy_ids.contains(&id) {
-                hazards.push(Hazard::DownTogether { id, count, needs_feature_gate: false });
+                let is_new = before.down_at_once() < before.pod_count();
+                hazards.push(Hazard::DownTogether { id, count, needs_feature_gate: false, is_new });
             } else if after.loki.is_none() && !is_cache && dependencies.contains(&id) {
                 hazards.push(Hazard::Open(Question::DependencyDown(id)));
             }

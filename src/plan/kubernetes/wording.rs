@@ -81,13 +81,14 @@ fn describe(hazard: &Hazard) -> Concern {
         )
         .with_steps(&["Keep spec.replicas out of the update, as in “Migrating Deployments and StatefulSets to horizontal autoscaling” in the Kubernetes documentation, or merge in a quiet moment."])
         .without_simulation(),
-        Hazard::DownTogether { id, count, needs_feature_gate } => {
+        Hazard::DownTogether { id, count, needs_feature_gate, is_new } => {
             let summary = match count {
                 1 => format!("the only pod of {id} stops before its successor runs"),
                 count => format!("{count} pods of {id} restart at the same time"),
             };
             let condition = if *needs_feature_gate { " where the feature gate MaxUnavailableStatefulSet is on" } else { "" };
-            regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."))
+            let concern = regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."));
+            if *is_new { concern } else { concern.on_every_restart("restart-down-together") }
         }
         Hazard::ChunksInPod { id, is_new } => {
             let concern = regression(

@@ -2,12 +2,10 @@
 
 use super::output::Plan;
 use super::review::PlanReview;
-use crate::base::redact::redact;
 use crate::plan::concerns::{Concern, open_question, regression};
+use crate::plan::context::quote;
 use crate::plan::gate::Gate;
 use crate::plan::kubernetes::chart::MissingInput;
-
-const MAX_MESSAGE_CHARS: usize = 600;
 
 /// Why a change can't be rendered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -69,13 +67,4 @@ impl HelmObstacle {
             ),
         }
     }
-}
-
-/// A message as one line, without credentials.
-pub(in crate::plan) fn quote(message: &str) -> String {
-    let line = redact(message).split_whitespace().collect::<Vec<_>>().join(" ");
-    let chars: Vec<_> = line.chars().filter(|c| !c.is_control()).collect();
-    // The cause of an error in a template comes after the chain of its callers.
-    let start = chars.len().saturating_sub(MAX_MESSAGE_CHARS);
-    (start > 0).then_some(&'…').into_iter().chain(&chars[start..]).collect()
 }

@@ -460,7 +460,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         assumptions.push(fixed_assumption("The cluster is healthy now."));
     }
     if new.report.flavour == ConfigFlavour::Helm {
-        if settings.completes_excerpts && concerns::values_alone::is_excerpt(current) {
+        if settings.completes_excerpts && crate::plan::deployment::is_excerpt(current) {
             assumptions.push(fixed_assumption("What this excerpt leaves out has the chart’s defaults."));
         }
         assumptions.push(fixed_assumption(&ESTIMATE_NOTE.concat()));

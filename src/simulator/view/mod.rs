@@ -3,7 +3,7 @@
 pub mod chart;
 pub mod cluster_picture;
 mod healing;
-pub(super) mod heartbeat_spread;
+pub(crate) mod heartbeat_spread;
 pub mod inspect;
 pub mod islands;
 pub mod ring_view;

@@ -193,7 +193,7 @@ impl Loki {
     fn run(&self, launch: &Launch, config: &str, arguments: &[String]) -> io::Result<Output> {
         let path = self.scratch.0.join("config.yaml");
         fs::write(&path, config)?;
-        // A container's user has to read it. The folder keeps everybody else out.
+        // A container's user has to read it. The folder keeps other users out.
         #[cfg(unix)]
         fs::set_permissions(&path, std::os::unix::fs::PermissionsExt::from_mode(0o644))?;
         let mut words = self

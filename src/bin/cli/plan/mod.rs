@@ -12,7 +12,7 @@ use clap::{Args, ValueEnum};
 use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::internal::{MissingOld, PlanContext, review_in_context};
+use ringside::internal::{MissingOld, PlanContext};
 use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
 
 use self::base::{Base, resolve};
@@ -164,7 +164,7 @@ impl PlanCommand {
             loki::verify(command, self.loki_timeout, &request, &mut context)?;
         }
         let _progress = Progress::showing("Comparing the files and simulating the rollout");
-        let review = review_in_context(&request, &gate, context).or_else(|error| obstacle.ok_or(error));
+        let review = context.review(&request, &gate).or_else(|error| obstacle.ok_or(error));
         review.map(Some).map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
     }
 

@@ -98,7 +98,10 @@ fn find_change_outside_root(
 
 /// Of a wrapper chart's values, only its own section and `global` reach Loki. It may also need the store.
 fn is_for_other_subchart(file: &ConfigFile<'_>, key: &str) -> bool {
-    let is_wrapper = file.flavour == ConfigFlavour::Helm && file.root_path == "loki";
+    let mut sections =
+        file.tree.documents.iter().filter_map(|document| file.tree.own_entry(*document, "loki"));
+    let is_wrapper =
+        file.flavour == ConfigFlavour::Helm && sections.any(|entry| entry.value.node == file.root);
     is_wrapper
         && key.split_once('.').is_some_and(|(section, _)| {
             !matches!(section, "global" | "minio" | "tags") && !section.contains("loki")

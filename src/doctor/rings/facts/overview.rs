@@ -74,6 +74,15 @@ impl<'w> ClusterEvidence<'w> {
 
     pub(crate) fn with_background(mut self, background: Background) -> Self {
         self.log_failures.correct(&background.census);
+        // Failed connections in a log are over if they would stop the pushes that were seen to work.
+        let [pushes, queries] = background.census.request_counts();
+        if pushes.works()
+            && !queries.is_stalled()
+            && !self.log_failures.do_requests_fail()
+            && self.worst_if_down(|instance| instance.is_cut_off).is_some_and(|worst| worst.harms_requests())
+        {
+            self.instances.iter_mut().for_each(|instance| instance.is_cut_off = false);
+        }
         let sizes = background.census.statefulset_sizes();
         for instance in &mut self.instances {
             let is_beyond_last_pod = role::split_ordinal(&instance.id)

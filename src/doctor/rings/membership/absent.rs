@@ -110,7 +110,9 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
 fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let cut_off = evidence.instances_where(|instance| instance.is_cut_off);
     let step = grpc_port_step(cut_off.first()?);
-    Some(Diagnostic::new(Kind::GrpcPortClosed, Verdict::Act, step).about(&cut_off).describe(move |text| {
+    let do_requests_work = evidence.background.census.request_counts().iter().all(|counts| counts.works());
+    let verdict = if do_requests_work { Verdict::NoSpare } else { Verdict::Act };
+    Some(Diagnostic::new(Kind::GrpcPortClosed, verdict, step).about(&cut_off).describe(move |text| {
         let (ids, count, port) = (format_names(&cut_off), cut_off.len(), grpc_port(cut_off[0]));
         // Only a response proves that a process is running. A heartbeat may come from a clock that is ahead.
         let state = if cut_off.iter().all(|instance| instance.is_responding) {

@@ -147,7 +147,10 @@ impl ClusterEvidence<'_> {
             Reason::Losses { lasting, obstacles } => {
                 let effect = if !assessment.do_requests_fail()
                     && assessment.down.iter().any(|it| {
-                        it.connection_failure() == Some(RequestError::TimedOut) && role::takes_pushes(&it.id)
+                        let is_published =
+                            self.background.census.gets_requests_while_unready(&it.id) == Some(true);
+                        (is_published || it.connection_failure() == Some(RequestError::TimedOut))
+                            && role::takes_pushes(&it.id)
                     }) {
                     format!("Through other pods, {}.", assessment.clause())
                 } else {
