@@ -44,6 +44,8 @@ place.replaceSync(`
   :host([goal]) { --goal: 0.1; }
   :host([caption]) { --caption: 0.1; }
   :host(:is([controls="time"], [controls="none"])) { --shape: 1.125; }
+  :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
+  :host(:is([view="lanes"], [view="outage"])) { height: calc(330px + 300px * var(--lines)); }
   :host([height]) { max-height: none; }
   :host([hidden]) { display: none; }
   ::slotted(:is(img, picture)) { display: block; max-width: 100%; max-height: 100%; }

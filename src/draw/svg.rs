@@ -101,11 +101,16 @@ pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
         } else {
             String::new()
         };
+        let rotation = if label.upwards {
+            format!(" transform=\"rotate(-90 {} {})\"", format_number(label.at.x), format_number(label.at.y))
+        } else {
+            String::new()
+        };
         // Not all renderers support `dominant-baseline`, so the text is centred vertically with an offset.
         let (x, y) = (format_number(label.at.x), format_number(label.at.y + label.size * 0.35));
         let _ = write!(
             svg,
-            "<text x=\"{x}\" y=\"{y}\" font-size=\"{}\" fill=\"{}\"{anchor_attribute}{weight_attribute}{font_attribute}{halo_attributes}>{}</text>",
+            "<text x=\"{x}\" y=\"{y}\" font-size=\"{}\" fill=\"{}\"{anchor_attribute}{weight_attribute}{font_attribute}{halo_attributes}{rotation}>{}</text>",
             format_number(label.size),
             css_colour(label.role),
             escape_xml(text)

@@ -126,7 +126,10 @@ impl View for Heartbeat {
         let (reached, total) = (self.arrivals.len(), figure.ring_view().ingesters.len());
         Some(match reached {
             0 | 1 => "No heartbeat spreads by gossip.".to_owned(),
-            _ => format!("A heartbeat of {} reaches {reached} of {total} ingesters.", self.sender),
+            _ => format!(
+                "A heartbeat of {} reaches {reached} of {total} ingesters in its first seconds.",
+                self.sender
+            ),
         })
     }
 

@@ -21,7 +21,7 @@ bump-that-restarts-nothing 3 restart-outage
 change-outside-what-was-read 3 other-chart
 chart-6-to-18 1 refused
 extra-claims 1 refused
-flush-hook-overlooked 3 ingester-count
+flush-hook-overlooked 3 unread-setting
 fullname-override 3 unknown-key
 kafka-scale-down 3 kafka
 key-of-other-pods 3 unknown-key

@@ -11,6 +11,8 @@
 
 export const SITE_TOOLS = [
   "vitepress@1.6.4", "react@19.2.0", "react-dom@19.2.0",
+  // Later versions reject the options of this Docusaurus.
+  "webpack@5.102.1",
   ...["core", "theme-classic", "plugin-content-docs"].map((name) => `@docusaurus/${name}@3.9.2`),
 ];
 export const PYTHON_TOOLS = ["mkdocs==1.6.1", "mkdocs-material==9.6.22"];

@@ -88,7 +88,8 @@ fn describe(hazard: &Hazard) -> Concern {
             };
             let condition = if *needs_feature_gate { " where the feature gate MaxUnavailableStatefulSet is on" } else { "" };
             let concern = regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."));
-            if *is_new { concern } else { concern.on_every_restart("restart-down-together") }
+            // The key stays the same, because jobs accept it by that name.
+            if *is_new { concern } else { concern.on_every_restart("down-together") }
         }
         Hazard::ChunksInPod { id, is_new } => {
             let concern = regression(
