@@ -108,6 +108,8 @@ const lesson = async (tab) => {
 
 /** The page still has all its text, and the manual's first block runs in the page's theme. */
 const runbook = async (tab, theme) => {
+  // Docusaurus replaces its code blocks when it takes over, and their figures start again.
+  await tab.locator("html:not([data-has-hydrated=false])").waitFor();
   const figure = tab.locator("ringside-figure[ingesters]");
   await figure.evaluate((element) => element.scrollIntoView());
   await figure.locator(`.figure[data-theme=${theme}]`).waitFor();
