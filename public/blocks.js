@@ -46,7 +46,13 @@ const seconds = (time) => {
 };
 
 /** An action in words or as JSON, as JSON. */
-const command = (text) => JSON.stringify(text.startsWith("{") ? JSON.parse(text) : text);
+const command = (text) => {
+  try {
+    return JSON.stringify(text.startsWith("{") ? JSON.parse(text) : text);
+  } catch {
+    throw new Error(`"${text}" isn't a command such as {"kill": {"pod": "ingester-1"}}`);
+  }
+};
 
 const figureOf = (lines) => {
   const figure = document.createElement("ringside-figure");
@@ -201,6 +207,8 @@ const scan = () => {
     const kind = kindOf(found);
     const block = found.closest("pre") ?? found;
     if (!kind || [...made.keys()].some((one) => one.contains(block))) continue;
+    // Another copy of this script has it. The two would displace each other's results for ever.
+    if (block.closest(":has(+ .ringside-made)")) continue;
     let result;
     try {
       result = kind(linesOf(block), block);
