@@ -76,8 +76,9 @@ impl RequestCounts {
         }
     }
 
+    /// A busy cluster always has a few failures, which clients retry.
     pub(crate) const fn works(self) -> bool {
-        self.failed == 0 && self.succeeded > self.rejected && !self.hangs()
+        self.failed <= self.succeeded / 100 && self.succeeded > self.rejected && !self.hangs()
     }
 
     /// Clients give up, and most requests get no answer. One that gives up may only have changed its mind.
@@ -87,14 +88,14 @@ impl RequestCounts {
             && self.cancelled.saturating_add(self.in_flight) > self.succeeded
     }
 
-    /// A busy cluster always has a few failures, which clients retry.
+    /// One failure among successes is too little to go by.
     pub(crate) const fn fails(self) -> bool {
-        self.failed > self.succeeded / 100
+        self.failed > self.succeeded / 100 && (self.failed > 1 || self.succeeded == 0)
     }
 
-    /// Whether there were requests, and most are not known to have succeeded or failed.
+    /// Whether there were requests, and they are neither known to work nor to fail.
     pub(crate) fn is_stalled(self) -> bool {
-        self.failed == 0 && !self.works() && self != Self::default()
+        !self.fails() && !self.works() && self != Self::default()
     }
 }
 

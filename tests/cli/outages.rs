@@ -14,7 +14,10 @@ fn assert_verdicts(cases: &[(&str, &str, &str)]) {
         let text = output(&["check", name], "");
         let top = text.split("\nWhy\n").next().unwrap();
         assert!(top.starts_with(verdict) && top.contains(expected), "{name}: {text}");
-        assert!(!top.contains("dns+") && !top.contains("/config at line"), "{name}: {text}");
+        assert!(
+            !top.contains(" POD") && !top.contains("dns+") && !top.contains("/config at line"),
+            "{name}: {text}"
+        );
     }
 }
 
@@ -28,6 +31,9 @@ fn while_requests_fail_the_headline_has_the_present_cause() {
         ("two-killed.tar.gz", "ACT NOW", "2 of 3 ingesters are down"),
         ("hung-write-pod.tar.gz", "ACT NOW", "Requests that reach it hang"),
         ("scaled-away-without-rings.tar.gz", "ACT NOW", "Forget the entries"),
+        ("scaled-away-after-install.tar.gz", "ACT NOW", "Forget the entries"),
+        ("wrong-join-all-restarted.tar.gz", "ACT NOW", "Correct memberlist.join_members"),
+        ("alone-counted.tar.gz", "WAIT", "Requests that reach loki-all-2 fail"),
         ("alone", "WAIT", "Requests that reach loki-3 fail"),
     ]);
 }
@@ -67,14 +73,22 @@ fn faults_that_no_ring_shows_are_found_by_counters_services_and_logs() {
 #[test]
 fn counters_outweigh_failed_connections_in_a_log() {
     let text = output(&["check", "grpc-repaired.tar.gz"], "");
-    assert!(!text.starts_with("ACT NOW") && !text.contains("queries fail."), "{text}");
+    assert!(
+        !text.starts_with("ACT NOW") && !text.contains("queries fail.") && !text.contains("First:"),
+        "{text}"
+    );
 }
 
 #[test]
 fn counters_outweigh_a_healthy_ring() {
-    for (succeeded, failed, in_flight, verdict) in
-        [(9, 0, 1, "HEALTHY"), (0, 0, 0, "HEALTHY"), (3, 6, 0, "ACT NOW"), (0, 0, 2, "CHECK")]
-    {
+    for (succeeded, failed, in_flight, verdict) in [
+        (9, 0, 1, "HEALTHY"),
+        (0, 0, 0, "HEALTHY"),
+        (3, 6, 0, "ACT NOW"),
+        (0, 0, 2, "CHECK"),
+        (12, 1, 0, "CHECK"),
+        (900, 2, 0, "HEALTHY"),
+    ] {
         let counts = serde_json::json!({ "succeeded": succeeded, "failed": failed, "in_flight": in_flight, "rejected": 0, "cancelled": 0 });
         let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{counts},{counts}]}}}}"#);
         let text = output(&["check", "one-backend.tar.gz", "-"], &traffic);

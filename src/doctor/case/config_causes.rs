@@ -1,8 +1,10 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
-use crate::doctor::config::{ConfigFinding, ConfigReport, Severity};
+use crate::cluster::command::Environment;
+use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport, Severity};
 use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::Catalogue;
+use crate::doctor::logs::report::commands::DraftReport;
 use crate::doctor::logs::{CauseKind, ConfigClue, Incident, LogReport};
 
 /// The texts that explain an incident by a config setting: the cause, a check and a fix.
@@ -12,13 +14,28 @@ struct ConfigExplanation {
     fix: String,
 }
 
+type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplanation>;
+
 /// If the report's verdict is `Act`, rewrites the cause, check and fix of its first incident to point to the
 /// config setting that is responsible.
-pub fn link_to_configs(mut report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
+pub fn link_to_configs(report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
+    link(report, configs, &[explain_shared_limit, explain_in_memory_ring, explain_by_config_finding])
+}
+
+/// Renders and links a draft. Its ranked causes cover rings in memory.
+pub(crate) fn render_with_configs(
+    draft: DraftReport,
+    known: &Environment,
+    configs: &[NamedConfigReport],
+) -> LogReport {
+    let named: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
+    link(draft.render(known, configs), &named, &[explain_shared_limit, explain_by_config_finding])
+}
+
+fn link(mut report: LogReport, configs: &[(&str, &ConfigReport)], explainers: &[Explainer]) -> LogReport {
     let needs_action = report.verdict() == Verdict::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
-    let explanation =
-        explain_shared_limit(incident, configs).or_else(|| explain_by_config_finding(incident, configs));
+    let explanation = explainers.iter().find_map(|explain| explain(incident, configs));
     if let Some(ConfigExplanation { cause, check, fix }) = explanation {
         incident.why = format!("{cause} {}", incident.why);
         (incident.check, incident.asks_rings) = (check, false);
@@ -73,6 +90,22 @@ fn explain_by_config_finding(
     Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 
+fn explain_in_memory_ring(
+    incident: &Incident,
+    configs: &[(&str, &ConfigReport)],
+) -> Option<ConfigExplanation> {
+    let (name, store) = configs.iter().find_map(|(name, config)| {
+        let store = config.get("ingester.lifecycler.ring.kvstore.store")?;
+        (store.value.as_text()? == "inmemory").then_some((name, store))
+    })?;
+    let location = store.line().map_or_else(String::new, |line| format!(" at line {line}"));
+    (incident.clue == Some(ConfigClue::EmptyRing)).then(|| ConfigExplanation {
+        cause: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
+        check: "Does Loki run as one process, or as several?".to_owned(),
+        fix: "With several, set the store to memberlist. A single one first replays its WAL.".to_owned(),
+    })
+}
+
 /// Explains an unexpectedly low rate limit in the log: the distributors divide the global limit among
 /// themselves.
 fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
@@ -115,8 +148,6 @@ mod tests {
         analyzer.finish()
     }
 
-    type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplanation>;
-
     /// Whether `explain` finds a cause in the config for the log's first incident.
     fn explains(explain: Explainer, log: &str, config: &str) -> bool {
         let (report, config) = (analyze_log(log), examine(config).unwrap());
@@ -150,5 +181,12 @@ mod tests {
                 && first_incident(&log_with_limit(8_738_133), config).why.contains("8.3 MB")
         );
         assert!(!explains(explain_shared_limit, &log_with_limit(52_428_800), config));
+    }
+
+    #[test]
+    fn an_empty_ring_is_traced_to_a_store_in_memory() {
+        let log = r#"level=warn msg="POST /loki/api/v1/push (500) 1ms Response: \"empty ring\n\"""#;
+        let incident = first_incident(log, "common:\n  ring:\n    kvstore:\n      store: inmemory\n");
+        assert!(incident.why.contains("in memory (loki.yaml at line 4)"), "{}", incident.why);
     }
 }

@@ -230,7 +230,7 @@ impl<'a> ClusterInputs<'a> {
         self.unread.extend(
             draft.unread_files.iter().filter(|name| !self.possibly_unrelated.contains(*name)).cloned(),
         );
-        (report::link_to_configs(draft.render(&known, &self.configs), &self.configs), verdicts)
+        (config_causes::render_with_configs(draft, &known, &self.configs), verdicts)
     }
 
     fn finish_logs(&mut self) -> Option<LogReport> {

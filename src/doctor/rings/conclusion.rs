@@ -30,13 +30,12 @@ pub(crate) fn conclude<'a>(
         found.extend(transient::waiting_without_rings(evidence));
     }
 
-    let do_requests_work = evidence.background.census.request_counts().iter().all(|counts| counts.works());
     let is_running = evidence.processes.iter().any(|process| process.pages().is_some())
         || evidence.log.is_some_and(from_logs::shows_successful_start);
     for diagnostic in &mut found {
         let is_contradicted = match diagnostic.basis {
             Basis::Observed => false,
-            Basis::Inferred => do_requests_work,
+            Basis::Inferred => evidence.background.census.do_requests_work(),
             Basis::Assumed => is_running,
         };
         if is_contradicted {

@@ -93,7 +93,9 @@ fn add_current<'a>(
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
         return;
     }
-    if let Some(problem) = top_incident.and_then(|incident| installation::scaled_away(evidence, incident)) {
+    // A log ranks trouble at the start first, even if a scale-down came after it.
+    let mut latest = report.incidents.iter().filter(|it| top_incident.is_some_and(|top| it.last >= top.last));
+    if let Some(problem) = latest.find_map(|incident| installation::scaled_away(evidence, incident)) {
         return findings.push(problem);
     }
     let incident_needing_rings =
@@ -198,8 +200,7 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
     let are_all_ready =
         census.is_snapshot() && census.listed().all(|pod| pod.is_down.is_none() && !pod.is_unready);
     let is_whole = is_ring_whole(evidence, findings);
-    let is_harmless_now =
-        incident.verdict() != Verdict::Act && census.request_counts().iter().all(|counts| counts.works());
+    let is_urgent = incident.verdict() == Verdict::Act;
     age_secs > MAX_LOG_AGE_SECS
         || match CauseKind::of(incident) {
             Some(CauseKind::Lost | CauseKind::TooFew)
@@ -211,11 +212,13 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
             // A live check has the logs up to now, so what still went wrong would be in them.
             None if are_all_ready
                 && age_secs > MAX_REQUEST_FAILURE_AGE_SECS
-                && (is_settled_by_rings || is_request_failure(incident) || is_harmless_now) =>
+                && (is_settled_by_rings
+                    || is_request_failure(incident)
+                    || !is_urgent && census.do_requests_work()) =>
             {
                 true
             }
-            _ => is_whole && is_settled_by_rings && incident.verdict() != Verdict::Act,
+            _ => is_whole && is_settled_by_rings && (!is_urgent || census.do_requests_work()),
         }
 }
 

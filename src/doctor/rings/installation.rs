@@ -5,6 +5,7 @@ use crate::cluster::command::Action;
 use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::logs::{CauseKind, Incident};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
+use crate::doctor::rings::facts::recent_logs::unix_secs;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
 use crate::doctor::rings::{Check, Readiness};
@@ -124,6 +125,9 @@ fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let (requests, counts) = requests.find(|(_, counts)| counts.is_stalled())?;
     let step = Step::in_words("Check again. If it stays so, read the error that a client gets");
     Some(Diagnostic::new(Kind::Stalled, Verdict::CantTell, step).describe(move |text| {
+        if counts.failed == 1 && counts.succeeded > counts.rejected && !counts.hangs() {
+            return text.state(format!("{requests} arrive, and one failed during the check."));
+        }
         let share = if counts.succeeded == 0 { "none" } else { "at most half" };
         text.state(format!("{requests} arrive, but {share} succeeded during the check."));
         text.explain("They may hang, be rejected by a limit, or only take longer than the check.");
@@ -172,8 +176,8 @@ pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Inciden
 /// All ingesters are new, nothing has crashed, and some processes are still on their way.
 pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let census = &evidence.background.census;
-    let age_secs = evidence.now()?.unix_secs()
-        - evidence.instances.iter().map(|instance| instance.registered_at).min()?;
+    let now = evidence.now()?.unix_secs();
+    let age_secs = now - evidence.instances.iter().map(|instance| instance.registered_at).min()?;
     let is_starting = evidence
         .processes
         .iter()
@@ -182,7 +186,15 @@ pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diag
     let is_intact =
         evidence.instances.iter().all(|it| it.is_responding || it.state == InstanceState::Pending)
             && census.listed().all(|pod| pod.is_down.is_none() && !pod.has_restarted());
-    if !census.is_snapshot() || !(0..=MAX_START_SECS).contains(&age_secs) || !is_starting || !is_intact {
+    // A rollout also leaves only new entries. The other pods have older logs then, and a name that worked before
+    // doesn't need time to resolve.
+    let has_broken_join_list = !evidence.log_failures.unjoined_pods.is_empty()
+        && evidence
+            .log
+            .and_then(|log| log.totals.first)
+            .is_some_and(|first| now - unix_secs(first) > MAX_START_SECS);
+    let is_new = (0..=MAX_START_SECS).contains(&age_secs) && !has_broken_join_list;
+    if !census.is_snapshot() || !is_new || !is_starting || !is_intact {
         return None;
     }
     let step = Step::in_words("Check again in a minute, or once all {pods} are ready");

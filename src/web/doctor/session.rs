@@ -25,7 +25,7 @@ use crate::cluster::poller::Poller;
 use crate::cluster::ring_kind;
 use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
-use crate::doctor::case::report;
+use crate::doctor::case::config_causes::render_with_configs;
 use crate::doctor::case::report::NamedConfigReport;
 use crate::doctor::config::{self, ConfigReport};
 use crate::doctor::input::file::{UnusableInput, is_named_like_log};
@@ -209,8 +209,7 @@ impl ClusterSession {
         });
         let log_report = Memo::new(move |_| {
             raw_log_report.get().map(|raw_report| {
-                let configs = configs.get();
-                Arc::new(report::link_to_configs(raw_report.render(&environment.get(), &configs), &configs))
+                Arc::new(render_with_configs(raw_report, &environment.get(), &configs.get()))
             })
         });
         Self {

@@ -52,7 +52,8 @@ fn two_write_pods_run_out_of_memory_and_are_replaced() {
         wait(50);
         assert!(!loki.diagnose(&format!("{name} killed"), &[name]).works);
     }
-    loki.kubectl("delete pod loki-write-1 loki-write-2");
+    // kubectl can mistake a replacement for the pod that it waits for.
+    loki.kubectl("delete pod --wait=false loki-write-1 loki-write-2");
     loki.expect_recovery("replaced");
     loki.check_as_viewer("replaced");
 }
@@ -94,6 +95,6 @@ fn microservices_survive_the_loss_of_one_zone_but_not_of_two() {
         wait(50);
         assert_eq!(loki.diagnose(&format!("{zone} lost"), &[zone]).works, works);
     }
-    loki.kubectl("delete pod loki-ingester-zone-b-0 loki-ingester-zone-c-0");
+    loki.kubectl("delete pod --wait=false loki-ingester-zone-b-0 loki-ingester-zone-c-0");
     loki.expect_recovery("zones back");
 }

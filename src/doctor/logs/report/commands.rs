@@ -82,12 +82,11 @@ pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
     environment.or(&Environment::from_names(pods.chain(peers)))
 }
 
-/// The incident's pod, if it has exactly one.
-pub(super) fn only_pod(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
+/// The pod for the incident's commands. If several logged it, any of them will do.
+pub(super) fn target_pod(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
     let event = incident.evidence.iter().find_map(|line| kubernetes_events::parse(&line.text));
-    let only_pod = incident.pods.first().filter(|pod| {
-        let mut processes = analysis.processes_of_pod(pod);
-        incident.pods.len() == 1 && processes.any(|process| process.is_pod || process.logged_name.is_some())
+    let named = incident.pods.first().filter(|pod| {
+        analysis.processes_of_pod(pod).any(|process| process.is_pod || process.logged_name.is_some())
     });
-    event.map(|event| event.pod.to_owned()).or_else(|| only_pod.cloned())
+    event.map(|event| event.pod.to_owned()).or_else(|| named.cloned())
 }

@@ -92,7 +92,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
         incident.asks_rings = true;
     }
     for draft in incidents.iter_mut().filter(|draft| draft.target.pod.is_none()) {
-        draft.target.pod = commands::only_pod(&analysis, &draft.incident);
+        draft.target.pod = commands::target_pod(&analysis, &draft.incident);
     }
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();

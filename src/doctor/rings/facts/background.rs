@@ -123,6 +123,10 @@ impl PodCensus {
         self.traffic.as_ref().map(TrafficSample::totals).unwrap_or_default()
     }
 
+    pub(crate) fn do_requests_work(&self) -> bool {
+        self.request_counts().iter().all(|counts| counts.works())
+    }
+
     /// Whether the namespace's Services were read.
     pub(crate) const fn has_services(&self) -> bool {
         self.selection.services.is_some()

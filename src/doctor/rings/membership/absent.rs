@@ -95,8 +95,10 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let command = Action::Connect.at(advertised).with_port(Some(9095));
     let step = Step::new("Try that address from another pod", command);
     Some(Diagnostic::new(Kind::WrongAddress, Verdict::Act, step).about(&ids).describe(move |text| {
-        let (verb, pronoun) = (agree(ids.len(), "has", "have"), agree(ids.len(), "it", "they"));
-        text.state(format!("{} {verb} the address {advertised} in the ring.", format_names(&ids)));
+        let pronoun = agree(ids.len(), "it", "they");
+        let has = agree(ids.len(), "has the address", "have the addresses");
+        let all = format_names(addresses.iter().map(|(advertised, _)| advertised));
+        text.state(format!("{} {has} {all} in the ring.", format_names(&ids)));
         text.state(format!("If {pronoun} can’t be reached there, {}.", worst.describe()));
         let note = actual.map(|actual| format!(" {} answered at {actual}.", ids[0])).unwrap_or_default();
         text.explain(format!(
@@ -110,8 +112,8 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
 fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let cut_off = evidence.instances_where(|instance| instance.is_cut_off);
     let step = grpc_port_step(cut_off.first()?);
-    let do_requests_work = evidence.background.census.request_counts().iter().all(|counts| counts.works());
-    let verdict = if do_requests_work { Verdict::NoSpare } else { Verdict::Act };
+
+    let verdict = if evidence.background.census.do_requests_work() { Verdict::NoSpare } else { Verdict::Act };
     Some(Diagnostic::new(Kind::GrpcPortClosed, verdict, step).about(&cut_off).describe(move |text| {
         let (ids, count, port) = (format_names(&cut_off), cut_off.len(), grpc_port(cut_off[0]));
         // Only a response proves that a process is running. A heartbeat may come from a clock that is ahead.

@@ -36,19 +36,18 @@ impl ClusterEvidence<'_> {
         }
         let are_unresponsive = suspects.iter().all(|instance| instance.connection_failure().is_some());
         let state = if are_unresponsive { not_responding_text(count) } else { "may be down" };
+        text.state(if down.is_empty() {
+            self.describe_subset(suspects, state)
+        } else {
+            format!("{ids} {state}.")
+        });
         if self.log_failures.do_requests_fail() {
-            text.state(self.describe_subset(suspects, state));
-            text.state(format!("{}.", capitalize(effect)));
-            return;
+            return text.state(format!("{}.", capitalize(effect)));
         }
         let it_is = agree(count, "it is", "they are");
         let conjunction = if is_harmful { "If" } else { "Even if" };
-        if down.is_empty() {
-            text.state(self.describe_subset(suspects, state));
-            text.state(format!("{conjunction} {it_is} down, {effect}."));
-        } else {
-            text.state(format!("{ids} {state}. {conjunction} {it_is} also down, {effect}."));
-        }
+        let also = if down.is_empty() { "" } else { "also " };
+        text.state(format!("{conjunction} {it_is} {also}down, {effect}."));
         // Only a request would show whether it is hung.
         if !are_unresponsive {
             text.state(format!("If {it_is} hung, queries time out."));

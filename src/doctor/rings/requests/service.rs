@@ -211,7 +211,7 @@ impl ClusterEvidence<'_> {
     fn state_effect(&self, text: &mut Finding, cause: Kind, assessment: &Assessment<'_>) {
         let do_requests_fail = assessment.do_requests_fail();
         let is_passing = text.verdict == Verdict::Wait;
-        if cause == Kind::Split && !do_requests_fail {
+        if cause == Kind::Split && assessment.worst.outcome.worst() != Availability::Fails {
             let quorum = push_quorum(self.assumptions.ring.replication_factor);
             let alone = self
                 .views
@@ -219,12 +219,15 @@ impl ClusterEvidence<'_> {
                 .filter(|it| (it.takes_pushes || it.takes_queries) && it.page.desc.ingesters.len() < quorum);
             let alone: Vec<_> =
                 alone.map(|view| &view.name).filter(|name| !self.is_out_of_service(name)).collect();
-            let until = if is_passing { "until the rings merge, " } else { "" };
-            return text.state(if alone.is_empty() {
-                format!("Pushes work, but {until}each query misses the logs of the other rings.")
-            } else {
-                format!("Requests that reach {} fail.", format_names(alone))
-            });
+            if !alone.is_empty() {
+                return text.state(format!("Requests that reach {} fail.", format_names(alone)));
+            }
+            if !do_requests_fail {
+                let until = if is_passing { "until the rings merge, " } else { "" };
+                return text.state(format!(
+                    "Pushes work, but {until}each query misses the logs of the other rings."
+                ));
+            }
         }
         if is_passing {
             return text.state(assessment.sentence_until("the rings merge"));
@@ -274,6 +277,8 @@ impl ClusterEvidence<'_> {
             Step::new(description, Action::AllRingsAgain)
         } else if self.instances.iter().any(InstanceEvidence::is_unverified) {
             fetch_all_rings_step()
+        } else if self.log_failures.requests.queries && !self.log_failures.requests.pushes {
+            Step::in_words("Find the error in the logs of the queriers")
         } else {
             Step::new("Find the error in the logs of the pods that take pushes", Action::FailedPushes)
         }
