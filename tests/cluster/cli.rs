@@ -13,8 +13,8 @@ const ALLOWED_URIS: [&str; 7] = [
     r"/apis/apps/v1(/namespaces/[\w-]+)?/statefulsets(\?.*)?",
     r"/api/v1/namespaces/[\w-]+/configmaps/[\w-]+",
     r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+/log\?.*",
-    r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+:(3100/proxy|8080/proxy/logs)/(ring|memberlist|ready|config|metrics|partition-ring)",
-    r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+:(3100/proxy|8080/proxy/logs)/(compactor|scheduler|indexgateway)/ring",
+    r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+:(310[01]/proxy|8080/proxy/logs)/(ring|memberlist|ready|config|metrics|partition-ring)",
+    r"/api/v1/namespaces/[\w-]+/pods/loki[\w-]+:(310[01]/proxy|8080/proxy/logs)/(compactor|scheduler|indexgateway)/ring",
 ];
 
 /// What differs from run to run, and what stands for it in a snapshot.

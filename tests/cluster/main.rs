@@ -7,4 +7,5 @@ mod by_hand;
 mod check;
 mod cli;
 mod harness;
+mod kubectl;
 mod serve;

@@ -13,7 +13,7 @@ use crate::harness::{Cluster, file, situation};
 const ADDRESS: &str = "127.0.0.1:8090";
 
 /// A running `ringside serve`, which is killed on drop.
-struct Server(Child);
+pub(crate) struct Server(Child);
 
 fn serve_arguments(flags: &str) -> String {
     fs::create_dir_all(file("site")).unwrap();
@@ -22,7 +22,7 @@ fn serve_arguments(flags: &str) -> String {
 }
 
 impl Server {
-    fn start(namespace: &str) -> Self {
+    pub(crate) fn start(namespace: &str) -> Self {
         let arguments = serve_arguments(&format!("--listen {ADDRESS} -n {namespace}"));
         let server = Self(ringside(&arguments).stdout(Stdio::null()).spawn().unwrap());
         wait_for("ringside serve", || http_client().get(format!("http://{ADDRESS}/")).call().is_ok());
@@ -36,6 +36,10 @@ impl Server {
         let body = response.body_mut().read_to_string().unwrap();
         assert_no_secret(path, &format!("{:?}\n{body}", response.headers()));
         (response.status().as_u16(), body)
+    }
+
+    pub(crate) fn can_list_pods(&self) -> bool {
+        self.send("GET", "/relay/cluster", ADDRESS).0 == 200
     }
 
     fn get_json(&self, path: &str) -> Value {

@@ -17,7 +17,7 @@ use super::{command, file};
 pub(super) const NODE_IP: &str = "10.244.0.1";
 
 /// `kubectl proxy`, which adds TLS and the administrator's token.
-const ADMIN_PROXY: &str = "http://127.0.0.1:8001";
+pub(crate) const ADMIN_PROXY: &str = "http://127.0.0.1:8001";
 
 const ETCD: &str = "etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379 \
     --advertise-client-urls http://127.0.0.1:2379 --listen-peer-urls http://127.0.0.1:2380";

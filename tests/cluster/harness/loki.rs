@@ -83,7 +83,8 @@ impl Loki {
         let runtime = Runtime::new().unwrap();
         let Processes { situation, simulation, .. } = &*self.processes.lock().unwrap();
         for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {
-            let address = (objects::pod_ip(simulation, pod), situation.port);
+            let address =
+                (objects::pod_ip(simulation, pod), situation.internal_port.unwrap_or(situation.port));
             let listener = runtime.block_on(TcpListener::bind(address)).unwrap();
             let (processes, index, latency) = (Arc::clone(&self.processes), pod.index, situation.latency);
             let router = Router::new().fallback(async move |request: Request| {

@@ -90,7 +90,7 @@ fn pod_template(situation: &Situation, group: &PodGroup) -> Value {
         "kubectl.kubernetes.io/default-container": "loki",
         "example.com/webhook": "https://hooks.example/PLANTED-annotation",
     });
-    let loki = json!({
+    let mut loki = json!({
         "name": "loki", "image": IMAGE,
         "args": [
             "-config.file=/etc/loki/config/config.yaml",
@@ -114,6 +114,10 @@ fn pod_template(situation: &Situation, group: &PodGroup) -> Value {
         "volumeMounts": [{ "name": "config", "mountPath": "/etc/loki/config" }],
         "readinessProbe": { "httpGet": { "path": format!("{}/ready", situation.path_prefix), "port": "http-metrics" } },
     });
+    if let Some(port) = situation.internal_port {
+        loki["ports"].as_array_mut().unwrap().push(json!({ "name": "healthchecks", "containerPort": port }));
+        loki["readinessProbe"]["httpGet"]["port"] = port.into();
+    }
     let sidecar = json!({
         "name": "loki-sc-rules", "image": SIDECAR_IMAGE, "ports": [{ "name": "http-sidecar", "containerPort": 8081 }],
     });

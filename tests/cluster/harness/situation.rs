@@ -12,6 +12,8 @@ pub(crate) struct Situation {
     /// Whether pods without a process wait for a node. Otherwise they are in a crash loop.
     pub(crate) is_out_of_nodes: bool,
     pub(crate) port: u16,
+    /// The port of the internal server. With it, the main port can't be reached.
+    pub(crate) internal_port: Option<u16>,
     pub(crate) path_prefix: &'static str,
     /// A pod that redirects every request to `/ingester/shutdown`.
     pub(crate) redirecting_pod: Option<&'static str>,
@@ -36,6 +38,7 @@ pub(crate) fn simulate(groups: Value, commands: &[(&str, Value)]) -> Situation {
         scenario: Scenario::from_value(&scenario).unwrap(),
         is_out_of_nodes: false,
         port: 3100,
+        internal_port: None,
         path_prefix: "",
         redirecting_pod: None,
         latency: Duration::ZERO,

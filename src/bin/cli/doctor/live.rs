@@ -21,7 +21,7 @@ enum Source {
 impl LiveCluster {
     pub(super) fn in_kubernetes(flags: &KubernetesArgs) -> Result<Self, InputError> {
         let runtime = remote::runtime().map_err(InputError::scenario)?;
-        let client = runtime.block_on(Client::connect(flags)).map_err(KubernetesError::from)?;
+        let client = runtime.block_on(async { Client::connect(flags) }).map_err(KubernetesError::from)?;
         Ok(Self { source: Source::Kubernetes(Box::new(client)), runtime })
     }
 

@@ -1,67 +1,38 @@
 //! The connection to the API server. `Request` is the whole list of what is ever asked of it.
 
-use std::env;
+use std::time::Duration;
 
 use axum::http::{self, StatusCode, Uri, header};
 use kube::client::{AuthError, Body};
-use kube::config::{KubeConfigOptions, Kubeconfig, KubeconfigError};
 use ringside::base::query;
-use ringside::base::text::{ellipsize, format_short_list};
+use ringside::base::text::ellipsize;
 use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
-use ringside::doctor::logs::mask_line;
 use serde::de::DeserializeOwned;
+use tokio::sync::Mutex;
+use tokio::time::Instant;
 
 use super::KubernetesArgs;
+use super::kubeconfig::{self, ConnectError, login_failure};
 use super::objects::{List, Status};
 use super::server::LokiPod;
-use crate::remote::{Budget, Endpoint, Failure, Response, is_loopback};
+use crate::input;
+use crate::remote::{Budget, Endpoint, Failure, Response};
 
 /// The most objects in one page of a list. A pod takes about 15 kB.
 const PAGE_SIZE: &str = "250";
+/// A login plugin may open a browser, so it isn't run more often than this.
+const MIN_LOGIN_INTERVAL: Duration = Duration::from_secs(10);
 
 pub(crate) struct Client {
-    inner: kube::Client,
+    /// The connection, and the time of the last attempt to log in.
+    login: Mutex<(kube::Client, Instant)>,
+    server: Uri,
+    context: Option<String>,
     pub(super) flags: KubernetesArgs,
     /// `None` for all namespaces.
     pub(super) namespace: Option<String>,
     /// The context and the server's address.
     pub(crate) description: String,
-}
-
-/// No variant quotes the kubeconfig or the standard output of its plugin, which hold credentials.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum ConnectError {
-    #[error(
-        "there is no kubeconfig: {0}. Give one with --kubeconfig or KUBECONFIG, or give addresses or files instead of -n"
-    )]
-    NoKubeconfig(String),
-    #[error("the kubeconfig isn’t valid; `kubectl config view` says where")]
-    Syntax,
-    #[error("the kubeconfig has no {wanted}. Choose one with --context: {}", format_short_list(.available, 8))]
-    Context { wanted: String, available: Vec<String> },
-    #[error("the kubeconfig has no contexts. Give another with --kubeconfig or KUBECONFIG")]
-    Empty,
-    #[error("the kubeconfig can’t be used: {0}")]
-    Unusable(String),
-    #[error(
-        "the kubeconfig’s login plugin {program} can’t be started: {error}. Install it, or put it on your PATH"
-    )]
-    NoPlugin { program: String, error: std::io::Error },
-    #[error("{0}. Log in again, and check that `kubectl get pods` works")]
-    Login(Failure),
-}
-
-impl From<KubeconfigError> for ConnectError {
-    fn from(error: KubeconfigError) -> Self {
-        match error {
-            KubeconfigError::FindPath => Self::NoKubeconfig("no home folder".to_owned()),
-            KubeconfigError::ReadConfig(error, path) => {
-                Self::NoKubeconfig(format!("{}: {}", path.display(), error.kind()))
-            }
-            KubeconfigError::Parse(_) => Self::Syntax,
-            error => Self::Unusable(error.to_string()),
-        }
-    }
 }
 
 /// The kinds of objects that are listed.
@@ -87,6 +58,7 @@ pub(super) enum LogRange {
 /// How far back logs and events are read.
 pub(super) const RECENT_SECS: i64 = 15 * 60;
 
+#[derive(Clone, Copy)]
 pub(super) enum Request<'r> {
     List { listing: Listing, namespace: Option<&'r str>, selector: Option<&'r str>, cursor: &'r str },
     ConfigMap { namespace: &'r str, name: &'r str },
@@ -132,14 +104,15 @@ impl Request<'_> {
                 format!("{}{}/log?{container}&{range}", folder(&pod.namespace, "pods", &pod.name)?, pod.name)
             }
             Self::Proxy { pod, endpoint, query } => {
-                let scheme = if pod.server.has_tls { "https:" } else { "" };
+                let server = pod.server_for(endpoint);
+                let scheme = if server.has_tls { "https:" } else { "" };
                 let endpoint = if endpoint == Endpoint::RING { pod.product.ring() } else { endpoint };
                 format!(
                     "{}{scheme}{}:{}/proxy{}{endpoint}{}{query}",
                     folder(&pod.namespace, "pods", &pod.name)?,
                     pod.name,
-                    pod.server.port,
-                    pod.server.prefix,
+                    server.port,
+                    server.prefix,
                     if query.is_empty() { "" } else { "?" },
                 )
             }
@@ -149,29 +122,32 @@ impl Request<'_> {
 
 impl Client {
     /// Reads the kubeconfig and runs its plugin, if it has one. It sends no request.
-    pub(crate) async fn connect(flags: &KubernetesArgs) -> Result<Self, ConnectError> {
-        let (mut config, name) = load_config(flags).await?;
-        // It would repeat every request to a dead pod, whose status is 503.
-        config.default_retry = false;
-        // kubectl doesn't use the proxy variables for this machine either.
-        let is_from_variable = |proxy: &Uri| {
-            let variables = ["HTTPS_PROXY", "https_proxy"].into_iter().filter_map(|name| env::var(name).ok());
-            variables.filter_map(|value| value.parse::<Uri>().ok()).any(|value| value == *proxy)
-        };
-        if config.cluster_url.host().is_some_and(is_loopback) {
-            config.proxy_url.take_if(|proxy| is_from_variable(proxy));
-        }
-        let description = format!("{name} at {}", config.cluster_url.to_string().trim_end_matches('/'));
+    pub(crate) fn connect(flags: &KubernetesArgs) -> Result<Self, ConnectError> {
+        let (config, context) = kubeconfig::load(flags.kubeconfig.as_deref(), flags.context.as_deref())?;
+        let server = config.cluster_url.clone();
+        let name =
+            context.as_ref().map_or("this pod’s cluster".to_owned(), |name| format!("context {name}"));
+        let description = format!("{name} at {}", server.to_string().trim_end_matches('/'));
         let namespace = flags.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
-        let program =
-            config.auth_info.exec.as_ref().and_then(|exec| exec.command.clone()).unwrap_or_default();
-        let inner = kube::Client::try_from(config).map_err(|error| match error {
-            kube::Error::Auth(AuthError::AuthExecStart(error)) => ConnectError::NoPlugin { program, error },
-            kube::Error::Auth(error) => ConnectError::Login(login_failure(&error)),
-            error => ConnectError::Unusable(error.to_string()),
-        })?;
         let namespace = Some(namespace).filter(|_| !flags.all_namespaces);
-        Ok(Self { inner, flags: flags.clone(), namespace, description })
+        let login = Mutex::new((kubeconfig::log_in(config)?, Instant::now()));
+        Ok(Self { login, server, context, flags: flags.clone(), namespace, description })
+    }
+
+    /// Logs in again if the failure shows that the login has expired, and returns whether that worked. The user may
+    /// have switched to another cluster meanwhile, which must not be taken for this one.
+    pub(super) async fn renew_login(&self, failure: &Failure) -> bool {
+        let (connection, last_attempt) = &mut *self.login.lock().await;
+        let has_expired = matches!(failure, Failure::Unauthorized | Failure::Login(_))
+            || connection.valid_until().is_some_and(|end| end.as_second() <= input::system_now().unix_secs());
+        if !has_expired || last_attempt.elapsed() < MIN_LOGIN_INTERVAL {
+            return false;
+        }
+        let loaded = kubeconfig::load(self.flags.kubeconfig.as_deref(), self.context.as_deref());
+        let config = loaded.ok().map(|(config, _)| config).filter(|config| config.cluster_url == self.server);
+        let renewed = config.and_then(|config| kubeconfig::log_in(config).ok());
+        *last_attempt = Instant::now();
+        renewed.map(|renewed| *connection = renewed).is_some()
     }
 
     /// Requests an endpoint of a pod. `query` must have passed the endpoint's `check_query`.
@@ -198,8 +174,9 @@ impl Client {
             Failure::Unreachable(reason) if is_proxied => Failure::ApiServerLost(reason),
             failure => failure,
         };
+        let connection = self.login.lock().await.0.clone();
         let response =
-            self.inner.send(http_request.map_err(|_| invalid())?).await.map_err(|error| match error {
+            connection.send(http_request.map_err(|_| invalid())?).await.map_err(|error| match error {
                 kube::Error::Auth(error) => login_failure(&error),
                 kube::Error::Service(error) => match error.downcast_ref::<AuthError>() {
                     Some(error) => login_failure(error),
@@ -208,13 +185,18 @@ impl Client {
                 error => blame_api_server(Failure::from_error(&error)),
             })?;
         let (head, body) = response.into_parts();
+        if head.status == StatusCode::TOO_MANY_REQUESTS {
+            let seconds =
+                head.headers.get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.parse().ok());
+            return Err(Failure::Throttled(Duration::from_secs(seconds.unwrap_or(1).max(1))));
+        }
         let response = Response::read(head, body).await.map_err(blame_api_server)?;
         if response.status.is_success() {
             return Ok(response);
         }
         match serde_json::from_slice::<Status>(&response.body).ok().filter(|status| status.kind == "Status") {
             Some(status) => Err(status_failure(response.status, &status.message)),
-            None if is_proxied && response.status != StatusCode::TOO_MANY_REQUESTS => Ok(response),
+            None if is_proxied => Ok(response),
             None => Err(status_failure(response.status, response.text().trim())),
         }
     }
@@ -244,7 +226,7 @@ impl Client {
         let (mut objects, mut cursor) = (Vec::new(), String::new());
         loop {
             let request = Request::List { listing, namespace, selector, cursor: &cursor };
-            let page: List<T> = budget.run(self.get_object(request)).await?;
+            let page: List<T> = budget.retry(|| self.get_object(request)).await?;
             objects.extend(page.items.into_iter().flatten().filter(&is_wanted));
             cursor = page.metadata.r#continue;
             if cursor.is_empty() {
@@ -252,45 +234,6 @@ impl Client {
             }
         }
     }
-}
-
-/// Returns the configuration, and what to call it.
-async fn load_config(flags: &KubernetesArgs) -> Result<(kube::Config, String), ConnectError> {
-    let kubeconfig = match flags.kubeconfig.as_ref().map_or_else(Kubeconfig::read, Kubeconfig::read_from) {
-        Err(KubeconfigError::FindPath | KubeconfigError::ReadConfig(..))
-            if flags.kubeconfig.is_none()
-                && flags.context.is_none()
-                && let Ok(config) = kube::Config::incluster() =>
-        {
-            return Ok((config, "this pod’s cluster".to_owned()));
-        }
-        kubeconfig => kubeconfig?,
-    };
-    let available: Vec<_> = kubeconfig.contexts.iter().map(|context| context.name.clone()).collect();
-    let context = flags.context.clone().or_else(|| kubeconfig.current_context.clone());
-    match context.filter(|context| !context.is_empty()) {
-        _ if available.is_empty() => Err(ConnectError::Empty),
-        Some(context) if available.contains(&context) => {
-            let name = format!("context {context}");
-            let options = KubeConfigOptions { context: Some(context), ..KubeConfigOptions::default() };
-            Ok((kube::Config::from_custom_kubeconfig(kubeconfig, &options).await?, name))
-        }
-        Some(context) => Err(ConnectError::Context { wanted: format!("context {context:?}"), available }),
-        None => Err(ConnectError::Context { wanted: "current context".to_owned(), available }),
-    }
-}
-
-fn login_failure(error: &AuthError) -> Failure {
-    Failure::Login(match error {
-        // The token would be on standard output. An interactive plugin has already shown its standard error.
-        AuthError::AuthExecRun { out, .. } => match String::from_utf8_lossy(&out.stderr).trim() {
-            "" => format!("the kubeconfig’s plugin ended ({})", out.status),
-            message => format!("the kubeconfig’s plugin says “{}”", ellipsize(&mask_line(message), 300)),
-        },
-        AuthError::AuthExecStart(error) => format!("the kubeconfig’s plugin can’t be started: {error}"),
-        AuthError::ReadTokenFile(..) | AuthError::MissingCommand => error.to_string(),
-        _ => "the kubeconfig’s plugin or provider gave no token".to_owned(),
-    })
 }
 
 fn status_failure(status: StatusCode, message: &str) -> Failure {

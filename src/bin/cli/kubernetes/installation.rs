@@ -160,7 +160,13 @@ impl Installation {
 async fn list_pods(client: &Client, budget: &Budget, namespace: Option<&str>) -> Result<Vec<Pod>, Failure> {
     let is_wanted =
         |pod: &Pod| is_long_running(pod) && (find_container(pod).is_some() || may_support_loki(pod));
-    client.list(budget, Listing::Pods, namespace, is_wanted).await
+    // Every round begins here, so no request to a pod can time out while a login plugin runs.
+    match client.list(budget, Listing::Pods, namespace, is_wanted).await {
+        Err(failure) if client.renew_login(&failure).await => {
+            client.list(budget, Listing::Pods, namespace, is_wanted).await
+        }
+        result => result,
+    }
 }
 
 fn group(pods: Vec<Pod>) -> Vec<Installation> {

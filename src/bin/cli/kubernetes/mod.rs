@@ -5,6 +5,7 @@
 
 mod client;
 mod installation;
+mod kubeconfig;
 mod objects;
 mod role;
 mod server;
@@ -14,9 +15,10 @@ mod survey;
 use std::path::PathBuf;
 
 use clap::Args;
-pub(crate) use client::{Client, ConnectError};
+pub(crate) use client::Client;
 use futures_util::future::join_all;
 pub(crate) use installation::Installation;
+use kubeconfig::ConnectError;
 use ringside::base::text::format_short_list;
 use ringside::cluster::platform::is_valid_namespace;
 pub(crate) use server::LokiPod;
@@ -82,6 +84,7 @@ const fn list_advice(failure: &Failure) -> &'static str {
             "Log in again, and check that `kubectl get pods` works. Loki itself wasn’t checked"
         }
         Failure::Forbidden { .. } => "`ringside check` with the same flags prints the Role that you need",
+        Failure::Throttled(_) => "Try again later, or raise --timeout. Loki itself wasn’t checked",
         Failure::Api { .. } => "Check that `kubectl get pods` works with the same flags",
         _ => {
             "Check the context, your VPN or tunnel, and whether `kubectl get pods` works. Loki itself wasn’t checked"

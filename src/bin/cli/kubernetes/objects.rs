@@ -100,6 +100,8 @@ pub(super) struct Probe {
 #[serde(default)]
 pub(super) struct HttpGet {
     pub(super) path: String,
+    /// A number or a name.
+    pub(super) port: Value,
     pub(super) scheme: String,
 }
 

@@ -47,6 +47,8 @@ pub(crate) struct LokiPod {
     pub(super) container: String,
     pub(super) product: Product,
     pub(super) server: HttpServer,
+    /// On a LokiStack, only this one can be reached without a client certificate.
+    internal_server: Option<HttpServer>,
     /// The components in `-target`. `None` if the flag isn't there, so that the pod may run any.
     targets: Option<Vec<String>>,
     /// The names of the flags that override settings.
@@ -70,7 +72,7 @@ pub(super) fn find_container(pod: &Pod) -> Option<(&Container, Product)> {
         let name = container.image.split('@').next()?.rsplit('/').next()?.split(':').next()?;
         match name.trim_start_matches("grafana-").trim_start_matches("logging-") {
             "loki" | "enterprise-logs" | "loki-fips" => Some(Product::Loki),
-            name if name.starts_with("loki-rhel") => Some(Product::Loki),
+            name if name.trim_end_matches(|c: char| c.is_ascii_digit()) == "loki-rhel" => Some(Product::Loki),
             "mimir" | "enterprise-metrics" => Some(Product::Mimir),
             "tempo" | "enterprise-traces" => Some(Product::Tempo),
             _ => None,
@@ -132,6 +134,7 @@ pub(super) struct ServerSettings {
     port: Option<u16>,
     prefix: Option<String>,
     has_tls: bool,
+    has_internal_server: bool,
 }
 
 impl ServerSettings {
@@ -141,6 +144,8 @@ impl ServerSettings {
             prefix: find_scalar(text, "server.http_path_prefix"),
             has_tls: find_scalar(text, "server.http_tls_config.cert_file")
                 .is_some_and(|file| !file.is_empty()),
+            has_internal_server: find_scalar(text, "internal_server.enable")
+                .is_some_and(|value| value == "true"),
         }
     }
 }
@@ -156,8 +161,15 @@ impl LokiPod {
         let port = flag(container, "server.http-listen-port")
             .and_then(|port| port.parse().ok())
             .or(settings.port)
-            .or(named_port.map(|port| port.container_port));
+            .or(named_port.map(|port| port.container_port))
+            .unwrap_or(product.default_port());
         let probe = &container.readiness_probe.http_get;
+        // By default the internal server only listens on localhost, so it counts if the probe uses it.
+        let probed_port =
+            container.ports.iter().find(|it| probe.port == it.name || probe.port == it.container_port);
+        let internal_port = probed_port.filter(|it| {
+            it.container_port != port && (settings.has_internal_server || it.name == "healthchecks")
+        });
         let prefixes = [
             flag(container, "server.path-prefix"),
             settings.prefix.as_deref(),
@@ -171,8 +183,13 @@ impl LokiPod {
             ip: pod.status.pod_ip.clone(),
             container: container.name.clone(),
             product,
+            internal_server: internal_port.map(|it| HttpServer {
+                port: it.container_port,
+                prefix: String::new(),
+                has_tls: probe.scheme == "HTTPS",
+            }),
             server: HttpServer {
-                port: port.unwrap_or(product.default_port()),
+                port,
                 prefix: prefixes.find(|prefix| is_plain_path(prefix)).unwrap_or_default().to_owned(),
                 has_tls: settings.has_tls || probe.scheme == "HTTPS",
             },
@@ -187,6 +204,11 @@ impl LokiPod {
                 && status.is_none_or(ContainerStatus::is_running),
             is_ready: pod.is_ready(),
         })
+    }
+
+    pub(super) fn server_for(&self, endpoint: Endpoint) -> &HttpServer {
+        let is_internal = ![Endpoint::CONFIG, Endpoint::METRICS].contains(&endpoint);
+        self.internal_server.as_ref().filter(|_| is_internal).unwrap_or(&self.server)
     }
 
     fn runs_any(&self, components: &[&str]) -> bool {
@@ -246,6 +268,7 @@ mod tests {
         assert_eq!(product("loki", "mirror/logs:1"), Some(Product::Loki));
         assert_eq!(product("ingester", "grafana/mimir:3.0.0"), Some(Product::Mimir));
         assert_eq!(product("loki-canary", "grafana/loki-canary:3.7.6"), None);
+        assert_eq!(product("manager", "openshift-logging/loki-rhel9-operator@sha256:ab"), None);
         assert_eq!(product("promtail", "grafana/promtail:3.5"), None);
     }
 
@@ -279,6 +302,21 @@ mod tests {
                 json!({"image": "loki", "args": ["-config.file=/etc/loki/a.yaml"], "volumeMounts": mounts}),
             );
             assert_eq!(config_source(&pod), Some(("loki", "k")));
+        }
+    }
+
+    #[test]
+    fn the_rings_of_a_lokistack_are_read_where_its_probes_go() {
+        let ports = json!([{"name": "metrics", "containerPort": 3100}, {"name": "healthchecks", "containerPort": 3101}]);
+        let probe = json!({"httpGet": {"path": "/ready", "port": 3101, "scheme": "HTTPS"}});
+        let pod = pod(json!({"image": "logging-loki-rhel9", "ports": ports, "readinessProbe": probe}));
+        for config in ["", "internal_server:\n  enable: true\n"] {
+            let pod = LokiPod::new(&pod, &ServerSettings::from_config(config)).unwrap();
+            assert_eq!(
+                *pod.server_for(Endpoint::RING),
+                HttpServer { port: 3101, prefix: String::new(), has_tls: true }
+            );
+            assert_eq!(pod.server_for(Endpoint::CONFIG).port, 3100);
         }
     }
 }

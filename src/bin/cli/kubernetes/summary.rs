@@ -142,7 +142,7 @@ impl Survey {
 
     fn find_obstacle(&self) -> Option<Obstacle> {
         let (_, result) = self.processes.first().filter(|_| !self.has_response())?.results.first()?;
-        let server = &self.located.pods.first()?.server;
+        let server = self.located.pods.first()?.server_for(Endpoint::RING);
         let forward = format!(
             "Forward port {} of a pod with `kubectl port-forward`, and check that address",
             server.port
@@ -150,7 +150,7 @@ impl Survey {
         let (reason, step) = match result {
             Err(Failure::Forbidden { .. }) => ("you may not ask the pods".to_owned(), GRANT_STEP.to_owned()),
             Err(Failure::NeedsClientCertificate) => (
-                "the pods require a client certificate, as those of a LokiStack do, and Kubernetes can’t send one"
+                "the pods require a client certificate, and Kubernetes can’t send one"
                     .to_owned(),
                 "Forward a pod’s port, fetch /ring with `curl --cert FILE --key FILE`, and pipe it into \
                  `ringside check -`"

@@ -88,14 +88,14 @@ impl Survey {
                 .collect();
             let wanted_logs = choose_logs(&installation.pods, &located.pods, &responding, now);
             let logs = join_all(wanted_logs.into_iter().map(|(pod, range)| async move {
-                let result = budget.run(client.get(Request::Log { pod: &pod, range })).await;
+                let result = budget.retry(|| client.get(Request::Log { pod: &pod, range })).await;
                 Log { pod: pod.name, range, result }
             }));
             let serving =
                 located.pods.iter().filter(|pod| pod.serves_clients() && responding.contains(&*pod.name));
             let serving: Vec<_> = serving.cloned().collect();
             let traffic = watch_traffic(serving.iter().map(|pod| (&*pod.name, pod)), async |pod| {
-                budget.run(client.proxy(pod, Endpoint::METRICS, "")).await
+                budget.retry(|| client.proxy(pod, Endpoint::METRICS, "")).await
             });
             let configs = read_configs(client, budget, &mut located, &processes);
             let results = tokio::join!(logs, configs, traffic);
@@ -163,7 +163,7 @@ pub(crate) async fn locate_pods(
     for (name, key) in sources {
         reads.push(async move {
             let result =
-                budget.run(client.get_object::<ConfigMap>(Request::ConfigMap { namespace, name })).await;
+                budget.retry(|| client.get_object::<ConfigMap>(Request::ConfigMap { namespace, name })).await;
             ((name, key), result.map(|mut config_map| config_map.data.remove(key).unwrap_or_default()))
         });
     }
@@ -207,7 +207,7 @@ async fn read_processes(client: &Client, budget: &Budget, pods: &[LokiPod]) -> V
         serving.into_iter().take(MAX_OTHER_RING_COPIES).for_each(|(_, plan)| plan.push(ring));
     }
     join_all(running.into_iter().zip(&plans).map(|(pod, plan)| {
-        let get = async move |endpoint| budget.run(client.proxy(pod, endpoint, "")).await;
+        let get = async move |endpoint| budget.retry(|| client.proxy(pod, endpoint, "")).await;
         ProcessResponses::read(pod.name.clone(), None, plan, get)
     }))
     .await
@@ -250,7 +250,7 @@ pub(crate) async fn read_config(
     let first = pods.first().filter(|pod| pod.product == Product::Loki)?;
     let pod = pods.iter().find(|pod| pod.is_running && may_ask(pod));
     if let Some(pod) = pod
-        && let Ok(response) = budget.run(client.proxy(pod, Endpoint::CONFIG, "")).await
+        && let Ok(response) = budget.retry(|| client.proxy(pod, Endpoint::CONFIG, "")).await
         && response.status.is_success()
         && let Some(text) = mask_config(&response.text(), &pod.ip, &mut |key, value| secrets.add(key, value))
     {

@@ -132,6 +132,9 @@ pub(crate) enum Failure {
     Forbidden { user: Option<String> },
     #[error("Kubernetes answered {status}: {message}")]
     Api { status: StatusCode, message: String },
+    /// Holds the wait that the API server asks for.
+    #[error("Kubernetes is too busy (429 Too Many Requests)")]
+    Throttled(Duration),
     #[error("the connection to Kubernetes broke ({0})")]
     ApiServerLost(String),
     #[error(
@@ -192,6 +195,20 @@ impl Budget {
             result.unwrap_or(Err(Failure::Timeout(self.timeout)))
         };
         tokio::time::timeout_at(self.deadline, queued).await.unwrap_or(Err(Failure::Deadline))
+    }
+
+    /// Like `run`, and repeats a throttled request until the deadline. Each attempt has its own time limit.
+    pub(crate) async fn retry<T, F: Future<Output = Result<T, Failure>>>(
+        &self,
+        request: impl Fn() -> F,
+    ) -> Result<T, Failure> {
+        loop {
+            let wait = match self.run(request()).await {
+                Err(Failure::Throttled(wait)) if wait < self.deadline - Instant::now() => wait,
+                result => return result,
+            };
+            tokio::time::sleep(wait).await;
+        }
     }
 }
 

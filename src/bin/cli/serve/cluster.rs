@@ -65,7 +65,7 @@ impl Cluster {
         rules: Arc<RelayRules>,
         timeout: Duration,
     ) -> Result<(Arc<Self>, String), KubernetesError> {
-        let client = Client::connect(flags).await?;
+        let client = Client::connect(flags)?;
         let budget = Budget::new(timeout.max(MIN_LIST_TIMEOUT));
         let installation = Installation::find_one(&client, &budget).await?;
         let description = format!("{}, {}", installation.name(), client.description);
@@ -101,7 +101,7 @@ impl Cluster {
             self.observation_wanted.notified().await;
             let pods = self.pods.read().unwrap_or_else(PoisonError::into_inner).clone();
             let budget = Budget::new(self.timeout);
-            let get = &async |pod, endpoint| budget.run(self.client.proxy(pod, endpoint, "")).await;
+            let get = &async |pod, endpoint| budget.retry(|| self.client.proxy(pod, endpoint, "")).await;
             let serving = pods.iter().filter(|pod| pod.is_running && pod.serves_clients());
             let step = serving.clone().count().div_ceil(MAX_OBSERVED_PODS).max(1);
             let serving = serving.step_by(step).map(|pod| (&*pod.name, pod));
@@ -206,7 +206,7 @@ async fn discover(State(cluster): State<Arc<Cluster>>, head: Parts) -> Response 
         }
         Err(failure @ (Failure::Unauthorized | Failure::Login(_))) => error_response(
             StatusCode::BAD_GATEWAY,
-            &format!("{failure}. Log in, and start `ringside serve` again"),
+            &format!("{failure}. Log in again, as you do for kubectl"),
         ),
         Err(failure) => {
             error_response(StatusCode::BAD_GATEWAY, &format!("the pods can’t be listed: {failure}"))
