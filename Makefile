@@ -17,7 +17,11 @@ WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)
 PORT ?= 8080
 # Where the site and its source are published. Pages leave out the links for which these are empty.
 export ADDRESS ?=
-export REPOSITORY ?=
+CLONE := .
+ifeq ($(origin REPOSITORY),undefined)
+REPOSITORY := $(shell bash scripts/repository.sh '$(CLONE)')
+endif
+export REPOSITORY
 
 SHELL := bash
 export PATH := $(CURDIR)/.tools/bin:$(PATH)

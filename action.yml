@@ -22,7 +22,7 @@ runs:
     - name: Install Ringside
       shell: bash
       env:
-        REPOSITORY: ${{ github.action_repository || github.repository }}
+        REPOSITORY: ${{ github.action_repository }}
       run: '"$GITHUB_ACTION_PATH/.github/action/install.sh"'
     - name: Plan
       shell: bash

@@ -3,6 +3,9 @@
 set -euo pipefail
 command -v ringside >/dev/null && exit
 version=$(sed -n '/^version = /{s/.*"\(.*\)"/\1/p;q;}' "$GITHUB_ACTION_PATH/Cargo.toml")
-curl -fsSL "$GITHUB_SERVER_URL/$REPOSITORY/releases/download/v$version/ringside-installer.sh" |
+# An action in a submodule has no repository of its own in the workflow.
+address=${REPOSITORY:+$GITHUB_SERVER_URL/$REPOSITORY}
+address=${address:-$("$GITHUB_ACTION_PATH/scripts/repository.sh" "$GITHUB_ACTION_PATH")}
+curl -fsSL "${address:-$GITHUB_SERVER_URL/$GITHUB_REPOSITORY}/releases/download/v$version/ringside-installer.sh" |
   RINGSIDE_UNMANAGED_INSTALL="$RUNNER_TEMP/ringside" sh
 echo "$RUNNER_TEMP/ringside" >>"$GITHUB_PATH"

@@ -16,12 +16,19 @@ spec:
   platforms:
 END
 while read -r os arch target; do
-  if [ "$os" = windows ]; then archive=ringside-$target.zip bin=ringside.exe; else archive=ringside-$target.tar.gz bin=ringside-$target/ringside; fi
+  if [ "$os" = windows ]; then
+    archive=ringside-$target.zip folder=. bin=ringside.exe
+  else
+    archive=ringside-$target.tar.gz folder=ringside-$target bin=ringside
+  fi
   sum=$(sha256sum "$1/$archive")
   cat <<END
     - selector: { matchLabels: { os: $os, arch: $arch } }
       uri: $REPOSITORY/releases/download/$TAG/$archive
       sha256: ${sum%% *}
+      files:
+        - { from: $folder/$bin, to: $bin }
+        - { from: $folder/LICENSE-APACHE, to: LICENSE }
       bin: $bin
 END
 done <<END

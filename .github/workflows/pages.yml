@@ -14,6 +14,8 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v5
       - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
+      # Newer releases have it in a package of its own.
+      - run: command -v promtool || sudo apt-get install -qq promtool
       - run: make test lint ADDRESS="${{ steps.pages.outputs.base_url }}/" REPOSITORY="${{ github.server_url }}/${{ github.repository }}"
       - uses: actions/upload-pages-artifact@v3
         with: { path: dist }

@@ -17,12 +17,15 @@ jobs:
       - name: Compare the tag with the version
         run: grep -qxF "version = \"${TAG#v}\"" Cargo.toml
       - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
+      # Newer releases have it in a package of its own.
+      - run: command -v promtool || sudo apt-get install -qq promtool
       - run: make test lint site-archive package
         env:
           ADDRESS: ${{ vars.ADDRESS }}
       - uses: actions/upload-artifact@v4
         with:
           name: site
+          overwrite: true
           path: |
             target/release/ringside-site.tar.gz
             target/release/ringside-figure.tgz
@@ -57,6 +60,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         with:
           name: binary-${{ matrix.target }}
+          overwrite: true
           path: |
             target/distrib/*.tar.gz
             target/distrib/*.zip
@@ -80,14 +84,12 @@ jobs:
           .github/release/dist.sh build --tag "$TAG" --artifacts global
           cd target/distrib
           rm ./*-dist-manifest.json
-          ../../.github/release/krew.sh . > ringside-krew.yaml
+          ../../.github/release/krew.sh . | tee ringside.yaml > ringside-krew.yaml
           sha256sum ./*.tar.gz ./*.tgz ./*.zip > sha256.sum
       - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          awk -v version="${TAG#v}" '/^## /{ is_wanted = $2 == version; next } is_wanted' CHANGELOG.md > notes.md
-          gh release create "$TAG" --verify-tag --title "$TAG" --notes-file notes.md target/distrib/*.*
+        run: .github/release/publish.sh release
 
       - uses: docker/setup-buildx-action@v3
       - uses: docker/login-action@v3
@@ -104,20 +106,16 @@ jobs:
 
       - if: env.HAS_NPM_TOKEN == 'true'
         uses: actions/setup-node@v4
-        with: { node-version: 22, registry-url: "https://registry.npmjs.org" }
+        with: { node-version: 22 }
       - name: Publish the npm package
         if: env.HAS_NPM_TOKEN == 'true'
         env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: npm publish --access public ./target/distrib/ringside-figure.tgz
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: .github/release/publish.sh npm
 
       - if: env.HAS_HOMEBREW_TAP == 'true'
         uses: actions/checkout@v4
         with: { repository: "${{ vars.HOMEBREW_TAP }}", token: "${{ secrets.HOMEBREW_TAP_TOKEN }}", path: tap }
       - name: Publish the formula
         if: env.HAS_HOMEBREW_TAP == 'true'
-        working-directory: tap
-        run: |
-          mkdir -p Formula && cp ../target/distrib/ringside.rb Formula/ && git add Formula
-          git -c user.name="$GITHUB_ACTOR" -c user.email="$GITHUB_ACTOR@users.noreply.github.com" commit -m "Update ringside to $TAG"
-          git push
+        run: .github/release/publish.sh formula

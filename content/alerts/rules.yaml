@@ -13,14 +13,29 @@ groups:
           or
           count by (cluster, namespace) (
             sum without (ingester) (irate(loki_distributor_ingester_appends_total[2m]))
-              < sum without (method, route, status_code, ws) (irate(loki_request_duration_seconds_count{route=~"loki_api_v1_push|otlp_v1_logs", status_code=~"2..|5.."}[2m]))
+              < sum without (method, route, status_code, ws) (irate(loki_request_duration_seconds_count{route=~".*(loki_api_v1_push|otlp_v1_logs)", status_code=~"2..|5.."}[2m]))
                 * loki_distributor_replication_factor / 2
           )
 
-      - alert: LokiRingPushesFailing
+      # Pods or instances are counted, not series, because an ingester may be scraped twice.
+      # It counts after a minute, so rollouts and scale-ups don't.
+      - record: cluster_namespace:loki_ring_running_ingesters
         expr: |
-          sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~"loki_api_v1_push|otlp_v1_logs", status_code=~"5.."}[2m]))
-            / sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~"loki_api_v1_push|otlp_v1_logs"}[2m]))
+          count by (cluster, namespace) (count by (cluster, namespace, pod) (
+            loki_member_consul_heartbeats_total{name="ingester", pod!=""}
+            and loki_member_consul_heartbeats_total{name="ingester"} offset 1m > 0
+          ))
+          or
+          count by (cluster, namespace) (count by (cluster, namespace, instance) (
+            loki_member_consul_heartbeats_total{name="ingester"}
+            and loki_member_consul_heartbeats_total{name="ingester"} offset 1m > 0
+          ))
+
+      - alert: LokiRingPushesFailing
+        # A route begins with http_path_prefix, if there is one.
+        expr: |
+          sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*(loki_api_v1_push|otlp_v1_logs)", status_code=~"5.."}[2m]))
+            / sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*(loki_api_v1_push|otlp_v1_logs)"}[2m]))
             > 0.01
           and cluster_namespace:loki_ring_below_quorum
         # Twice heartbeat_timeout: a restarted ingester is back before then.
@@ -29,13 +44,20 @@ groups:
           severity: critical
         annotations:
           summary: Pushes are failing, and too few ingesters in the ring are ACTIVE.
-          runbook_url: SITE/learn/alerts.html#pushes-failing
+          runbook_url: http://localhost:8080/learn/alerts.html#pushes-failing
 
       - alert: LokiRingQueriesFailing
+        # A query that hangs ends with 499 when its client gives up. Users also cancel some, hence the higher share.
         expr: |
-          sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~"loki_api_v1_query(_range)?", status_code=~"5.."}[2m]))
-            / sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~"loki_api_v1_query(_range)?"}[2m]))
-            > 0.01
+          (
+            sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*loki_api_v1_query(_range)?", status_code=~"5.."}[2m]))
+              / sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*loki_api_v1_query(_range)?"}[2m]))
+              > 0.01
+            or
+            sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*loki_api_v1_query(_range)?", status_code="499"}[2m]))
+              / sum by (cluster, namespace) (rate(loki_request_duration_seconds_count{route=~".*loki_api_v1_query(_range)?"}[2m]))
+              > 0.2
+          )
           and cluster_namespace:loki_ring_below_quorum
         # Twice heartbeat_timeout: a restarted ingester is back before then.
         for: 2m
@@ -43,22 +65,18 @@ groups:
           severity: critical
         annotations:
           summary: Queries are failing, and too few ingesters in the ring are ACTIVE.
-          runbook_url: SITE/learn/alerts.html#queries-failing
+          runbook_url: http://localhost:8080/learn/alerts.html#queries-failing
 
       - alert: LokiRingSplit
         # Some pod has fewer entries than there are ingesters, and the pods' rings differ in size or are equal parts.
-        # An ingester counts after a minute, so rollouts and scale-ups don't.
         expr: |
           min by (cluster, namespace) (sum without (state) (loki_ring_members{name="ingester"}))
-            < count by (cluster, namespace) (
-              loki_member_consul_heartbeats_total{name="ingester"}
-              and loki_member_consul_heartbeats_total{name="ingester"} offset 1m > 0
-            )
+            < cluster_namespace:loki_ring_running_ingesters
           and (
             stddev by (cluster, namespace) (sum without (state) (loki_ring_members{name="ingester"})) > 0
             or
             max by (cluster, namespace) (sum without (state) (loki_ring_members{name="ingester"}))
-              <= count by (cluster, namespace) (loki_member_consul_heartbeats_total{name="ingester"}) / 2
+              <= cluster_namespace:loki_ring_running_ingesters / 2
           )
         # Three times max_join_backoff: a pod that only started early has joined by then.
         for: 3m
@@ -66,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: Pods disagree about who is in the ring, and at least one of them is missing a running ingester.
-          runbook_url: SITE/learn/alerts.html#split
+          runbook_url: http://localhost:8080/learn/alerts.html#split
 
       - alert: LokiRingHeartbeatsStopped
         # Loki only updates this gauge when the ring changes. One dead ingester holds it for heartbeat_timeout,
@@ -82,7 +100,7 @@ groups:
           severity: critical
         annotations:
           summary: A pod has stopped receiving heartbeats, so it treats every ingester as unhealthy.
-          runbook_url: SITE/learn/alerts.html#heartbeats-stopped
+          runbook_url: http://localhost:8080/learn/alerts.html#heartbeats-stopped
 
       - alert: LokiRingNoSpare
         expr: |
@@ -97,4 +115,4 @@ groups:
           severity: warning
         annotations:
           summary: The ring has been short of ingesters for 15 minutes, so one more failure can stop pushes and queries.
-          runbook_url: SITE/learn/alerts.html#no-spare
+          runbook_url: http://localhost:8080/learn/alerts.html#no-spare

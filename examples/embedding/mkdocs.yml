@@ -1,6 +1,6 @@
 # Lets MkDocs show fenced `ringside` blocks as figures. Only Material for MkDocs needs markdown_extensions.
 extra_javascript:
-  - { path: "SITE/blocks.js", type: module }
+  - { path: "http://localhost:8080/blocks.js", type: module }
 markdown_extensions:
   - pymdownx.superfences:
       custom_fences:

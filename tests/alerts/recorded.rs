@@ -52,3 +52,10 @@ fn real_rollouts_with_short_gaps_or_none_are_silent() {
         assert_eq!(firing_spans(name), BTreeMap::new(), "{name}");
     }
 }
+
+/// From 654 s to the end, two of three processes were dead, and each query hung until its client gave up.
+#[test]
+fn queries_that_hang_page_too() {
+    let spans = firing_spans("hanging-queries");
+    assert!(spans["LokiRingQueriesFailing"].1 > 950, "{spans:?}");
+}

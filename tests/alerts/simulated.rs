@@ -8,7 +8,7 @@ use ringside::sim::Scenario;
 use ringside::sim::experiment::catalog;
 use serde::{Deserialize, Serialize};
 
-use crate::promtool::{self, Firing, LOKI_ALERT};
+use crate::promtool::{self, Firing, LOKI_ALERT, Series};
 use crate::scrape;
 
 /// The outages and their results, which the site shows as a table. `UPDATE_EXPECT=1` rewrites the results.
@@ -147,4 +147,26 @@ fn a_lasting_split_pages_although_nothing_fails() {
     assert!(
         firings.first().is_some_and(|page| page.alert == "LokiRingSplit" && page.at <= MAX_SECONDS_TO_PAGE)
     );
+}
+
+#[test]
+fn a_path_prefix_or_a_second_scrape_changes_no_alert() {
+    let seconds = 8 * 60;
+    for (name, is_broken) in
+        [("six-ingesters", false), ("single-replica-rf3", true), ("wrong-join-list", true)]
+    {
+        let series = scrape::run(catalog::find(name).unwrap(), "loki", seconds).series;
+        let renamed = |from: &str, to: &str| -> Series {
+            series.iter().map(|(name, values)| (name.replace(from, to), values.clone())).collect()
+        };
+        let firings = |parts: &[Series]| {
+            promtool::firings("set-up", &parts.iter().cloned().flatten().collect(), seconds)
+        };
+        let expected = promtool::firings("set-up", &series, seconds);
+        assert_eq!(expected.iter().any(|firing| firing.pages), is_broken, "{name}");
+        assert_eq!(firings(&[renamed("route=\"", "route=\"logs_")]), expected, "{name}");
+        assert_eq!(firings(&[series.clone(), renamed("job=\"", "job=\"headless-")]), expected, "{name}");
+        let by_pod = ["address", "name"].map(|it| renamed("instance=", &format!("instance=\"{it}\",pod=")));
+        assert_eq!(firings(&by_pod), expected, "{name}");
+    }
 }

@@ -43,7 +43,7 @@ fn install(name: &str, curl: &str, released_version: &str) -> (bool, Vec<String>
     (folder.join("compiled").exists(), programs)
 }
 
-fn write_script(path: &Path, commands: &str) {
+pub(crate) fn write_script(path: &Path, commands: &str) {
     fs::create_dir_all(path.parent().unwrap()).unwrap();
     fs::write(path, format!("#!/bin/sh\n{commands}\n")).unwrap();
     fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();

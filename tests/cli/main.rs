@@ -19,6 +19,8 @@ mod pasted;
 mod plan;
 mod plan_values;
 mod reference;
+#[cfg(unix)]
+mod release;
 mod terminal;
 
 use std::path::Path;

@@ -173,7 +173,7 @@ try {
   run("npm", "install", "--no-audit", "--no-fund", "--silent", "--prefix", "sites", ...SITE_TOOLS);
   run("python3", "-m", "venv", "sites/python");
   run("sites/python/bin/pip", "install", "--quiet", "--no-compile", ...PYTHON_TOOLS);
-  const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("SITE/", packed);
+  const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("http://localhost:8080/", packed);
   for (const site of describeSites(`${packed}blocks.js`, blocks, settings)) {
     const [cwd, address] = [join(root, "sites", site.name), await serve(`sites/${site.name}/out`)];
     for (const [name, text] of Object.entries(site.files)) {

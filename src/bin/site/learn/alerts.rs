@@ -3,7 +3,9 @@
 use maud::{Markup, html};
 use serde::Deserialize;
 
-/// The only source of the rules. Its runbook URLs begin with the placeholder `SITE/`.
+/// How the rules and the manual refer to the site. `copy.js` replaces it with the address of the page.
+const DEFAULT_ROOT: &str = "http://localhost:8080/";
+/// The only source of the rules.
 const RULES: &str = include_str!("../../../../content/alerts/rules.yaml");
 /// `tests/alerts` writes the results, and fails if promtool gives others.
 const OUTAGES: &str = include_str!("../../../../content/alerts/outages.json");
@@ -34,21 +36,17 @@ fn indent(text: &str, width: usize) -> String {
 }
 
 /// The name and content of each download: a rule file, a `PrometheusRule`, and values for Loki's chart.
-pub(super) fn files() -> [(&'static str, String); 3] {
+pub(super) fn files(site_root: Option<&str>) -> [(&'static str, String); 3] {
+    let rules = RULES.replace(DEFAULT_ROOT, site_root.unwrap_or(DEFAULT_ROOT));
     let head =
         "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata:\n  name: loki-ring\nspec:\n";
-    let resource = format!("{head}{}", indent(RULES, 2));
+    let resource = format!("{head}{}", indent(&rules, 2));
     let values = format!("extraObjects:\n  - {}", indent(&resource, 4).trim_start());
     [
-        ("loki-ring-rules.yaml", RULES.to_owned()),
+        ("loki-ring-rules.yaml", rules),
         ("loki-ring-prometheusrule.yaml", resource),
         ("loki-ring-values.yaml", values),
     ]
-}
-
-/// Makes the runbook URLs in a page or a file absolute. `site_root` ends with a slash.
-pub(super) fn with_runbook_urls(content: &str, site_root: &str) -> String {
-    content.replace(&format!("SITE/learn/{PAGE_FILE}"), &format!("{site_root}learn/{PAGE_FILE}"))
 }
 
 /// Lists the alerts, with the rule file folded below.
@@ -60,7 +58,7 @@ pub(super) fn render_rules() -> Markup {
         dl class="alerts" {
             @for rule in RULES.split("- alert: ").skip(1) {
                 dt {
-                    a href=(field(rule, "runbook_url: SITE/learn/")) { (rule.lines().next().unwrap_or_default()) }
+                    a href=(field(rule, &format!("runbook_url: {DEFAULT_ROOT}learn/"))) { (rule.lines().next().unwrap_or_default()) }
                     " " small { (field(rule, "severity: ")) ", for " (field(rule, "for: ")) }
                 }
                 dd { (field(rule, "summary: ")) }
@@ -114,7 +112,7 @@ mod tests {
     #[test]
     fn all_three_files_have_the_same_rules() {
         let [rules, resource, values] =
-            files().map(|(_, text)| serde_saphyr::from_str::<Value>(&text).unwrap());
+            files(None).map(|(_, text)| serde_saphyr::from_str::<Value>(&text).unwrap());
         assert_eq!(resource["spec"], rules);
         assert_eq!(values["extraObjects"][0], resource);
         assert!(!RULES.contains("{{"), "the chart renders extraObjects as a template");
@@ -122,7 +120,7 @@ mod tests {
 
     #[test]
     fn every_alert_links_to_the_site_once_its_address_is_known() {
-        let rules = with_runbook_urls(RULES, "https://x.example/");
+        let [(_, rules), ..] = files(Some("https://x.example/"));
         let url_count = rules.matches("runbook_url: https://x.example/learn/alerts.html#").count();
         assert_eq!(url_count, RULES.matches("- alert: ").count());
     }

@@ -8,26 +8,14 @@ use super::page_layout::{PageHead, PageLayout};
 use super::source::{BlockKind, ContentPart, LessonSource, texts};
 
 pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource) -> Result<String, String> {
-    let addresses = layout.addresses();
-    let source_text = match &addresses.repository {
+    let source_text = match &layout.addresses().repository {
         Some(repository) => format!("The source is at <{repository}>."),
         None => {
             "This copy of the site doesn’t link to its source repository. Ask the people who host it for the URL."
                 .to_owned()
         }
     };
-    let render = |text: &str| {
-        let text = text.replace("{=source}", &source_text);
-        let hint = |address: &Option<String>, hint| if address.is_some() { "" } else { hint };
-        let text = text
-            .replace("{=site hint}", hint(&addresses.site, "Replace `SITE` with the address of this site."));
-        let text = text.replace(
-            "{=repository hint}",
-            hint(&addresses.repository, "Replace `REPOSITORY` with the address of [the source](#source)."),
-        );
-        let text = text.replace("{=repository}", addresses.repository.as_deref().unwrap_or("REPOSITORY"));
-        render_plain(&text.replace("{=site}", addresses.site_root().as_deref().unwrap_or("SITE/")))
-    };
+    let render = |text: &str| render_plain(&text.replace("{=source}", &source_text));
     let main_html = html! {
         main class="lesson" id="main" tabindex="-1" {
             header {

@@ -55,6 +55,8 @@ impl Manual {
         let mut pages = Vec::new();
         for page in PAGES {
             let markdown = pack::read(&root.join(format!("docs/{page}.md")))?;
+            let markdown =
+                repository.map(|address| with_remote_commands(&markdown, address)).unwrap_or(markdown);
             pages.push(ManualPage::render(page, &markdown, repository));
         }
         pages.push(ManualPage::render(
@@ -131,6 +133,22 @@ impl ManualPage {
             PageHead { file: &self.file_name, title: self.title(), description, scripts: &["copy.js"] };
         layout.render_page(&head, &main_html)
     }
+}
+
+/// The manual's commands use local files, because it can't know the address of its repository.
+fn with_remote_commands(markdown: &str, repository: &str) -> String {
+    let markdown = markdown.replace(
+        "cargo install ",
+        &format!("git clone {repository} ringside && cd ringside\ncargo install "),
+    );
+    // Releases and the action only exist there.
+    let Some(name) = repository.strip_prefix("https://github.com/") else { return markdown };
+    markdown
+        .replace(
+            "sh ringside-installer.sh",
+            &format!("curl -fsSL {repository}/releases/latest/download/ringside-installer.sh | sh"),
+        )
+        .replace("uses: ./ringside", &format!("uses: {name}@v{}", env!("CARGO_PKG_VERSION")))
 }
 
 fn file_name(page: &str) -> String {
@@ -210,5 +228,22 @@ mod tests {
         assert!(html.contains("href=\"examples.html#proxyaconf\">2</a> 3</p>"), "{html}");
         let html = ManualPage::render("limits", markdown, Some("https://git.example/r")).html;
         assert!(html.contains("https://git.example/r/blob/HEAD/docs/dev/model.md"), "{html}");
+    }
+
+    #[test]
+    fn commands_download_from_the_repository_once_it_is_known() {
+        let pages = concat!(
+            include_str!("../../../../docs/install.md"),
+            include_str!("../../../../docs/before-you-merge.md")
+        );
+        let text = with_remote_commands(pages, "https://github.com/a/b");
+        for command in [
+            "git clone https://github.com/a/b ",
+            "curl -fsSL https://github.com/a/b/releases/",
+            "uses: a/b@v",
+        ] {
+            assert_eq!(text.matches(command).count(), 1, "{command}");
+        }
+        assert!(!with_remote_commands(pages, "https://git.example/a/b").contains("curl"));
     }
 }

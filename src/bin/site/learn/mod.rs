@@ -142,11 +142,10 @@ impl Content {
             path: format!("{}/{}", Section::Errors.folder(), page.file_name()),
             content: page.render_page(error_layout, lessons),
         }));
-        files.extend(alerts::files().map(|(name, content)| in_learn(name, content)));
+        let rule_files = alerts::files(layout.addresses().site_root().as_deref());
+        files.extend(rule_files.map(|(name, content)| in_learn(name, content)));
         files.extend(manual.output_files(manual_layout));
-        if let Some(root) = layout.addresses().site_root() {
-            files.iter_mut().for_each(|file| file.content = alerts::with_runbook_urls(&file.content, &root));
-        }
+
         files
     }
 }

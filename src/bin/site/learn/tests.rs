@@ -62,7 +62,7 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
     for OutputFile { path, content } in SITE.1.iter().filter(|file| file.path.ends_with(".html")) {
         let links = values_after(content, " href=\"").into_iter().chain(values_after(content, " src=\""));
         // An example of HTML has a placeholder for the site's address.
-        for link in links.filter(|link| !link.starts_with("SITE/")).map(|link| resolve(path, link)) {
+        for link in links.map(|link| resolve(path, link)) {
             let is_generated_here =
                 ["learn/", "errors/", "manual/"].iter().any(|folder| link.starts_with(folder));
             assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
@@ -135,4 +135,13 @@ fn the_sitemap_lists_only_pages() {
         ["learn/a.html", "learn/a-1.svg"].map(str::to_owned).into_iter(),
     );
     assert!(xml.contains("<loc>https://x.example/learn/a.html</loc>") && !xml.contains("svg"), "{xml}");
+}
+
+#[test]
+fn no_page_has_a_placeholder_for_the_site_or_its_source() {
+    for OutputFile { path, content } in &SITE.1 {
+        for placeholder in ["SITE/", "OWNER/", "REPOSITORY/", " REPOSITORY ", "{="] {
+            assert!(!content.contains(placeholder), "{path}: {placeholder}");
+        }
+    }
 }

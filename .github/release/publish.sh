@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Publishes one part of the release $TAG from target/distrib: `release`, `npm` or `formula`. What is already published
+# is left alone, so a release that failed halfway can be run again.
+set -euo pipefail
+case $1 in
+  release)
+    is_draft=$(gh release view "$TAG" --json isDraft --jq .isDraft) || is_draft=
+    if [ "$is_draft" = false ]; then
+      # A second build has other checksums, and the remaining parts must match what people download.
+      exec gh release download "$TAG" --dir target/distrib --clobber
+    elif [ -z "$is_draft" ]; then
+      awk -v version="${TAG#v}" '/^## /{ is_wanted = $2 == version; next } is_wanted' CHANGELOG.md >notes.md
+      gh release create "$TAG" --draft --verify-tag --title "$TAG" --notes-file notes.md
+    fi
+    gh release upload "$TAG" --clobber target/distrib/*.*
+    gh release edit "$TAG" --draft=false
+    ;;
+  npm)
+    [ -z "$(npm view "ringside-figure@${TAG#v}" version 2>/dev/null)" ] || exit 0
+    registry=$(npm config get registry)
+    registry=${registry%/}
+    # npm reads the variable itself, so the token is in no file.
+    echo "${registry#*:}/:_authToken=\${NPM_TOKEN}" >>.npmrc
+    npm publish --access public ./target/distrib/ringside-figure.tgz
+    ;;
+  formula)
+    cd tap
+    mkdir -p Formula
+    cp ../target/distrib/ringside.rb Formula/
+    git add Formula
+    git diff --cached --quiet ||
+      git -c user.name="$GITHUB_ACTOR" -c user.email="$GITHUB_ACTOR@users.noreply.github.com" commit -m "Update ringside to $TAG"
+    git push
+    ;;
+  *) exit 2 ;;
+esac
