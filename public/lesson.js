@@ -11,8 +11,8 @@ import "./progress.js";
 // In a frame, `?figure=modulo` leaves only the first explainer with that idea.
 const wanted = new URLSearchParams(location.search).get("figure");
 const alone = all(document, ".explainer", HTMLElement).find(({ dataset }) => wanted && new URLSearchParams(dataset.settings).get("idea") === wanted);
-if (alone) {
-  one(document, "main", HTMLElement).replaceChildren(alone);
+if (wanted) {
+  one(document, "main", HTMLElement).replaceChildren(alone ?? `This page has no figure “${wanted}”. The manual lists them under Embedding.`);
   document.body.classList.add("figure-alone");
 }
 

@@ -92,7 +92,7 @@ impl FigureCommand {
         let at = self.at.map_or(options.shared.at, |at| Instant::START + at);
         options.shared.at = at;
         options.shared.picture = self.show.unwrap_or(options.shared.picture);
-        options.follow = self.follow;
+        options.follow = self.follow.or(options.follow);
         if let Some(stream) = &self.stream {
             options.stream = Labels::parse(stream).map_err(InputError::scenario)?;
         }

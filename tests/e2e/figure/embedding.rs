@@ -241,11 +241,26 @@ fn a_block_draws_your_own_cluster_and_loads_other_views_on_demand() {
 }
 
 #[test]
+fn a_second_copy_of_the_script_leaves_a_block_alone() {
+    let site = Site::start();
+    let html = "<!doctype html><title>x</title><script type=module src=RINGSIDE/blocks.js></script>
+        <script type=module src='RINGSIDE/blocks.js?again'></script><pre class=ringside>ingesters: 3</pre>";
+    let page = Page::open(
+        &serve_host_page(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
+        Screen::DESKTOP,
+    );
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
+    assert_eq!(page.count("ringside-figure"), 1);
+}
+
+#[test]
 fn a_figure_of_an_essay_can_stand_alone() {
     let site = Site::start();
     let page =
         Page::open(&format!("{}learn/who-keeps-my-logs.html?figure=modulo", site.address), Screen::DESKTOP);
     page.wait_for_text(".figure-alone main > .explainer:only-child", "streams");
+    page.eval("location.search = '?figure=modolo'", &[]);
+    page.wait_for_text(".figure-alone main", "has no figure “modolo”");
     page.assert_console_is_clean();
 }
 

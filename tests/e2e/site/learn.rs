@@ -187,3 +187,16 @@ fn lessons_and_error_pages_are_small_before_their_figures_load() {
         assert!((5_000..60_000).contains(&total_bytes), "{page}: {total_bytes}");
     }
 }
+
+#[test]
+fn examples_and_rule_files_have_the_address_of_the_site() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("learn/alerts.html");
+    page.wait_until("the rule files are rewritten", |page| page.count("a[download][href^=blob]") == 3);
+    for path in ["learn/about.html", "manual/embedding.html"] {
+        page.navigate(path);
+        page.wait_for_text("code.language-html", &format!("{}ringside.js", site.address));
+    }
+    page.assert_console_is_clean();
+}
