@@ -25,6 +25,9 @@ pub struct RequestCounts {
     /// Given up by their client.
     pub(crate) cancelled: u64,
     pub(crate) in_flight: u64,
+    /// In a sum: whether all requests to one process hang. The successes of the others would hide that.
+    #[serde(skip)]
+    has_hung_process: bool,
 }
 
 impl RequestCounts {
@@ -73,6 +76,7 @@ impl RequestCounts {
             rejected: operation(self.rejected, other.rejected),
             cancelled: operation(self.cancelled, other.cancelled),
             in_flight: operation(self.in_flight, other.in_flight),
+            has_hung_process: false,
         }
     }
 
@@ -83,9 +87,10 @@ impl RequestCounts {
 
     /// Clients give up, and most requests get no answer. One that gives up may only have changed its mind.
     pub(crate) const fn hangs(self) -> bool {
-        self.cancelled > 1
-            && self.in_flight > 0
-            && self.cancelled.saturating_add(self.in_flight) > self.succeeded
+        self.has_hung_process
+            || self.cancelled > 1
+                && self.in_flight > 0
+                && self.cancelled.saturating_add(self.in_flight) > self.succeeded
     }
 
     /// One failure among successes is too little to go by.
@@ -106,9 +111,11 @@ impl TrafficSample {
 
     pub(crate) fn totals(&self) -> [RequestCounts; 2] {
         [0, 1].map(|kind| {
-            self.processes
-                .values()
-                .fold(RequestCounts::default(), |sum, counts| sum.combine(counts[kind], u64::saturating_add))
+            let each = self.processes.values().map(|counts| counts[kind]);
+            RequestCounts {
+                has_hung_process: each.clone().any(|counts| counts.succeeded == 0 && counts.hangs()),
+                ..each.fold(RequestCounts::default(), |sum, counts| sum.combine(counts, u64::saturating_add))
+            }
         })
     }
 

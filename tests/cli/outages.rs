@@ -101,3 +101,14 @@ fn decode_gives_one_verdict_on_an_archive() {
     let text = output(&["decode", "second-just-killed.tar.gz"], "");
     assert!(text.starts_with("ACT NOW") && text.matches("Based on").count() == 1, "{text}");
 }
+
+#[test]
+fn a_process_whose_queries_hang_is_not_hidden_by_others_that_work() {
+    let counts = |succeeded, stuck| serde_json::json!({ "succeeded": succeeded, "failed": 0, "in_flight": stuck, "rejected": 0, "cancelled": stuck });
+    let (fine, hung) = (counts(50, 0), counts(0, 3));
+    let traffic = format!(
+        r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{fine},{fine}],"b":[{fine},{hung}]}}}}"#
+    );
+    let text = output(&["check", "one-backend.tar.gz", "-"], &traffic);
+    assert!(text.starts_with("CHECK\nQueries arrive"), "{text}");
+}

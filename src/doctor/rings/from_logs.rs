@@ -133,7 +133,10 @@ fn add_current<'a>(
     };
     let since = top_incident.and_then(|incident| incident.first).map(unix_secs);
     let mut diagnostic = Diagnostic::new(Kind::Log, verdict, step).since(since);
-    diagnostic.basis = Basis::Inferred;
+    // Requests that work don't refute a cause whose effect the rings show.
+    if !(has_urgent_finding && explains_rings(&report, evidence)) {
+        diagnostic.basis = Basis::Inferred;
+    }
     let explains_counts = counts.iter().any(|counts| counts.fails() || counts.is_stalled())
         && findings
             .iter()

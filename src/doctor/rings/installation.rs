@@ -128,7 +128,7 @@ fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
         if counts.failed == 1 && counts.succeeded > counts.rejected && !counts.hangs() {
             return text.state(format!("{requests} arrive, and one failed during the check."));
         }
-        let share = if counts.succeeded == 0 { "none" } else { "at most half" };
+        let share = if counts.succeeded == 0 { "none" } else { "only some" };
         text.state(format!("{requests} arrive, but {share} succeeded during the check."));
         text.explain("They may hang, be rejected by a limit, or only take longer than the check.");
     }))
