@@ -236,3 +236,16 @@ fn the_caller_field_does_not_affect_matching() {
     let line_with_wrong_caller = "level=warn caller=log.go:245 msg=\"REFUTING A SUSPECT MESSAGE (from: a)\"";
     assert_eq!(entry_id_of(line_with_wrong_caller).as_deref(), Some("B03"));
 }
+
+#[test]
+fn advice_to_enable_ipv6_also_names_the_keys_that_work_before_loki_3_6() {
+    let advice: Vec<_> =
+        CATALOGUE_JSON.lines().filter(|line| line.contains("instance_enable_ipv6")).collect();
+    assert!(!advice.is_empty());
+    for text in advice {
+        assert!(
+            text.contains("ingester.lifecycler.enable_inet6") && text.contains("each other ring"),
+            "{text}"
+        );
+    }
+}

@@ -33,6 +33,12 @@ pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
     ("index_gateway.ring.num_tokens", 128),
 ];
 
+pub(super) const IPV6_FIELD: &str = "instance_enable_ipv6";
+/// The first Loki version that copies `IPV6_FIELD` from `common.ring` to the rings.
+pub(super) const COMMON_IPV6_SINCE: (u32, u32) = (3, 6);
+/// Defaults that have changed, as (key, the Loki version that changed it, the default before that).
+const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_timeout", (3, 1), "10s")];
+
 /// Returns all effective values in display order, and the values that Loki would reject.
 pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
     let mut resolver = ValueResolver { file, values: Vec::new(), invalid_values: Vec::new() };
@@ -124,16 +130,16 @@ impl ValueResolver<'_, '_> {
     fn resolve_setting(&mut self, section: &str, setting: &Setting) {
         let name = setting.name;
         let key = if section.is_empty() { name.to_owned() } else { format!("{section}.{name}") };
-        match self.explicit_value(&key, setting.kind) {
-            Some((value, origin)) => self.push(&key, value, origin, ""),
-            None => match self.chart_default(&key) {
-                Some(default) => {
-                    let value = ConfigValue::from_default(&Setting { default, ..*setting });
-                    self.push(&key, value, ValueOrigin::chart(), "");
-                }
-                None => self.push(&key, ConfigValue::from_default(setting), ValueOrigin::Default, ""),
-            },
-        }
+        let (value, origin) = self.explicit_value(&key, setting.kind).unwrap_or_else(|| {
+            let former =
+                FORMER_DEFAULTS.iter().find(|(it, until, _)| *it == key && self.file.predates(*until));
+            let (default, origin) = match self.chart_default(&key) {
+                Some(default) => (default, ValueOrigin::chart()),
+                None => (former.map_or(setting.default, |(.., default)| default), ValueOrigin::Default),
+            };
+            (ConfigValue::from_default(&Setting { default, ..*setting }), origin)
+        });
+        self.push(&key, value, origin, "");
     }
 
     /// Returns the value that the Helm chart writes into Loki's configuration for a key that the values file
@@ -279,7 +285,9 @@ impl ValueResolver<'_, '_> {
         }
         match source {
             RingSettingsSource::Common { from, line } => {
-                for field in RING.iter().map(|setting| setting.name).filter(|field| is_inherited(field)) {
+                for field in
+                    RING.iter().map(|setting| setting.name).filter(|field| is_inherited(self.file, field))
+                {
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
                     let (value, common_origin) = (common.value.clone(), common.origin.clone());
                     let origin = match common_origin {
@@ -378,8 +386,9 @@ impl ValueResolver<'_, '_> {
 }
 
 /// Whether a ring without its own value for `field` inherits it from `common.ring`.
-fn is_inherited(field: &str) -> bool {
+fn is_inherited(file: &ConfigFile<'_>, field: &str) -> bool {
     !matches!(field, "replication_factor" | "num_tokens" | "tokens_file_path")
+        && (field != IPV6_FIELD || !file.predates(COMMON_IPV6_SINCE))
 }
 
 /// Returns the rings that the configuration is known to enable. `lookup` returns the effective value of a

@@ -42,14 +42,15 @@ impl Fix {
     /// Like `new`, but `key` may also appear in the diff. This is for fixes to a line with an unknown key.
     pub(crate) fn with_allowed_key(text: &str, mut edits: Vec<Edit>, key: &str) -> Option<Self> {
         edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
-        // Insertions at the same offset are merged into one edit.
-        edits.dedup_by(|next, previous| {
-            let is_same_offset = next.range == previous.range && next.range.is_empty();
-            if is_same_offset {
-                previous.replacement.push_str(&next.replacement);
+        // Insertions at the same offset are merged into one edit, which creates the sections that they share once.
+        for index in (1..edits.len()).rev() {
+            if edits[index].range.is_empty() && edits[index].range == edits[index - 1].range {
+                let next = edits.remove(index).replacement;
+                let previous = &mut edits[index - 1].replacement;
+                let shared_count = next.lines().zip(previous.lines()).take_while(|(a, b)| a == b).count();
+                previous.extend(next.split_inclusive('\n').skip(shared_count));
             }
-            is_same_offset
-        });
+        }
         let lines: Vec<_> = text.split_inclusive('\n').collect();
         let changes = line_changes(text, &lines, &edits)?;
         let is_safe_key = |name: &str| SAFE_KEYS.contains(name) || !key.is_empty() && name == key;

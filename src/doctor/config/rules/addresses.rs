@@ -3,11 +3,11 @@
 use std::net::IpAddr;
 
 use super::{MemberAddress, RuleContext, yaml_scalar};
-use crate::base::text::plural_without_separators;
-use crate::doctor::config::edit::Edit;
+use crate::base::text::{format_list, plural_without_separators};
+use crate::doctor::config::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
 use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
-use crate::dskit::settings::RINGS;
+use crate::dskit::settings::{RINGS, RingSection};
 
 const BIND_KEY: &str = "memberlist.bind_addr";
 const ADVERTISE_KEY: &str = "memberlist.advertise_addr";
@@ -202,41 +202,37 @@ fn check_bind_vs_advertise(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn check_ipv6_enabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    const COMMON_KEY: &str = "common.ring.instance_enable_ipv6";
+    const STORE_KEY: &str = "common.ring.kvstore.store";
     let is_v6 = |text: &String| MemberAddress::parse(text).ip_addr().is_some_and(|address| address.is_ipv6());
     let listens_on_v6 = context.list(BIND_KEY)?.iter().any(is_v6);
     let members = context.list("memberlist.join_members")?;
     let joins_over_v6 = !members.is_empty() && members.iter().all(is_v6);
-    let common_key = "common.ring.instance_enable_ipv6";
-    let ring_key = RINGS[0].key_path("instance_enable_ipv6");
-    let is_ipv6_disabled = context.value(&ring_key).as_bool() == Some(false)
-        && context.value(common_key).as_bool() == Some(false);
-    let has_address = !context.text(&RINGS[0].key_path("instance_addr"))?.is_empty();
-    if !(listens_on_v6 || joins_over_v6) || !is_ipv6_disabled || has_address {
-        return None;
-    }
-    let key = if listens_on_v6 { BIND_KEY } else { "memberlist.join_members" };
-    let store_key = "common.ring.kvstore.store";
-    // Setting anything in `common.ring` makes the whole section apply, including its store.
-    let needs_store =
-        !context.is_explicit(store_key) && context.values.get(store_key)?.origin == ValueOrigin::Default;
-    let fix = if needs_store {
-        context.build_fix([Some(store_and_ipv6_edit(context)?)])
-    } else {
-        context.fix_value(common_key, "true")
+    let lacks_address = |ring: &&RingSection| context.text(&ring.key_path("instance_addr")) == Some("");
+    let inherits = context.file.loki_version().map(|version| version >= COMMON_IPV6_SINCE);
+    let may_be_off = |key: &String| {
+        let is_certain = inherits.is_some() || context.is_explicit(key);
+        context.value(key).as_bool().is_some_and(|is_on| !is_on || !is_certain)
     };
-    Some(context.finding_for("IPV6-OFF", key, &[]).with_fix(fix))
-}
-
-/// Sets the store and enables IPv6 in `common.ring` with one edit, because two edits would have the same
-/// offset.
-fn store_and_ipv6_edit(context: &RuleContext<'_>) -> Option<Edit> {
-    let store_edit = context.edit_to_set("common.ring.kvstore.store", "memberlist")?;
-    let ipv6_edit = context.edit_to_set("common.ring.instance_enable_ipv6", "true")?;
-    if store_edit.range != ipv6_edit.range {
+    let rings = context.enabled_rings().into_iter().filter(lacks_address);
+    let mut own_keys: Vec<_> = rings.map(|ring| ring.key_path(IPV6_FIELD)).filter(may_be_off).collect();
+    if !(listens_on_v6 || joins_over_v6) || own_keys.is_empty() || !lacks_address(&&RINGS[0]) {
         return None;
     }
-    let line =
-        ipv6_edit.replacement.lines().find(|line| line.trim_start().starts_with("instance_enable_ipv6"))?;
-    let newline = if ipv6_edit.replacement.contains("\r\n") { "\r\n" } else { "\n" };
-    Some(Edit { range: store_edit.range, replacement: format!("{}{line}{newline}", store_edit.replacement) })
+    own_keys.retain(|key| inherits != Some(true) || context.is_explicit(key));
+    let mut settings: Vec<_> = own_keys.iter().map(|key| (key.as_str(), "true")).collect();
+    // Even before the rings inherit the common key, memberlist may read it to find its own address.
+    if !context.is_true(COMMON_KEY) {
+        settings.push((COMMON_KEY, "true"));
+        // Setting anything in `common.ring` makes the whole section apply, including its store.
+        settings.extend((!context.is_explicit(STORE_KEY)).then_some((STORE_KEY, "memberlist")));
+    }
+    let rule = if inherits.is_none() && context.is_true(COMMON_KEY) { "IPV6-OFF/common" } else { "IPV6-OFF" };
+    let key = if listens_on_v6 { BIND_KEY } else { "memberlist.join_members" };
+    let lines: Vec<_> = settings.iter().map(|(key, value)| format!("{key}: {value}")).collect();
+    // A ring that copies the ingesters' store stops doing so once it has a key of its own.
+    let keeps_stores = context.is_explicit(STORE_KEY) || context.uses_memberlist() && !members.is_empty();
+    let fix = context.build_fix(settings.iter().map(|(key, value)| context.edit_to_set(key, value)));
+    let finding = context.finding_for(rule, key, &[("settings", &format_list(&lines))]);
+    Some(finding.with_fix(fix.filter(|_| keeps_stores)))
 }

@@ -208,6 +208,11 @@ impl<'a> ConfigFile<'a> {
         }
     }
 
+    /// Whether Loki is known to be older than `version`.
+    pub(crate) fn predates(&self, version: (u32, u32)) -> bool {
+        self.loki_version().is_some_and(|own| own < version)
+    }
+
     /// Returns the entry at a dotted path below `root`.
     pub(crate) fn entry_at(&self, path: &str) -> Option<&MapEntry> {
         self.values().entry_at(path)

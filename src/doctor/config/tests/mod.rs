@@ -10,6 +10,7 @@ mod reference;
 mod shipped;
 mod simulated;
 mod snapshots;
+mod versions;
 mod wrapped;
 
 use super::{ConfigReport, Severity, examine};
