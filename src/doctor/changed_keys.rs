@@ -15,10 +15,10 @@ const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct KeyChangeTable {
-    removed: Vec<KeyChange>,
+pub(super) struct KeyChangeTable {
+    pub(super) removed: Vec<KeyChange>,
     /// The keys that were added in some version.
-    brought: Vec<KeyChange>,
+    pub(super) brought: Vec<KeyChange>,
 }
 
 /// A config key that a Loki version added or removed.
@@ -52,19 +52,11 @@ impl KeyChange {
     }
 }
 
-static KEY_CHANGES: LazyLock<KeyChangeTable> =
+pub(super) static KEY_CHANGES: LazyLock<KeyChangeTable> =
     LazyLock::new(|| serde_json::from_str(CHANGED_KEYS_JSON).expect("changed_keys.json is valid"));
 
 fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
     table.iter().find(|change| change.key == key && type_name.starts_with(&change.of))
-}
-
-pub(super) fn all_removed() -> impl Iterator<Item = &'static KeyChange> {
-    KEY_CHANGES.removed.iter()
-}
-
-pub(super) fn all_added() -> impl Iterator<Item = &'static KeyChange> {
-    KEY_CHANGES.brought.iter()
 }
 
 /// The entry for `key` of the Go type `type_name`, if some Loki version removed that key.

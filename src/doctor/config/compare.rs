@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::rules::{ConfigRule, build_finding, cross_file_rules};
+use super::rules::{ConfigRule, RULES, build_finding};
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
 use crate::doctor::finding::templates::TemplateArgs;
 
@@ -30,20 +30,12 @@ const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
 pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
     let files = files.iter().filter(|(_, report)| !matches!(report.flavour, ConfigFlavour::Sibling(_)));
     let files: Vec<_> = files.copied().collect();
-    let mut findings = Vec::<ConfigFinding>::new();
-    let mismatches = cross_file_rules().map(|rule| find_mismatch(rule, &files));
-    for finding in mismatches
-        .chain([
-            find_duplicate_identity(&files),
-            find_disjoint_join_lists(&files),
-            find_slow_heartbeat(&files),
-        ])
-        .flatten()
-    {
-        if findings.iter().all(|existing| existing.rule != finding.rule) {
-            findings.push(finding);
-        }
-    }
+    let mismatches = RULES.iter().filter(|rule| rule.shared).filter_map(|rule| find_mismatch(rule, &files));
+    let mut findings: Vec<_> = mismatches.collect();
+    findings.dedup_by_key(|finding| finding.rule);
+    findings.extend(find_duplicate_identity(&files));
+    findings.extend(find_disjoint_join_lists(&files));
+    findings.extend(find_slow_heartbeat(&files));
     findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
     findings
 }
@@ -150,13 +142,10 @@ fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> 
 fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
     let duration_setting = |report: &ConfigReport, key: &str| report.get(key)?.value.as_duration();
     let timings = files.iter().filter_map(|(name, report)| {
-        Some((
-            name,
-            duration_setting(report, HEARTBEAT_PERIOD_KEY),
-            duration_setting(report, HEARTBEAT_TIMEOUT_KEY)?,
-        ))
+        let timeout = duration_setting(report, HEARTBEAT_TIMEOUT_KEY)?;
+        Some((name, duration_setting(report, HEARTBEAT_PERIOD_KEY), timeout))
     });
-    let timings: Vec<_> = timings.into_iter().collect();
+    let timings: Vec<_> = timings.collect();
     // Compares the shortest timeout with the longest period among the files that have a different timeout. If
     // that finds nothing, tries the second shortest timeout.
     let shortest = timings.iter().min_by_key(|(.., timeout)| *timeout)?;

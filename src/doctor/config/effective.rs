@@ -15,12 +15,9 @@ use crate::dskit::settings::{
 #[derive(Debug, Clone)]
 pub(super) struct InvalidValue {
     pub(super) key: String,
-    pub(super) line: usize,
     pub(super) kind: ValueKind,
     /// Describes what a valid value looks like.
     pub(super) expected: &'static str,
-    /// The invalid value, formatted for display.
-    pub(super) found: String,
 }
 
 /// The keys whose value is fixed, with that value: replication factors and token counts of some rings. Loki
@@ -43,11 +40,14 @@ const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_time
 pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
     let mut resolver = ValueResolver { file, values: Vec::new(), invalid_values: Vec::new() };
     resolver.resolve_chart();
-    resolver.resolve_common();
-    resolver.resolve_memberlist();
-    for setting in OTHER_SETTINGS {
-        resolver.resolve_setting("", setting);
-    }
+    resolver.resolve_section("common.", COMMON);
+    resolver.resolve_section("common.ring.", RING);
+    resolver.derive_from("common.ring.instance_addr", "common.instance_addr");
+    resolver.derive_from("common.ring.instance_interface_names", "common.instance_interface_names");
+    resolver.resolve_section("memberlist.", MEMBERLIST);
+    resolver.derive_from("memberlist.advertise_addr", "common.instance_addr");
+    resolver.derive_from("memberlist.rejoin_seed_nodes", "memberlist.join_members");
+    resolver.resolve_section("", OTHER_SETTINGS);
     resolver.resolve_scheduler_ring();
     let source = resolver.ring_settings_source();
     for ring in &RINGS {
@@ -69,10 +69,10 @@ fn display_rank(key: &str) -> usize {
 
 /// Where a ring gets the settings that its own section doesn't set.
 enum RingSettingsSource {
-    /// From `common.ring`, which applies because the key in `from` is set.
-    Common { from: String, line: Option<usize> },
+    /// From `common.ring`. The origin is the key that makes it apply.
+    Common(ValueOrigin),
     /// The KV store is memberlist, because `memberlist.join_members` is set.
-    Memberlist { line: Option<usize> },
+    Memberlist(ValueOrigin),
     /// From the ingester ring, for rings whose own section is empty.
     Ingester,
 }
@@ -108,38 +108,32 @@ impl ValueResolver<'_, '_> {
         let value = match ConfigValue::from_node(kind, &self.file.tree, node) {
             Ok(value) => value,
             // `/config` writes some lists as one text with commas.
-            Err(_) if self.file.is_dump() => match (kind, node.text()) {
-                (ValueKind::List, Some(text)) => ConfigValue::from_comma_list(text),
-                _ => ConfigValue::Unknown,
-            },
+            Err(_) if self.file.is_dump() => node
+                .text()
+                .and_then(|text| ConfigValue::from_text(kind, text))
+                .unwrap_or(ConfigValue::Unknown),
             Err(expected) => {
-                let found = node.text().map_or_else(String::new, super::value::display_value);
-                self.invalid_values.push(InvalidValue {
-                    key: key.to_owned(),
-                    line: entry.line,
-                    kind,
-                    expected,
-                    found,
-                });
+                self.invalid_values.push(InvalidValue { key: key.to_owned(), kind, expected });
                 ConfigValue::Unknown
             }
         };
         Some((value, ValueOrigin::Given { line: entry.line }))
     }
 
-    fn resolve_setting(&mut self, section: &str, setting: &Setting) {
-        let name = setting.name;
-        let key = if section.is_empty() { name.to_owned() } else { format!("{section}.{name}") };
-        let (value, origin) = self.explicit_value(&key, setting.kind).unwrap_or_else(|| {
-            let former =
-                FORMER_DEFAULTS.iter().find(|(it, until, _)| *it == key && self.file.predates(*until));
-            let (default, origin) = match self.chart_default(&key) {
-                Some(default) => (default, ValueOrigin::chart()),
-                None => (former.map_or(setting.default, |(.., default)| default), ValueOrigin::Default),
-            };
-            (ConfigValue::from_default(&Setting { default, ..*setting }), origin)
-        });
-        self.push(&key, value, origin, "");
+    fn resolve_section(&mut self, prefix: &str, settings: &[Setting]) {
+        for setting in settings {
+            let key = format!("{prefix}{}", setting.name);
+            let (value, origin) = self.explicit_value(&key, setting.kind).unwrap_or_else(|| {
+                let former =
+                    FORMER_DEFAULTS.iter().find(|(it, until, _)| *it == key && self.file.predates(*until));
+                let (default, origin) = match self.chart_default(&key) {
+                    Some(default) => (default, ValueOrigin::chart()),
+                    None => (former.map_or(setting.default, |(.., default)| default), ValueOrigin::Default),
+                };
+                (ConfigValue::from_default(&Setting { default, ..*setting }), origin)
+            });
+            self.push(&key, value, origin, "");
+        }
     }
 
     /// Returns the value that the Helm chart writes into Loki's configuration for a key that the values file
@@ -177,28 +171,12 @@ impl ValueResolver<'_, '_> {
         self.push(key, value, origin_from_line(line), "from the chart");
     }
 
-    fn resolve_common(&mut self) {
-        for setting in COMMON {
-            self.resolve_setting("common", setting);
-        }
-        for setting in RING {
-            self.resolve_setting("common.ring", setting);
-        }
-        for name in ["instance_addr", "instance_interface_names"] {
-            let from = format!("common.{name}");
-            let to = format!("common.ring.{name}");
-            self.derive_from(&to, &from);
-        }
-    }
-
     /// Copies the value of `from` to `key`, if `from` is set explicitly and `key` isn't.
     fn derive_from(&mut self, key: &str, from: &str) {
-        let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
-        else {
-            return;
-        };
-        let (value, line) = (source.value.clone(), source.line());
-        self.override_default(key, value, ValueOrigin::derived(from, line));
+        if let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
+        {
+            self.override_default(key, source.value.clone(), ValueOrigin::derived(from, source.line()));
+        }
     }
 
     /// Replaces the value of `key`, unless it is set explicitly or unknown.
@@ -207,14 +185,6 @@ impl ValueResolver<'_, '_> {
         if let Some(entry) = entry.filter(|entry| entry.value != ConfigValue::Unknown) {
             (entry.value, entry.origin) = (value, origin);
         }
-    }
-
-    fn resolve_memberlist(&mut self) {
-        for setting in MEMBERLIST {
-            self.resolve_setting("memberlist", setting);
-        }
-        self.derive_from("memberlist.advertise_addr", "common.instance_addr");
-        self.derive_from("memberlist.rejoin_seed_nodes", "memberlist.join_members");
     }
 
     fn resolve_scheduler_ring(&mut self) {
@@ -235,18 +205,9 @@ impl ValueResolver<'_, '_> {
     }
 
     fn ring_settings_source(&self) -> RingSettingsSource {
-        let customized = self.values.iter().find(|value| {
-            let Some(field) = value.key.strip_prefix("common.ring.") else { return false };
-            let default = RING.iter().find(|setting| setting.name == field);
-            let default = default.map(ConfigValue::from_default);
-            value.origin != ValueOrigin::Default && Some(&value.value) != default.as_ref()
-        });
-        if let Some(customized) = customized {
-            let from = match &customized.origin {
-                ValueOrigin::Derived { from, .. } => from.clone(),
-                _ => customized.key.clone(),
-            };
-            return RingSettingsSource::Common { from, line: customized.line() };
+        let mut common = self.values.iter().filter(|value| value.key.starts_with("common.ring."));
+        if let Some(customized) = common.find(|value| !value.is_default()) {
+            return RingSettingsSource::Common(origin_of_copy(customized));
         }
         // Store-specific settings aren't modelled here, but they make `common.ring` apply like any other
         // setting in it.
@@ -255,58 +216,46 @@ impl ValueResolver<'_, '_> {
             if let Some(entry) = self.file.explicit_entry(&from)
                 && !self.file.tree.node(entry.value.node).entries().is_empty()
             {
-                return RingSettingsSource::Common { from, line: Some(entry.line) };
+                return RingSettingsSource::Common(ValueOrigin::derived(from, Some(entry.line)));
             }
         }
         match self.get("memberlist.join_members") {
             Some(members) if !members.value.is_empty() => {
-                RingSettingsSource::Memberlist { line: members.line() }
+                RingSettingsSource::Memberlist(ValueOrigin::derived(&members.key, members.line()))
             }
             _ => RingSettingsSource::Ingester,
         }
     }
 
     fn resolve_ring(&mut self, ring: &RingSection, source: &RingSettingsSource) {
-        let settings = ring.settings().map(|setting| (format!("{}.{}", ring.path, setting.name), setting));
-        let settings: Vec<_> =
-            settings.map(|(key, setting)| (self.explicit_value(&key, setting.kind), key, setting)).collect();
-        let is_unconfigured = settings.iter().all(|(explicit, ..)| explicit.is_none());
-        for (explicit, key, setting) in settings {
+        let mut is_unconfigured = true;
+        for setting in ring.settings() {
+            let key = format!("{}.{}", ring.path, setting.name);
+            let explicit = self.explicit_value(&key, setting.kind);
+            is_unconfigured &= explicit.is_none();
             let fixed_value = FIXED_RING_VALUES.iter().find(|(fixed_key, _)| *fixed_key == key);
             let default = match (setting.name, fixed_value) {
                 ("heartbeat_period", _) => ConfigValue::Span(ring.kind.preset(false).heartbeat_period),
                 (_, Some((_, number))) => ConfigValue::Int(*number),
                 _ => ConfigValue::from_default(setting),
             };
-            match explicit {
-                Some((value, origin)) => self.push(&key, value, origin, ""),
-                None => self.push(&key, default, ValueOrigin::Default, ""),
-            }
+            let (value, origin) = explicit.unwrap_or((default, ValueOrigin::Default));
+            self.push(&key, value, origin, "");
         }
         match source {
-            RingSettingsSource::Common { from, line } => {
+            RingSettingsSource::Common(reason) => {
                 for field in
                     RING.iter().map(|setting| setting.name).filter(|field| is_inherited(self.file, field))
                 {
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
-                    let (value, common_origin) = (common.value.clone(), common.origin.clone());
-                    let origin = match common_origin {
-                        ValueOrigin::Given { line } => {
-                            ValueOrigin::derived(format!("common.ring.{field}"), Some(line))
-                        }
-                        ValueOrigin::Derived { .. } => common_origin,
-                        ValueOrigin::Default => ValueOrigin::derived(from, *line),
-                    };
-                    self.override_default(&ring.key_path(field), value, origin);
+                    let is_default = common.origin == ValueOrigin::Default;
+                    let origin = if is_default { reason.clone() } else { origin_of_copy(common) };
+                    self.override_default(&ring.key_path(field), common.value.clone(), origin);
                 }
             }
-            RingSettingsSource::Memberlist { line } => {
-                let origin = ValueOrigin::derived("memberlist.join_members", *line);
-                self.override_default(
-                    &ring.key_path("kvstore.store"),
-                    ConfigValue::Text("memberlist".into()),
-                    origin,
-                );
+            RingSettingsSource::Memberlist(origin) => {
+                let store = ConfigValue::Text("memberlist".into());
+                self.override_default(&ring.key_path("kvstore.store"), store, origin.clone());
             }
             RingSettingsSource::Ingester if is_unconfigured && !ring.has_lifecycler() => {
                 let ingester = RINGS[0];
@@ -365,8 +314,7 @@ impl ValueResolver<'_, '_> {
         };
         let is_zone_aware =
             topology.updates.migration.is_none_or(|migration| migration.pushes && migration.queries);
-        let line = helm::get_scalar(self.file.values(), "ingester.zoneAwareReplication.enabled")
-            .map(|node| node.line);
+        let zones = &topology.updates.zones;
         let flags = [
             // The chart passes this value to distributors and queriers. Theirs is the value that matters,
             // because they look up the replicas.
@@ -377,11 +325,20 @@ impl ValueResolver<'_, '_> {
         ];
         for (name, value) in flags {
             let key = format!("ingester.lifecycler.{name}");
-            let origin = ValueOrigin::derived("ingester.zoneAwareReplication.enabled", line);
+            let origin = ValueOrigin::derived(&zones.key, zones.line());
             if let Some(entry) = self.values.iter_mut().find(|entry| entry.key == key) {
                 (entry.value, entry.origin) = (value, origin);
             }
         }
+    }
+}
+
+/// The origin of a value that is copied from `source`.
+fn origin_of_copy(source: &EffectiveValue) -> ValueOrigin {
+    if source.is_explicit() {
+        ValueOrigin::derived(&source.key, source.line())
+    } else {
+        source.origin.clone()
     }
 }
 

@@ -5,15 +5,19 @@ use std::collections::BTreeMap;
 
 use super::edit::YamlEditor;
 use super::helm::versions;
+use super::rules::build_finding;
 use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
 use super::source::wrapper::ChartRef;
 use super::source::{compose, flags, helm_set, recognise};
 use super::syntax::{encoded, indent};
+use super::value::display_value;
 use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, effective, rules,
 };
 use crate::base::redact::redact;
+use crate::base::text::plural_without_separators;
+use crate::doctor::finding::templates::TemplateArgs;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
 /// fewer findings than this. The limit keeps the time linear in the size of the text.
@@ -42,23 +46,21 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
     if parse_error.is_syntax() {
         let reindented =
             indent::reindent_first_line(text).filter(|_| matches!(parse_error, ConfigError::Indent { .. }));
-        if let Some((first_line, mut report)) =
-            reindented.and_then(|(text, first_line)| Some((first_line, examine_yaml(&text).ok()?)))
+        if let Some((text, line, indent)) = reindented
+            && let Ok(mut report) = examine_yaml(&text)
         {
             clear_fixes(&mut report);
-            report.findings.insert(0, rules::first_line_indent_finding(&first_line));
+            let spaces = plural_without_separators(indent, "space");
+            report.findings.insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
             return Ok(report);
         }
         // If the text looks like a configuration, report its syntax error. Parsing it as a command line could
         // pick up flags from its comments.
-        if text
-            .lines()
-            .any(|line| line.split_once(':').is_some_and(|(key, _)| recognise::is_known_section(key)))
-        {
+        if text.lines().any(recognise::opens_section) {
             return Err(parse_error);
         }
-    } else if let Some((key, mut report)) =
-        encoded::find(text).and_then(|embedded| Some((embedded.key, examine_yaml(&embedded.text).ok()?)))
+    } else if let Some((key, embedded)) = encoded::find(text)
+        && let Ok(mut report) = examine_yaml(&embedded)
     {
         clear_fixes(&mut report);
         report.place = key;
@@ -84,7 +86,7 @@ pub fn build_setting_fix(text: &str, key: &str, value: &str) -> Option<Fix> {
     let path = if file.entry_at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = YamlEditor { text, tree: &file.tree };
     let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
-    Fix::new(text, vec![edit]).filter(|fix| recheck(&fix.apply(text), &examine_file(&file)).is_some())
+    Fix::new(text, vec![edit], "").filter(|fix| recheck(&fix.apply(text), &examine_file(&file)).is_some())
 }
 
 /// Returns a report in which all values are unknown, for a configuration whose content isn't available.
@@ -97,7 +99,7 @@ fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
 /// Returns a report whose only finding is that this file isn't valid YAML. `None` unless `error` is a
 /// syntax error.
 pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigReport> {
-    let finding = rules::build_finding("YAML", None, &[("name", &name), ("error", error)]);
+    let finding = build_finding("YAML", None, &[("name", &name), ("error", error)]);
     let report = unknown_config_report().ok().filter(|_| error.is_syntax())?;
     Some(ConfigReport { findings: vec![finding], ..report })
 }
@@ -108,12 +110,8 @@ fn examine_yaml(text: &str) -> Result<ConfigReport, ConfigError> {
 
 fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
     let (mut values, invalid_values) = effective::resolve(file);
-    let context = rules::RuleContext {
-        values: values.iter().map(|value| (value.key.as_str(), value)).collect::<BTreeMap<_, _>>(),
-        file,
-        invalid_values,
-    };
-    let mut findings = rules::check_all(&context);
+    let by_key = values.iter().map(|value| (value.key.as_str(), value)).collect();
+    let mut findings = rules::check_all(&rules::RuleContext { values: by_key, file, invalid_values });
     mention_removed_lines(&mut findings);
     if let ConfigFlavour::Sibling(_) = file.flavour {
         // Loki's sibling projects have defaults of their own.
@@ -148,24 +146,32 @@ fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) 
         return None;
     }
     let (assumed_version, assumed_rules) = (file.chart_version, actionable_rules(report));
-    let mut next_newer_version = None;
-    // Each version here stands for the range from itself up to, but excluding, `next_newer_version`.
-    for chart_version in versions::versions_with_changes() {
-        let covers_assumed = chart_version <= assumed_version
-            && next_newer_version.is_none_or(|newer_version| assumed_version < newer_version);
-        if !covers_assumed {
-            file.set_chart_version(chart_version);
-            let other_report = examine_file(file);
-            if actionable_rules(&other_report) != assumed_rules {
-                return Some(rules::chart_version_finding(
-                    assumed_version,
-                    (chart_version, next_newer_version),
-                    &other_report.findings,
-                    &assumed_rules,
-                ));
-            }
-        }
-        next_newer_version = Some(chart_version);
+    // Each version stands for the range from itself up to, but excluding, the next change.
+    let next_changes = std::iter::once(None).chain(versions::versions_with_changes().map(Some));
+    for (version, next_change) in versions::versions_with_changes().zip(next_changes) {
+        let when = match next_change {
+            Some(next_change) if next_change <= assumed_version => format!("Before chart {next_change}"),
+            _ if assumed_version < version => format!("From chart {version} on"),
+            _ => continue,
+        };
+        file.set_chart_version(version);
+        let other_report = examine_file(file);
+        let other_rules = actionable_rules(&other_report);
+        let mut actionable = other_report.findings.iter().filter(|it| it.severity == Severity::Act);
+        let outcome = match actionable.find(|finding| !assumed_rules.contains(&finding.rule)) {
+            Some(additional) => additional.what.as_str(),
+            None if other_rules == assumed_rules => continue,
+            None if other_rules.is_empty() => "these values work.",
+            None => "there are fewer problems.",
+        };
+        let args: &TemplateArgs<'_> = &[("release", &assumed_version), ("when", &when), ("there", &outcome)];
+        let finding = build_finding("CHART-RELEASE", None, args);
+        let upgrade_breaks = assumed_rules.is_empty() && assumed_version < version;
+        return Some(if upgrade_breaks {
+            ConfigFinding { severity: Severity::Look, ..finding }
+        } else {
+            finding
+        });
     }
     None
 }
@@ -219,7 +225,10 @@ fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
         return Err(ConfigError::Named { path: redact(path).chars().take(80).collect(), line });
     }
     let mut report = examine_generated_yaml(command, ChartRef::default(), config_file_ref.is_some())?;
-    report.findings.push(rules::flags_only_finding(config_file_ref));
+    report.findings.push(match config_file_ref {
+        Some((path, line)) => build_finding("FLAGS-ONLY/file", Some(line), &[("path", &display_value(path))]),
+        None => build_finding("FLAGS-ONLY", None, &[]),
+    });
     Ok(report)
 }
 
@@ -243,11 +252,9 @@ fn examine_generated_yaml(
         finding.line = finding.line.map(original_line);
     }
     for value in &mut report.effective {
-        match &mut value.origin {
-            ValueOrigin::Given { line } | ValueOrigin::Derived { line: Some(line), .. } => {
-                *line = original_line(*line)
-            }
-            _ => {}
+        if let ValueOrigin::Given { line } | ValueOrigin::Derived { line: Some(line), .. } = &mut value.origin
+        {
+            *line = original_line(*line);
         }
     }
     Ok(report)

@@ -4,7 +4,6 @@
 use ringside_engine::internal::DEFAULT_TRIES;
 
 use super::source::file::ConfigFile;
-use super::syntax::yaml::MapEntry;
 use super::value::parse_bool;
 use super::{ComponentReplicas, ConfigReport, Topology};
 use crate::cluster::version::Version;
@@ -63,22 +62,20 @@ impl RequestPath {
 fn query_tries(file: &ConfigFile<'_>, topology: Option<&Topology>) -> Option<u8> {
     let chart_version = topology.and_then(|topology| Version::parse(&topology.updates.release));
     let chart_has_loki_3 = chart_version.is_none_or(|version| version >= LOKI_3_SINCE);
-    let waits_between_tries = file.loki_version().map_or(chart_has_loki_3, |version| version >= (3, 0));
+    let waits_between_tries = file.loki_version.map_or(chart_has_loki_3, |version| version >= (3, 0));
     // A flag may apply to only some of the pods.
     if !waits_between_tries || file.text.contains("querier.max-retries-per-request") {
         return None;
     }
-    let entry = file.explicit_entry("query_range.max_retries");
-    entry.map_or(Some(DEFAULT_TRIES), |entry| literal(file, entry)?.parse().ok())
+    let node = file.explicit_node("query_range.max_retries");
+    node.map_or(Some(DEFAULT_TRIES), |node| node.literal()?.parse().ok())
 }
 
 fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec<ServingComponent> {
     let chart_version = Version::parse(&topology.updates.release);
     let is_at_least = |version| chart_version.is_none_or(|chart_version| chart_version >= version);
-    let value_since = |version, key: String| {
-        let file = file.filter(|_| is_at_least(version))?;
-        literal(file, file.entry_at(&key)?)
-    };
+    let value_since =
+        |version, key: String| file.filter(|_| is_at_least(version))?.values().node_at(&key)?.literal();
     let to_component = |&ComponentReplicas { name, target, count, .. }: &ComponentReplicas| {
         let publishes_unready = [name, "defaults"].into_iter().find_map(|section| {
             parse_bool(value_since(UNREADY_KEY_SINCE, format!("{section}.service.publishNotReadyAddresses"))?)
@@ -102,12 +99,6 @@ fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec
         matches!(pods.target, All | Write | Read | Distributor | Querier | QueryFrontend)
     };
     topology.pods.iter().filter(serves_clients).map(to_component).collect()
-}
-
-/// The entry's value, unless it is a template or a collection.
-fn literal<'a>(file: &'a ConfigFile<'_>, entry: &MapEntry) -> Option<&'a str> {
-    let node = file.tree.node(entry.value.node);
-    node.text().filter(|_| !node.is_template)
 }
 
 #[cfg(test)]

@@ -42,7 +42,11 @@ pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsEr
         assumptions: Vec::new(),
         omissions: Vec::new(),
     };
-    let mut options = Options { groups: builder.build_groups(), ..Options::default() };
+    let groups = match &report.topology {
+        Some(topology) => builder.groups_from_topology(topology),
+        None => builder.guess_groups(),
+    };
+    let mut options = Options { groups, ..Options::default() };
     builder.apply_memberlist(&mut options);
     builder.apply_join_members(&mut options);
     builder.apply_store(&mut options);
@@ -52,11 +56,17 @@ pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsEr
     options.replication_factor = match builder.value("ingester.lifecycler.ring.replication_factor") {
         ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(0),
         _ => {
-            builder.assumptions.push("Replication factor 3, because none is set.".into());
+            builder.assume("Replication factor 3, because none is set.");
             3
         }
     };
-    options.dns.publish_not_ready_addresses = builder.resolve_publish_not_ready();
+    let publish_not_ready = report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
+    options.dns.publish_not_ready_addresses = publish_not_ready.unwrap_or_else(|| {
+        builder.assume(
+            "The service lists pods before they are ready (publishNotReadyAddresses), because it isn’t set.",
+        );
+        true
+    });
     options.workload.pushes_per_second = 2;
     options.workload.queries_per_second = 1;
     options.workload.streams = 20;
@@ -94,21 +104,28 @@ impl<'a> ScenarioBuilder<'a> {
         self.report.value(key).unwrap_or(&ConfigValue::Unknown)
     }
 
+    fn assume(&mut self, sentence: impl Into<String>) {
+        self.assumptions.push(sentence.into());
+    }
+
+    fn omit(&mut self, sentence: impl Into<String>) {
+        self.omissions.push(sentence.into());
+    }
+
+    /// Lists the enabled rings for which `differs` holds; `None` if there are none.
+    fn list_rings(&self, differs: impl Fn(&&RingSection) -> bool) -> Option<String> {
+        let names: Vec<_> =
+            self.enabled_rings().into_iter().filter(differs).map(|it| it.kind.name()).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    }
+
     fn is_true(&self, key: &str) -> bool {
         self.value(key).as_bool() == Some(true)
     }
 
-    fn build_groups(&mut self) -> Vec<PodGroup> {
-        match &self.report.topology {
-            Some(topology) => self.groups_from_topology(topology),
-            None => self.guess_groups(),
-        }
-    }
-
     fn groups_from_topology(&mut self, topology: &Topology) -> Vec<PodGroup> {
         if topology.pods.is_empty() {
-            self.assumptions
-                .push("3 single binaries: the values deploy no pods, or do not say which.".into());
+            self.assume("3 single binaries: the values deploy no pods, or do not say which.");
             return vec![new_group("loki", Target::All, 3)];
         }
         let prefix = &topology.updates.prefix;
@@ -121,7 +138,7 @@ impl<'a> ScenarioBuilder<'a> {
                 name => format!("{prefix}-{}", to_kebab_case(name)),
             };
             let count = pods.count.unwrap_or_else(|| {
-                self.assumptions.push(format!("3 {} pods, because no number is given.", pods.name));
+                self.assume(format!("3 {} pods, because no number is given.", pods.name));
                 3
             });
             if topology.has_zones && pods.target == Target::Ingester {
@@ -150,28 +167,25 @@ impl<'a> ScenarioBuilder<'a> {
             .value("memberlist.join_members")
             .as_list()
             .map_or(0, |members| members.iter().filter(|member| member_ip(member).is_some()).count());
-        let count = if self.value("ingester.lifecycler.ring.kvstore.store").as_text() == Some("inmemory") {
-            1
-        } else {
-            replication_factor.max(listed_address_count).min(100)
-        };
+        let is_alone = self.value("ingester.lifecycler.ring.kvstore.store").as_text() == Some("inmemory");
+        let count = if is_alone { 1 } else { replication_factor.max(listed_address_count).min(100) };
         let target = self.value("target").as_text().unwrap_or("all");
         match target.split(',').next().unwrap_or("all").trim() {
             "all" => {
-                self.assumptions.push(format!(
+                self.assume(format!(
                     "{} with target all, because no number is given.",
                     if count == 1 { "1 process".to_owned() } else { format!("{count} processes") }
                 ));
                 vec![new_group("loki", Target::All, count)]
             }
             "read" | "write" | "backend" => {
-                self.assumptions.push("3 pods each of write, read and backend, of which this is one.".into());
+                self.assume("3 pods each of write, read and backend, of which this is one.");
                 [("write", Target::Write), ("read", Target::Read), ("backend", Target::Backend)]
                     .map(|(name, target)| new_group(name, target, 3))
                     .into()
             }
             _ => {
-                self.assumptions.push(format!(
+                self.assume(format!(
                     "{count} ingesters and one pod of each other target, of which this is one."
                 ));
                 [
@@ -215,7 +229,7 @@ impl<'a> ScenarioBuilder<'a> {
                     let differs =
                         *value != ConfigValue::Unknown && *value != ConfigValue::from_default(setting);
                     if differs {
-                        self.omissions.push(format!("{key} ({value}) isn’t modelled."));
+                        self.omit(format!("{key} ({value}) isn’t modelled."));
                     }
                 }
                 _ => {}
@@ -223,17 +237,15 @@ impl<'a> ScenarioBuilder<'a> {
         }
         match serde_json::from_value(Json::Object(fields)) {
             Ok(memberlist) => options.memberlist = memberlist,
-            Err(_) => self.omissions.push(
-                "memberlist settings that the simulator rejects: defaults are used for all of them.".into(),
-            ),
+            Err(_) => self
+                .omit("memberlist settings that the simulator rejects: defaults are used for all of them."),
         }
     }
 
     fn apply_join_members(&mut self, options: &mut Options) {
+        options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
         let Some(members) = self.value("memberlist.join_members").as_list() else {
-            self.assumptions
-                .push(format!("join_members is dns+{GOSSIP_SERVICE}:7946, because it isn’t set."));
-            options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
+            self.assume(format!("join_members is dns+{GOSSIP_SERVICE}:7946, because it isn’t set."));
             return;
         };
         options.dns.service = GOSSIP_SERVICE.into();
@@ -246,19 +258,17 @@ impl<'a> ScenarioBuilder<'a> {
                 options.groups[0].address = first.to_string();
                 options.memberlist.join_members =
                     addresses.iter().map(|address| format!("{address}:7946")).collect();
-                self.assumptions
-                    .push(format!("The pods have the addresses in join_members, starting with {first}."));
+                self.assume(format!("The pods have the addresses in join_members, starting with {first}."));
                 return;
             }
-            options.memberlist.join_members = vec![format!("dns+{GOSSIP_SERVICE}:7946")];
-            self.assumptions.push("join_members lists the addresses of all pods.".into());
+            self.assume("join_members lists the addresses of all pods.");
             return;
         }
         let mut names = Vec::new();
         for member in members.iter().take(16) {
             let (dns_prefix, address) = member.split_once('+').unwrap_or(("", member.as_str()));
             if dns_prefix.starts_with("dnssrv") {
-                self.omissions.push(format!(
+                self.omit(format!(
                     "{}: SRV records aren’t modelled, so the addresses of the name are used.",
                     display_value(member)
                 ));
@@ -273,7 +283,7 @@ impl<'a> ScenarioBuilder<'a> {
             }
         }
         if let Some(first) = members.first() {
-            self.assumptions.push(format!(
+            self.assume(format!(
                 "{} is the service for all pods; the simulator calls it {GOSSIP_SERVICE}.",
                 display_value(first)
             ));
@@ -290,18 +300,14 @@ impl<'a> ScenarioBuilder<'a> {
             Some("memberlist") => StoreKind::Memberlist,
             other => {
                 let other = other.unwrap_or("not set");
-                self.omissions
-                    .push(format!("The ring store ({}): memberlist is used instead.", display_value(other)));
+                self.omit(format!("The ring store ({}): memberlist is used instead.", display_value(other)));
                 StoreKind::Memberlist
             }
         };
-        let rings = self.enabled_rings();
-        let other_rings =
-            rings.iter().filter(|ring| self.value(&ring.key_path("kvstore.store")).as_text() != store);
-        let other_ring_names = other_rings.map(|ring| ring.kind.name()).collect::<Vec<_>>().join(", ");
-        if !other_ring_names.is_empty() {
-            self.omissions
-                .push(format!("Rings in other stores ({other_ring_names}): all use the ingesters’ store."));
+        if let Some(names) =
+            self.list_rings(|it| self.value(&it.key_path("kvstore.store")).as_text() != store)
+        {
+            self.omit(format!("Rings in other stores ({names}): all use the ingesters’ store."));
         }
     }
 
@@ -333,9 +339,8 @@ impl<'a> ScenarioBuilder<'a> {
         }
         match serde_json::from_value(Json::Object(fields)) {
             Ok(lifecycler) => options.lifecycler = lifecycler,
-            Err(_) => self.omissions.push(
-                "Lifecycler settings that the simulator rejects: defaults are used for all of them.".into(),
-            ),
+            Err(_) => self
+                .omit("Lifecycler settings that the simulator rejects: defaults are used for all of them."),
         }
         options.lifecycler.persist_tokens = !self.value("ingester.lifecycler.tokens_file_path").is_empty();
         let rings = self.enabled_rings();
@@ -355,7 +360,7 @@ impl<'a> ScenarioBuilder<'a> {
     /// rings, except for rings whose default is 15 s.
     fn note_heartbeat_periods(&mut self, options: &mut Options) {
         let period = options.lifecycler.heartbeat_period;
-        let has_different_period = |ring: &&&RingSection| {
+        let has_different_period = |ring: &&RingSection| {
             let simulated = match period {
                 LifecyclerOptions::DEFAULT_HEARTBEAT_PERIOD => {
                     GoDuration(ring.kind.preset(false).heartbeat_period)
@@ -365,15 +370,8 @@ impl<'a> ScenarioBuilder<'a> {
             let configured = self.value(&ring.key_path("heartbeat_period"));
             configured.as_duration().is_some_and(|configured| GoDuration(configured) != simulated)
         };
-        let rings = self.enabled_rings();
-        let differing_rings = rings
-            .iter()
-            .filter(has_different_period)
-            .map(|ring| ring.kind.name())
-            .collect::<Vec<_>>()
-            .join(", ");
-        if !differing_rings.is_empty() {
-            self.omissions.push(format!("Different heartbeat periods ({differing_rings})."));
+        if let Some(differing_rings) = self.list_rings(has_different_period) {
+            self.omit(format!("Different heartbeat periods ({differing_rings})."));
         }
     }
 
@@ -398,23 +396,10 @@ impl<'a> ScenarioBuilder<'a> {
             group.zones = ZONES.map(String::from).into();
         }
         if !has_chart_zones {
-            self.assumptions.push(
-                "3 zones with the pods spread over them: the configuration names the zone of at most one pod."
-                    .into(),
+            self.assume(
+                "3 zones with the pods spread over them: the configuration names the zone of at most one pod.",
             );
         }
-    }
-
-    /// Whether the memberlist service has `publishNotReadyAddresses`. If that isn't set, assumes true and
-    /// records the assumption.
-    fn resolve_publish_not_ready(&mut self) -> bool {
-        let configured = self.report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
-        configured.unwrap_or_else(|| {
-            let assumption =
-                "The service lists pods before they are ready (publishNotReadyAddresses), because it isn’t set.";
-            self.assumptions.push(assumption.into());
-            true
-        })
     }
 }
 
@@ -440,12 +425,6 @@ fn to_json(value: &ConfigValue) -> Option<Json> {
 
 /// Converts a component name such as `queryFrontend` to the form used in pod names: `query-frontend`.
 fn to_kebab_case(name: &str) -> String {
-    let mut result = String::new();
-    for c in name.chars() {
-        if c.is_ascii_uppercase() {
-            result.push('-');
-        }
-        result.push(c.to_ascii_lowercase());
-    }
-    result
+    let letters = name.chars().flat_map(|c| c.is_ascii_uppercase().then_some('-').into_iter().chain([c]));
+    letters.collect::<String>().to_ascii_lowercase()
 }

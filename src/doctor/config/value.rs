@@ -73,15 +73,7 @@ impl ConfigValue {
 
     /// Parses the default value of a `Setting`, which is stored as text.
     pub(super) fn from_default(setting: &Setting) -> Self {
-        let text = setting.default;
-        match setting.kind {
-            ValueKind::List => Self::from_comma_list(text),
-            kind => Self::from_text(kind, text).unwrap_or(Self::Unknown),
-        }
-    }
-
-    pub(super) fn from_comma_list(text: &str) -> Self {
-        Self::List(text.split(',').filter(|item| !item.is_empty()).map(strip_credentials_on_parse).collect())
+        Self::from_text(setting.kind, setting.default).unwrap_or(Self::Unknown)
     }
 
     /// Parses a YAML node as the given kind of value. If Loki would reject the node, the error describes the
@@ -90,37 +82,29 @@ impl ConfigValue {
         if is_unknown(node) {
             return Ok(Self::Unknown);
         }
-        if let ValueKind::List = kind {
-            if !node.items().is_empty() || node.text().is_none() && !node.is_map() {
-                let mut items = Vec::new();
-                for item in node.items() {
-                    let node = tree.node(item.node);
-                    match node.text() {
-                        _ if is_unknown(node) => return Ok(Self::Unknown),
-                        Some(text) => items.push(strip_credentials_on_parse(text)),
-                        None => return Err("a list of words"),
-                    }
-                }
-                return Ok(Self::List(items));
+        let items = node.items().iter().map(|item| tree.node(item.node));
+        match (kind, node.text()) {
+            (ValueKind::List, None) if items.clone().any(is_unknown) => Ok(Self::Unknown),
+            (ValueKind::List, None) if !node.is_map() => {
+                let texts: Option<_> =
+                    items.map(|item| item.text().map(strip_credentials_on_parse)).collect();
+                texts.map(Self::List).ok_or("a list of words")
             }
-            return Err("a list, such as [\"…\"]");
-        }
-        match node.text() {
-            Some(text) => Self::from_text(kind, text),
-            None => Err(expected_format(kind)),
+            (ValueKind::List, _) | (_, None) => Err(expected_format(kind)),
+            (_, Some(text)) => Self::from_text(kind, text).ok_or(expected_format(kind)),
         }
     }
 
-    fn from_text(kind: ValueKind, text: &str) -> Result<Self, &'static str> {
-        let value = match kind {
+    /// Parses a value as Go prints it, with commas between the items of a list.
+    pub(super) fn from_text(kind: ValueKind, text: &str) -> Option<Self> {
+        let items = text.split(',').filter(|item| !item.is_empty());
+        match kind {
             ValueKind::Bool => parse_bool(text).map(Self::Bool),
             ValueKind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
             ValueKind::Span { .. } => duration::parse(text).ok().map(Self::Span),
-            ValueKind::Text | ValueKind::Store | ValueKind::List => {
-                Some(Self::Text(strip_credentials_on_parse(text)))
-            }
-        };
-        value.ok_or(expected_format(kind))
+            ValueKind::Text | ValueKind::Store => Some(Self::Text(strip_credentials_on_parse(text))),
+            ValueKind::List => Some(Self::List(items.map(strip_credentials_on_parse).collect())),
+        }
     }
 }
 

@@ -45,24 +45,19 @@ const DUMP_MARKER: &str = "\"kind\": \"NodeList\"";
 
 /// Whether an input that starts with these bytes contains other files.
 pub fn is_archive(prefix: &[u8]) -> bool {
-    prefix.starts_with(ZIP_MAGIC)
-        || is_tar(prefix)
-        || is_tar(&gunzip_first_block(prefix))
-        || is_kubectl_dump(prefix)
+    prefix.starts_with(ZIP_MAGIC) || is_tar(prefix) || is_tar(&gunzip(prefix, 512)) || is_kubectl_dump(prefix)
 }
 
 fn is_tar(prefix: &[u8]) -> bool {
     prefix.get(TAR_MAGIC.0..).is_some_and(|magic| magic.starts_with(TAR_MAGIC.1))
 }
 
-/// The first decompressed block of a gzip file. Empty for any other file.
-fn gunzip_first_block(prefix: &[u8]) -> Vec<u8> {
-    let mut block = Vec::new();
-    if prefix.starts_with(GZIP_MAGIC) {
-        // A file that can't be decompressed isn't an archive.
-        let _ = MultiGzDecoder::new(prefix).take(512).read_to_end(&mut block);
-    }
-    block
+/// Decompresses up to `max_bytes` of a gzip file. Empty for any other file.
+fn gunzip(bytes: &[u8], max_bytes: usize) -> Vec<u8> {
+    let mut content = Vec::new();
+    // A truncated file is read as far as it goes.
+    let _ = MultiGzDecoder::new(bytes).take(max_bytes as u64).read_to_end(&mut content);
+    content
 }
 
 fn is_kubectl_dump(prefix: &[u8]) -> bool {
@@ -77,10 +72,7 @@ pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
     if !bytes.starts_with(GZIP_MAGIC) {
         return encoding::to_plain_utf8(bytes);
     }
-    let mut text = Vec::new();
-    // A truncated file is read as far as it goes.
-    let _ = MultiGzDecoder::new(bytes).take(max_bytes as u64).read_to_end(&mut text);
-    encoding::to_plain_utf8(&text).into_owned().into()
+    encoding::to_plain_utf8(&gunzip(bytes, max_bytes)).into_owned().into()
 }
 
 /// Decompresses and decodes a whole small file for log analysis. A large file is returned unchanged, because

@@ -137,7 +137,7 @@ fn identify_text(bytes: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     if has_config_section(sample) {
         return Ok(InputKind::Config);
     }
-    let whole_text = std::str::from_utf8(bytes).ok().filter(|_| is_whole && bytes.len() <= MAX_BYTES);
+    let whole_text = std::str::from_utf8(bytes).ok().filter(|_| is_whole);
     let is_config = whole_text.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
@@ -173,10 +173,9 @@ pub(super) fn is_endpoint_response(sample: &str) -> bool {
 fn is_single_response(sample: &str) -> bool {
     let has_prefix =
         |prefix: &str| sample.get(..prefix.len()).is_some_and(|actual| actual.eq_ignore_ascii_case(prefix));
-    if has_prefix("<!doctype") || has_prefix("<html") || has_prefix("# HELP ") || has_prefix("# TYPE ") {
-        return true;
-    }
-    if pod_list::looks_like_pod_list(sample) {
+    if ["<!doctype", "<html", "# HELP ", "# TYPE "].into_iter().any(has_prefix)
+        || pod_list::looks_like_pod_list(sample)
+    {
         return true;
     }
     // A table that was copied from a browser.

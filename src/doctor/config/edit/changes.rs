@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::go::duration;
 use crate::base::redact::redact;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::source::file::ConfigFile;
 use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, NodeKind, YamlTree};
 use crate::doctor::config::value::{display_value, parse_bool};
@@ -46,19 +47,12 @@ pub fn diff_configs(old: (&str, &ConfigReport), new: (&str, &ConfigReport)) -> V
 
 /// Compares effective values. This is the fallback for inputs that aren't YAML.
 fn effective_changes(old: &ConfigReport, new: &ConfigReport) -> Vec<ConfigChange> {
-    let value_text = |value: Option<&EffectiveValue>| value.map(|setting| setting.value.to_string());
-    let keys: BTreeSet<_> =
-        old.effective.iter().chain(&new.effective).map(|setting| setting.key.as_str()).collect();
-    let pairs = keys.into_iter().map(|key| (key, old.get(key), new.get(key)));
-    let differing = pairs.filter(|(_, old, new)| value_text(*old) != value_text(*new));
-    let to_change =
-        |(key, old, new): (&str, Option<&EffectiveValue>, Option<&EffectiveValue>)| ConfigChange {
-            key: key.to_owned(),
-            was: value_text(old),
-            is: value_text(new),
-            line: new.and_then(EffectiveValue::line),
-        };
-    differing.map(to_change).collect()
+    let keys: BTreeSet<_> = old.effective.iter().chain(&new.effective).map(|setting| &setting.key).collect();
+    let changes = keys.into_iter().map(|key| {
+        let [was, is] = [old, new].map(|report| report.value(key).map(ToString::to_string));
+        ConfigChange { key: key.clone(), was, is, line: new.get(key).and_then(EffectiveValue::line) }
+    });
+    changes.filter(|change| change.was != change.is).collect()
 }
 
 /// Compares two YAML trees and collects their differences.
@@ -105,38 +99,27 @@ impl<'a> YamlDiffer<'a> {
             let path =
                 if path.is_empty() { redacted_key.into_owned() } else { format!("{path}.{redacted_key}") };
             let (old, new) = (old_entries.get(key).copied(), new_entries.get(key).copied());
-            self.diff_entries(path, old, new, line, depth + 1);
+            if self.changes.len() >= MAX_CHANGES {
+                return;
+            }
+            let line = new.map(|entry| entry.line).or(line);
+            let (old, new) = (old.map(|entry| entry.value.node), new.map(|entry| entry.value.node));
+            if old.zip(new).is_some_and(|(old, new)| self.is_equivalent(old, new, depth + 1)) {
+                continue;
+            }
+            let nodes = [old.map(|old| self.old.node(old)), new.map(|new| self.new.node(new))];
+            let is_section = nodes.iter().flatten().any(|node| !node.entries().is_empty())
+                && nodes.iter().flatten().all(|node| node.is_map() || node.is_null());
+            if is_section && !has_secret_keys(&path) && depth + 1 < MAX_KEY_DEPTH {
+                self.diff_maps(&path, old, new, line, depth + 1);
+                continue;
+            }
+            let [old_value, new_value] = nodes.map(|node| node.map(|node| format_value(&path, node)));
+            if nodes.iter().flatten().any(|node| node.is_template) {
+                self.template_keys.push(path.clone());
+            }
+            self.changes.push(ConfigChange { key: path, was: old_value, is: new_value, line });
         }
-    }
-
-    fn diff_entries(
-        &mut self,
-        path: String,
-        old: Option<&MapEntry>,
-        new: Option<&MapEntry>,
-        line: Option<usize>,
-        depth: usize,
-    ) {
-        if self.changes.len() >= MAX_CHANGES {
-            return;
-        }
-        let line = new.map(|entry| entry.line).or(line);
-        let (old, new) = (old.map(|entry| entry.value.node), new.map(|entry| entry.value.node));
-        if old.zip(new).is_some_and(|(old, new)| self.is_equivalent(old, new, depth)) {
-            return;
-        }
-        let nodes = [old.map(|old| self.old.node(old)), new.map(|new| self.new.node(new))];
-        let is_section = nodes.iter().flatten().any(|node| !node.entries().is_empty())
-            && nodes.iter().flatten().all(|node| node.is_map() || node.is_null());
-        if is_section && !has_secret_keys(&path) && depth < MAX_KEY_DEPTH {
-            self.diff_maps(&path, old, new, line, depth);
-            return;
-        }
-        let [old_value, new_value] = nodes.map(|node| node.map(|node| format_value(&path, node)));
-        if nodes.iter().flatten().any(|node| node.is_template) {
-            self.template_keys.push(path.clone());
-        }
-        self.changes.push(ConfigChange { key: path, was: old_value, is: new_value, line });
     }
 
     /// Whether two values are equivalent. Returns `false` once `MAX_COMPARISONS` or `MAX_KEY_DEPTH` is
@@ -199,19 +182,10 @@ fn scalars_equal(old: &Node, new: &Node) -> bool {
 /// Returns the entries of a mapping by key, including those merged in with `<<`.
 fn merged_entries(tree: &YamlTree, map: Option<NodeId>) -> BTreeMap<&str, &MapEntry> {
     let mut entries = BTreeMap::new();
-    let (mut seen, mut stack) = (BTreeSet::new(), map.into_iter().collect::<Vec<_>>());
-    while let Some(map) = stack.pop() {
-        if !seen.insert(map) {
-            continue;
-        }
+    for map in map.into_iter().flat_map(|map| tree.with_merged(map)) {
         // If a key appears twice, the last one wins.
-        for entry in tree.node(map).entries().iter().rev() {
-            if entry.key == "<<" {
-                stack.extend(tree.node(entry.value.node).items().iter().rev().map(|item| item.node));
-                stack.push(entry.value.node);
-            } else {
-                entries.entry(entry.key.as_str()).or_insert(entry);
-            }
+        for entry in tree.node(map).entries().iter().rev().filter(|entry| entry.key != "<<") {
+            entries.entry(entry.key.as_str()).or_insert(entry);
         }
     }
     entries
@@ -219,19 +193,12 @@ fn merged_entries(tree: &YamlTree, map: Option<NodeId>) -> BTreeMap<&str, &MapEn
 
 /// Formats a value so that it is safe to show in a pull request.
 fn format_value(path: &str, node: &Node) -> String {
-    match node.items().len() {
-        0 => {}
-        1 => return "1 item".to_owned(),
-        count => return format!("{count} items"),
-    }
-    if !node.entries().is_empty() {
-        return "…".to_owned();
-    }
-    let Some(text) = node.text() else { return if node.is_null() { "null" } else { "empty" }.to_owned() };
-    if text.len() <= MAX_VALUE_LEN && !text.contains('\n') && is_safe_to_show(path, text) {
-        display_value(text)
-    } else {
-        "…".to_owned()
+    match node.text() {
+        Some(text) if text.len() <= MAX_VALUE_LEN && is_safe_to_show(path, text) => display_value(text),
+        None if node.is_null() => "null".to_owned(),
+        None if !node.is_filled() => "empty".to_owned(),
+        None if !node.is_map() => plural_without_separators(node.items().len(), "item"),
+        _ => "…".to_owned(),
     }
 }
 
@@ -258,14 +225,14 @@ pub(crate) fn is_safe_to_show(path: &str, text: &str) -> bool {
     if NON_SECRET_KEYS.contains(&last_segment) {
         // Other charts use such keys for URLs, and a webhook has its token in the path.
         return !text.contains("://")
-            && !text.contains(['@', '?'])
+            && !text.contains(['@', '?', '\n'])
             && (last_segment == "repository" || !text.contains('/'));
     }
     // Only numbers (with an optional unit), booleans and durations are shown.
     let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
     let is_number = unit.len() < text.len() && unit.len() <= 3 && text.len() < 12;
     let is_harmless = is_number || matches!(text, "true" | "false") || duration::parse(text).is_ok();
-    is_harmless && !may_be_secret(path)
+    is_harmless && !text.contains('\n') && !may_be_secret(path)
 }
 
 /// Whether the keys of a section may be secrets themselves, as in `apiKeys: {KEY: tenant}`.

@@ -35,12 +35,8 @@ struct LineChange {
 
 impl Fix {
     /// Creates a fix from edits to `text`. `None` if the edits overlap, or if the diff could reveal a secret.
-    pub(crate) fn new(text: &str, edits: Vec<Edit>) -> Option<Self> {
-        Self::with_allowed_key(text, edits, "")
-    }
-
-    /// Like `new`, but `key` may also appear in the diff. This is for fixes to a line with an unknown key.
-    pub(crate) fn with_allowed_key(text: &str, mut edits: Vec<Edit>, key: &str) -> Option<Self> {
+    /// `key` may appear in the diff as well, which is for fixes to a line with an unknown key.
+    pub(crate) fn new(text: &str, mut edits: Vec<Edit>, key: &str) -> Option<Self> {
         edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
         // Insertions at the same offset are merged into one edit, which creates the sections that they share once.
         for index in (1..edits.len()).rev() {
@@ -66,14 +62,15 @@ impl Fix {
                 index.checked_sub(1).map_or(change.from, |i| (change.from - changes[i].to) / 2);
             let max_context_after =
                 changes.get(index + 1).map_or(lines.len() - change.to, |next| (next.from - change.to) / 2);
-            write_hunk(
-                &mut hunks,
-                &lines,
-                change,
-                (max_context_before, max_context_after),
-                &is_safe_key,
-                &mut line_shift,
-            );
+            let can_show = |line: &str| {
+                without_comment(line) == line.trim_end() && is_safe_line(line, false, &is_safe_key)
+            };
+            // Use the same amount of context on both sides. Otherwise `patch` would assume that the hunk is at
+            // the start or end of the file.
+            let context_len = (0..MAX_CONTEXT_LINES.min(max_context_before).min(max_context_after))
+                .take_while(|i| can_show(lines[change.from - 1 - i]) && can_show(lines[change.to + i]))
+                .count();
+            write_hunk(&mut hunks, &lines, change, context_len, &mut line_shift);
         }
         (!hunks.is_empty()).then_some(Self { hunks, edits })
     }
@@ -95,7 +92,7 @@ impl Fix {
 }
 
 /// A range of `text`, with the sorted `edits` in it applied.
-fn apply_edits<'a>(text: &str, range: Range<usize>, edits: impl IntoIterator<Item = &'a Edit>) -> String {
+pub(super) fn apply_edits(text: &str, range: Range<usize>, edits: &[Edit]) -> String {
     let (mut changed, mut cursor) = (String::with_capacity(range.len() + 80), range.start);
     for edit in edits {
         changed.push_str(text.get(cursor..edit.range.start).unwrap_or_default());
@@ -111,7 +108,7 @@ fn line_changes(text: &str, lines: &[&str], edits: &[Edit]) -> Option<Vec<LineCh
     for line in lines {
         line_starts.push(line_starts[line_starts.len() - 1] + line.len());
     }
-    let mut changes: Vec<(usize, usize, Vec<&Edit>)> = Vec::new();
+    let mut changes: Vec<(usize, usize, Vec<Edit>)> = Vec::new();
     let mut previous_end = 0;
     for edit in edits {
         if edit.range.start < previous_end || text.get(edit.range.clone()).is_none() {
@@ -122,22 +119,19 @@ fn line_changes(text: &str, lines: &[&str], edits: &[Edit]) -> Option<Vec<LineCh
         let is_whole_lines = line_starts[from] == edit.range.start
             && line_starts.binary_search(&edit.range.end).is_ok()
             && (edit.replacement.is_empty() || edit.replacement.ends_with('\n'));
-        let to = if is_whole_lines {
-            line_starts.partition_point(|start| *start < edit.range.end)
-        } else {
-            line_starts.partition_point(|start| *start < edit.range.end.max(edit.range.start + 1))
-        };
+        let end = if is_whole_lines { edit.range.end } else { edit.range.end.max(edit.range.start + 1) };
+        let to = line_starts.partition_point(|start| *start < end);
         let (from, to) = (from.min(lines.len()), to.min(lines.len()));
         match changes.last_mut() {
             Some((_, last_to, edits)) if *last_to > from => {
                 *last_to = to.max(*last_to);
-                edits.push(edit);
+                edits.push(edit.clone());
             }
-            _ => changes.push((from, to, vec![edit])),
+            _ => changes.push((from, to, vec![edit.clone()])),
         }
     }
     let expanded = changes.into_iter().map(|(from, to, edits)| {
-        let replacement = apply_edits(text, line_starts[from]..line_starts[to], edits);
+        let replacement = apply_edits(text, line_starts[from]..line_starts[to], &edits);
         LineChange { from, to, replacement }
     });
     Some(expanded.collect())
@@ -149,39 +143,18 @@ fn write_hunk(
     hunks: &mut String,
     lines: &[&str],
     change: &LineChange,
-    (max_context_before, max_context_after): (usize, usize),
-    is_safe_key: &dyn Fn(&str) -> bool,
+    context_len: usize,
     line_shift: &mut isize,
 ) {
-    let can_show =
-        |line: &&&str| without_comment(line) == line.trim_end() && is_safe_line(line, false, is_safe_key);
-    let context_before = lines[..change.from]
-        .iter()
-        .rev()
-        .take(MAX_CONTEXT_LINES.min(max_context_before))
-        .take_while(can_show)
-        .count();
-    let context_after =
-        lines[change.to..].iter().take(MAX_CONTEXT_LINES.min(max_context_after)).take_while(can_show).count();
-    // Use the same amount of context on both sides. Otherwise `patch` would assume that the hunk is at the
-    // start or end of the file.
-    let context_len = context_before.min(context_after);
     let (from, to) = (change.from - context_len, change.to + context_len);
     let new_lines: Vec<_> = change.replacement.split_inclusive('\n').collect();
     let (old_count, new_count) = (to - from, new_lines.len() + 2 * context_len);
     // In a hunk header, an empty range starts at the line before it.
     let header_start = |first: usize, count: usize| if count == 0 { first } else { first + 1 };
-    let new_from = from.saturating_add_signed(*line_shift);
-    let _ = write!(
-        hunks,
-        "@@ -{},{old_count} +{},{new_count} @@",
-        header_start(from, old_count),
-        header_start(new_from, new_count)
-    );
-    if let Some(heading) = section_heading(lines, from) {
-        let _ = write!(hunks, " {heading}");
-    }
-    hunks.push('\n');
+    let old_start = header_start(from, old_count);
+    let new_start = header_start(from.saturating_add_signed(*line_shift), new_count);
+    let heading = section_heading(lines, from).map(|key| format!(" {key}")).unwrap_or_default();
+    let _ = writeln!(hunks, "@@ -{old_start},{old_count} +{new_start},{new_count} @@{heading}");
     let diff_lines = lines[from..change.from].iter().map(|line| (' ', *line));
     let diff_lines = diff_lines.chain(lines[change.from..change.to].iter().map(|line| ('-', *line)));
     let diff_lines = diff_lines.chain(new_lines.iter().map(|line| ('+', *line)));
@@ -235,24 +208,16 @@ fn is_safe_line(line: &str, allow_items: bool, is_safe_key: &dyn Fn(&str) -> boo
         return false;
     }
     let is_key_char = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-' || c == '.';
-    let mut rest = text;
-    let mut has_key = false;
-    while let Some(colon) = rest.find(':') {
-        let (before, after) = rest.split_at(colon);
-        rest = &after[1..];
-        // A colon only ends a key if whitespace or the end of the line follows it, or if the key is quoted:
-        // {"a":1}.
-        if !(rest.is_empty() || rest.starts_with([' ', '\t']) || before.ends_with(['"', '\''])) {
-            continue;
-        }
-        let key = before.trim_end_matches(['"', '\'']);
-        let key = key.rsplit(|c| !is_key_char(c)).next().unwrap_or(key);
-        if !is_safe_key(key) {
-            return false;
-        }
-        has_key = true;
-    }
-    has_key || allow_items && text.starts_with("- ")
+    // A colon only ends a key if whitespace or the end of the line follows it, or if the key is quoted:
+    // {"a":1}.
+    let ends_key = |colon: &usize| {
+        matches!(text.as_bytes().get(colon + 1), None | Some(b' ' | b'\t'))
+            || text[..*colon].ends_with(['"', '\''])
+    };
+    let key_before = |colon| text[..colon].trim_end_matches(['"', '\'']).rsplit(|c| !is_key_char(c)).next();
+    let mut keys =
+        memchr::memchr_iter(b':', text.as_bytes()).filter(ends_key).filter_map(key_before).peekable();
+    if keys.peek().is_some() { keys.all(is_safe_key) } else { allow_items && text.starts_with("- ") }
 }
 
 /// The keys that may appear in a diff.

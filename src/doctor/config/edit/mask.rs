@@ -66,10 +66,8 @@ fn is_harmless(path: &str, value: &str) -> bool {
 
 /// The text of the value at a dotted path, unless it is a template.
 pub fn find_scalar(text: &str, path: &str) -> Option<String> {
-    let tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
-    let entry = tree.find(*tree.documents.first()?, path)?;
-    let node = tree.node(entry.value.node);
-    node.text().filter(|_| !node.is_template && !node.is_null()).map(str::to_owned)
+    let tree = YamlTree::parse(text, 0..text.len()).ok()?;
+    tree.node_at(*tree.documents.first()?, path)?.literal().map(str::to_owned)
 }
 
 #[cfg(test)]

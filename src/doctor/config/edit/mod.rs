@@ -18,6 +18,12 @@ pub(crate) struct Edit {
     pub(super) replacement: String,
 }
 
+impl Edit {
+    fn new(range: Range<usize>, replacement: impl Into<String>) -> Self {
+        Self { range, replacement: replacement.into() }
+    }
+}
+
 /// Creates edits to a YAML text, using its syntax tree. The tree is that of the text without markup, so an
 /// offset may lie inside a character such as `“`. There is no edit then.
 #[derive(Clone, Copy)]
@@ -40,50 +46,36 @@ impl YamlEditor<'_> {
         match (&node.kind, rest) {
             (NodeKind::Map { .. }, rest) if !rest.is_empty() => self.set(entry.value.node, rest, value),
             _ if node.is_null() => self.replace_null(entry, node, rest, value),
-            (NodeKind::Scalar { .. }, []) if self.is_one_line(node) => {
-                Some(Edit { range: node.span.clone(), replacement: value.to_owned() })
-            }
-            (NodeKind::Seq { is_flow: true, .. }, []) => {
-                Some(Edit { range: node.span.clone(), replacement: value.to_owned() })
-            }
+            (NodeKind::Scalar { .. }, []) => self.replace_value(node, value),
+            (NodeKind::Seq { is_flow: true, .. }, []) => Some(Edit::new(node.span.clone(), value)),
             _ => None,
         }
     }
 
     pub(super) fn rename_key(self, entry: &MapEntry, name: &str) -> Option<Edit> {
-        (!entry.is_template).then(|| Edit { range: entry.span.clone(), replacement: name.to_owned() })
+        (!entry.is_template).then(|| Edit::new(entry.span.clone(), name))
     }
 
     /// Replaces a value that is on one line.
     pub(super) fn replace_value(self, node: &Node, value: &str) -> Option<Edit> {
         let is_editable = !node.is_template && self.is_one_line(node) && !node.span.is_empty();
-        is_editable.then(|| Edit { range: node.span.clone(), replacement: value.to_owned() })
+        is_editable.then(|| Edit::new(node.span.clone(), value))
     }
 
-    /// Renames an entry to `name` and nests it, with its value, under the new keys `parents`. For example,
-    /// moves `ring:` under `lifecycler:`.
-    pub(super) fn nest(self, entry: &MapEntry, parents: &[&str], name: &str) -> Option<Vec<Edit>> {
-        let start = self.line_start(entry.span.start);
-        let indent = self.text.get(start..entry.span.start)?;
-        if !indent.trim().is_empty() || entry.is_template || entry.value.is_alias {
-            return None;
-        }
-        let end = self.entry_end(entry);
+    /// Nests an entry, with its value, under the new keys `parents`. For example, moves `ring:` under
+    /// `lifecycler:`.
+    pub(super) fn nest(self, entry: &MapEntry, parents: &[&str]) -> Option<Vec<Edit>> {
+        let indent = self.indent_of(entry).filter(|_| !entry.is_template && !entry.value.is_alias)?;
         let extra_indent = "  ".repeat(parents.len());
-        let mut edits = Vec::new();
-        let mut parent_lines = String::new();
-        for (depth, key) in parents.iter().enumerate() {
-            parent_lines.push_str(&format!("{indent}{}{key}:{}", "  ".repeat(depth), self.newline()));
-        }
-        edits.push(Edit {
-            range: start..entry.span.end,
-            replacement: format!("{parent_lines}{indent}{extra_indent}{name}"),
-        });
+        let parent_lines = format_block(parents, "", indent, self.newline());
+        let head = format!("{parent_lines}{indent}{extra_indent}{}", entry.key);
+        let mut edits = vec![Edit::new(entry.span.start - indent.len()..entry.span.end, head)];
+        let end = self.tree.entry_end(entry);
         let mut cursor = self.next_line_start(entry.span.end);
         while cursor < end {
             let next = self.next_line_start(cursor);
             if !self.text[cursor..next].trim().is_empty() {
-                edits.push(Edit { range: cursor..cursor, replacement: extra_indent.clone() });
+                edits.push(Edit::new(cursor..cursor, &extra_indent));
             }
             cursor = next;
         }
@@ -92,13 +84,10 @@ impl YamlEditor<'_> {
 
     /// Removes a key and its value.
     pub(super) fn delete_entry(self, entry: &MapEntry) -> Option<Edit> {
-        let start = self.line_start(entry.span.start);
-        if !self.text.get(start..entry.span.start)?.trim().is_empty() || entry.value.is_alias {
-            return None;
-        }
-        let end = self.entry_end(entry);
+        let start = entry.span.start - self.indent_of(entry).filter(|_| !entry.value.is_alias)?.len();
+        let end = self.tree.entry_end(entry);
         let end = self.next_line_start(end.max(1) - usize::from(self.text.get(..end)?.ends_with('\n')));
-        Some(Edit { range: start..end, replacement: String::new() })
+        Some(Edit::new(start..end, ""))
     }
 
     /// Removes one item from a list that has at least two.
@@ -111,13 +100,13 @@ impl YamlEditor<'_> {
         if !is_flow {
             let range = self.line_start(node.span.start)..self.next_line_start(node.span.end);
             let before = self.text.get(range.start..node.span.start)?.trim();
-            return (before == "-").then_some(Edit { range, replacement: String::new() });
+            return (before == "-").then_some(Edit::new(range, ""));
         }
         let range = match items.get(index + 1) {
             Some(next) => node.span.start..self.tree.node(next.node).span.start,
             None => self.tree.node(items[index - 1].node).span.end..node.span.end,
         };
-        Some(Edit { range, replacement: String::new() })
+        Some(Edit::new(range, ""))
     }
 
     /// Adds a new key at the start of a mapping.
@@ -130,21 +119,12 @@ impl YamlEditor<'_> {
         if *is_flow {
             let offset = node.span.start + 1;
             let comma = if entries.is_empty() { "" } else { ", " };
-            return Some(Edit {
-                range: offset..offset,
-                replacement: format!("{}{comma}", format_flow(path, value)),
-            });
+            return Some(Edit::new(offset..offset, format_flow(path, value) + comma));
         }
         let first = entries.first()?;
-        let start = self.line_start(first.span.start);
-        let indent = self.text.get(start..first.span.start)?;
-        let indent = indent.trim_start_matches('\u{feff}');
+        let indent = self.indent_of(first)?;
         let start = first.span.start - indent.len();
-        if !indent.trim().is_empty() {
-            return None;
-        }
-        let replacement = format_block(path, value, indent, self.newline());
-        Some(Edit { range: start..start, replacement })
+        Some(Edit::new(start..start, format_block(path, value, indent, self.newline())))
     }
 
     /// Sets the value of a key whose value is null or missing.
@@ -153,27 +133,22 @@ impl YamlEditor<'_> {
         if is_explicit_null {
             let replacement =
                 if path.is_empty() { value.to_owned() } else { format!("{{{}}}", format_flow(path, value)) };
-            return Some(Edit { range: node.span.clone(), replacement });
+            return Some(Edit::new(node.span.clone(), replacement));
         }
         let after_colon = entry.span.end + self.text.get(entry.span.end..)?.find(':')? + 1;
         if path.is_empty() {
-            return Some(Edit { range: after_colon..after_colon, replacement: format!(" {value}") });
+            return Some(Edit::new(after_colon..after_colon, format!(" {value}")));
         }
-        let start = self.line_start(entry.span.start);
-        let indent = self.text.get(start..entry.span.start)?.trim_start_matches('\u{feff}');
+        let indent = format!("{}  ", self.indent_of(entry)?);
         let end = self.next_line_start(after_colon);
-        if !indent.trim().is_empty() || !self.text[..end].ends_with('\n') {
-            return None;
-        }
-        Some(Edit {
-            range: end..end,
-            replacement: format_block(path, value, &format!("{indent}  "), self.newline()),
-        })
+        let block = format_block(path, value, &indent, self.newline());
+        self.text[..end].ends_with('\n').then(|| Edit::new(end..end, block))
     }
 
-    fn entry_end(self, entry: &MapEntry) -> usize {
-        let (value, key_end) = (entry.value.node, entry.span.end);
-        if self.tree.node(value).is_null() { key_end } else { self.tree.end_offset(value).max(key_end) }
+    /// The indentation of an entry; `None` unless its key begins a line.
+    fn indent_of(&self, entry: &MapEntry) -> Option<&str> {
+        let before = self.text.get(self.line_start(entry.span.start)..entry.span.start)?;
+        Some(before.trim_start_matches('\u{feff}')).filter(|indent| indent.trim().is_empty())
     }
 
     fn is_one_line(self, node: &Node) -> bool {
@@ -196,10 +171,11 @@ impl YamlEditor<'_> {
 }
 
 /// Formats a key path and its value as nested YAML mappings in block style.
-fn format_block(path: &[&str], value: &str, indent: &str, newline: &str) -> String {
+pub(super) fn format_block(path: &[&str], value: &str, indent: &str, newline: &str) -> String {
     let mut text = String::new();
     for (depth, key) in path.iter().enumerate() {
-        let value = if depth + 1 == path.len() { format!(" {value}") } else { String::new() };
+        let value =
+            if depth + 1 == path.len() && !value.is_empty() { format!(" {value}") } else { String::new() };
         text += &format!("{indent}{}{key}:{value}{newline}", "  ".repeat(depth));
     }
     text

@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use super::Edit;
 use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show};
+use super::diff::apply_edits;
 use crate::base::redact::redact;
 use crate::doctor::config::source::wrapper;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
@@ -24,7 +26,7 @@ pub(crate) type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 pub(crate) fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
     replace_scalars(text, is_changed, &mut |scalar| match scalar {
         Scalar { is_template: true, .. } => Some("${x}"),
-        Scalar { path, text, .. } if !text.contains('\n') && is_safe_to_show(path, text) => None,
+        Scalar { path, text, .. } if is_safe_to_show(path, text) => None,
         Scalar { is_changed: true, .. } => Some("y"),
         _ => Some("x"),
     })
@@ -47,7 +49,7 @@ pub(super) fn replace_scalars(
     is_changed: IsChanged<'_>,
     placeholder: &mut Placeholder<'_>,
 ) -> Option<String> {
-    let mut tree = YamlTree::parse(text, 0..text.len(), 0).ok()?;
+    let mut tree = YamlTree::parse(text, 0..text.len()).ok()?;
     wrapper::expand_embedded_yaml(&mut tree, text);
     let mut redactor = Redactor {
         text,
@@ -64,19 +66,10 @@ pub(super) fn replace_scalars(
     tree.documents.iter().for_each(|document| redactor.visit_node("", *document, false));
     redactor.remove_comments();
     let Redactor { mut edits, .. } = redactor;
-    edits.sort_by_key(|(range, _)| range.start);
-    let mut output = String::with_capacity(text.len());
-    let mut cursor = 0;
-    for (range, replacement) in edits.iter().filter(|(range, _)| !range.is_empty()) {
-        if range.start < cursor {
-            continue;
-        }
-        output.push_str(text.get(cursor..range.start)?);
-        output.push_str(replacement);
-        cursor = range.end;
-    }
-    output.push_str(text.get(cursor..)?);
-    Some(redact(&output).into_owned())
+    edits.retain(|edit| !edit.range.is_empty());
+    edits.sort_by_key(|edit| edit.range.start);
+    edits.dedup_by(|next, previous| next.range.start < previous.range.end);
+    Some(redact(&apply_edits(text, 0..text.len(), &edits)).into_owned())
 }
 
 struct Redactor<'a> {
@@ -86,7 +79,7 @@ struct Redactor<'a> {
     placeholder: &'a mut Placeholder<'a>,
     /// The byte ranges of keys and scalar values. A `#` inside one doesn't start a comment.
     token_spans: Vec<Range<usize>>,
-    edits: Vec<(Range<usize>, String)>,
+    edits: Vec<Edit>,
     seen: BTreeSet<NodeId>,
 }
 
@@ -102,7 +95,7 @@ impl Redactor<'_> {
                 for (index, entry) in entries.iter().filter(|entry| !entry.value.is_alias).enumerate() {
                     self.token_spans.push(entry.span.clone());
                     if has_secret_keys(path) {
-                        self.edits.push((entry.span.clone(), format!("x{index}")));
+                        self.edits.push(Edit::new(entry.span.clone(), format!("x{index}")));
                     }
                     let is_leaf = !self.tree.node(entry.value.node).is_map();
                     let path = format!("{path}.{}", entry.key);
@@ -111,23 +104,19 @@ impl Redactor<'_> {
                 }
             }
             NodeKind::Seq { items, .. } => {
-                items
-                    .iter()
-                    .filter(|item| !item.is_alias)
-                    .for_each(|item| self.visit_node(path, item.node, is_changed));
+                for item in items.iter().filter(|item| !item.is_alias) {
+                    self.visit_node(path, item.node, is_changed);
+                }
             }
+            NodeKind::Scalar { .. } if node.is_null() => {}
             NodeKind::Scalar { text, .. } => {
                 self.token_spans.push(node.span.clone());
                 let scalar = Scalar { path, text, is_template: node.is_template, is_changed };
-                let Some(placeholder) =
-                    Some(scalar).filter(|_| !node.is_null()).and_then(&mut self.placeholder)
-                else {
-                    return;
-                };
+                let Some(placeholder) = (self.placeholder)(scalar) else { return };
                 let source = self.text.get(node.span.clone()).unwrap_or_default();
                 // Keeps the newlines, so that later lines keep their numbers.
                 let replacement = format!("{placeholder}{}", "\n".repeat(source.matches('\n').count()));
-                self.edits.push((node.span.clone(), replacement));
+                self.edits.push(Edit::new(node.span.clone(), replacement));
             }
         }
     }
@@ -146,7 +135,7 @@ impl Redactor<'_> {
             comment_end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
             // A `helm.sh/chart` comment is kept, because it names the chart version.
             if !self.text[offset..comment_end].contains("helm.sh/chart") {
-                self.edits.push((offset..comment_end, String::new()));
+                self.edits.push(Edit::new(offset..comment_end, String::new()));
             }
         }
     }

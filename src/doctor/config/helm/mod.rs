@@ -111,21 +111,17 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
         DeploymentMode::Distributed => "ingester.replicas",
         DeploymentMode::SimpleScalable | DeploymentMode::Between => "write.replicas",
     };
-    let mode_line = values.entry_at("deploymentMode").map(|entry| entry.line);
-    let publish_not_ready = get_bool(values, "memberlist.service.publishNotReadyAddresses", false);
-    let version = image_version(values);
     let ingester_component = ingesters_key.trim_end_matches(".replicas");
-    let rollout_settings = RolloutSettings::from_values(values, chart_version, ingester_component, has_zones);
     Topology {
         mode,
-        mode_line,
+        mode_line: values.entry_at("deploymentMode").map(|entry| entry.line),
         pods,
         ingesters: ingester_count,
         ingesters_key,
         has_zones,
-        publish_not_ready,
-        version,
-        updates: rollout_settings,
+        publish_not_ready: get_bool(values, "memberlist.service.publishNotReadyAddresses", false),
+        version: image_version(values),
+        updates: RolloutSettings::from_values(values, chart_version, ingester_component, has_zones),
     }
 }
 
@@ -145,8 +141,7 @@ fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
 
 /// Returns the name of the deployment mode: empty for `null`, `None` if it is a template.
 pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Option<&'a str> {
-    let node = values.entry_at("deploymentMode").map(|entry| values.tree.node(entry.value.node));
-    match (node, versions::default_value(chart_version, "deploymentMode")) {
+    match (values.node_at("deploymentMode"), versions::default_value(chart_version, "deploymentMode")) {
         (Some(node), Some(_)) if node.is_template => None,
         (Some(node), Some(_)) => Some(node.text().unwrap_or_default()),
         (None, Some(default)) => Some(default),
@@ -173,11 +168,11 @@ pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
 /// Returns a component's `replicas` from the values, or the chart's default. `None` for a template or an
 /// invalid number.
 pub(super) fn configured_replicas(values: Subtree<'_>, name: &str) -> Option<usize> {
-    let entry = values.entry_at(&format!("{name}.replicas"));
-    match entry.map(|entry| values.tree.node(entry.value.node)) {
-        Some(node) if node.is_template => None,
+    match values.node_at(&format!("{name}.replicas")) {
         // Helm reads every number as a float, and renders `1.0` as 1.
-        Some(node) => node.text()?.trim_end_matches(".0").parse().ok().filter(|count| *count <= MAX_REPLICAS),
+        Some(node) => {
+            node.literal()?.trim_end_matches(".0").parse().ok().filter(|count| *count <= MAX_REPLICAS)
+        }
         None => versions::find_component(name).map(|component| component.replicas),
     }
 }
@@ -208,18 +203,13 @@ fn component_replicas(
 
 /// Returns the node at `path` in the Helm values, unless it is missing or null.
 pub(super) fn get_scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node> {
-    let node = values.tree.node(values.entry_at(path)?.value.node);
-    (!node.is_null()).then_some(node)
+    values.node_at(path).filter(|node| !node.is_null())
 }
 
 /// Returns the boolean at `path` in the Helm values, or `default` if it isn't set. `None` for a template or
 /// an invalid value.
 pub(super) fn get_bool(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
-    match get_scalar(values, path) {
-        None => Some(default),
-        Some(node) if node.is_template => None,
-        Some(node) => parse_bool(node.text()?),
-    }
+    get_scalar(values, path).map_or(Some(default), |node| parse_bool(node.literal()?))
 }
 
 /// Returns the paths in the values that can set a key of Loki's configuration, highest precedence first.
@@ -243,18 +233,6 @@ pub(super) fn candidate_paths(values: Subtree<'_>, key: &str) -> Vec<String> {
     paths
 }
 
-/// Returns the path at which to add a key of Loki's configuration that is not set yet.
-pub(super) fn insertion_path(values: Subtree<'_>, key: &str) -> String {
-    let section = key.split('.').next().unwrap_or(key);
-    let structured = format!("loki.structuredConfig.{section}");
-    let paths = candidate_paths(values, key);
-    match values.entry_at(&structured) {
-        Some(_) => paths.into_iter().next(),
-        None => paths.into_iter().next_back(),
-    }
-    .unwrap_or_default()
-}
-
 /// Whether `loki.memberlistConfig` replaces the chart's own memberlist settings.
 pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
     get_scalar(values, "loki.memberlistConfig").is_some_and(|node| !node.entries().is_empty())
@@ -262,19 +240,13 @@ pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
 
 /// Whether `loki.config` replaces the configuration that the chart would write.
 pub(super) fn overrides_config(values: Subtree<'_>) -> bool {
-    values.entry_at("loki.config").is_some_and(|entry| values.tree.node(entry.value.node).is_map())
+    values.node_at("loki.config").is_some_and(Node::is_map)
 }
 
 /// Returns the names of the flags in all `extraArgs` lists, without leading dashes.
 pub(super) fn extra_arg_names(values: Subtree<'_>) -> BTreeSet<String> {
-    let mut flags = BTreeSet::new();
-    for section in ["loki", "global", "defaults"].into_iter().chain(versions::component_names()) {
-        let Some(entry) = values.entry_at(&format!("{section}.extraArgs")) else { continue };
-        for item in values.tree.node(entry.value.node).items() {
-            let text = values.tree.node(item.node).text().unwrap_or_default();
-            let name = text.trim_start_matches('-').split(['=', ' ']).next().unwrap_or_default();
-            flags.insert(name.to_owned());
-        }
-    }
-    flags
+    let sections = ["loki", "global", "defaults"].into_iter().chain(versions::component_names());
+    let args =
+        sections.flat_map(|section| values.tree.texts_at(values.root, &format!("{section}.extraArgs")));
+    args.filter_map(|arg| arg.trim_start_matches('-').split(['=', ' ']).next()).map(str::to_owned).collect()
 }

@@ -111,9 +111,7 @@ fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> Effect
     let (value, origin) = match entry {
         None => (default, ValueOrigin::Default),
         Some(entry) => {
-            let node = values.tree.node(entry.value.node);
-            let text = node.text().filter(|_| !node.is_template);
-            let value = text.and_then(|text| match default {
+            let value = values.tree.node(entry.value.node).literal().and_then(|text| match default {
                 ConfigValue::Bool(_) => parse_bool(text).map(ConfigValue::Bool),
                 ConfigValue::Int(_) => text.parse().ok().map(ConfigValue::Int),
                 _ => Some(ConfigValue::Text(text.to_owned())),
@@ -126,12 +124,8 @@ fn chart_setting(values: Subtree<'_>, key: &str, default: ConfigValue) -> Effect
 
 /// Computes the chart's `loki.fullname` for a Helm release named `loki`.
 fn full_name(values: Subtree<'_>) -> String {
-    let text_value = |key: &str| match chart_setting(values, key, ConfigValue::Text(String::new())).value {
-        ConfigValue::Text(name) => Some(name).filter(|name| !name.is_empty()),
-        _ => None,
-    };
-    let name_override = text_value("nameOverride").filter(|name| !"loki".contains(name.as_str()));
-    text_value("fullnameOverride")
-        .or_else(|| name_override.map(|name| format!("loki-{name}")))
-        .unwrap_or("loki".into())
+    let text_value = |key: &str| values.node_at(key)?.literal().filter(|name| !name.is_empty());
+    let name_override = text_value("nameOverride").filter(|name| !"loki".contains(name));
+    let default = name_override.map_or("loki".into(), |name| format!("loki-{name}"));
+    text_value("fullnameOverride").map_or(default, str::to_owned)
 }

@@ -34,8 +34,8 @@ struct ChartTables {
     zone_updates: Vec<ChartDefault>,
     /// The values that the chart writes into Loki's configuration.
     configuration: Vec<ChartDefault>,
-    /// The checks with which the chart rejects invalid values.
-    refusals: Vec<ChartValidation>,
+    /// The checks with which the chart rejects invalid values, each with its ID as the `value`.
+    refusals: Vec<VersionedValue>,
 }
 
 /// The Loki version that the chart deploys unless `loki.image.tag` is set.
@@ -99,17 +99,6 @@ pub(crate) struct ChartDefault {
     from: Version,
     /// The default value.
     pub(crate) is: String,
-}
-
-/// A check with which the chart versions `from` to `until` reject invalid values.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct ChartValidation {
-    /// The ID of the reason for the rejection; see `rejects`.
-    what: String,
-    from: Version,
-    #[serde(default = "unbounded_version")]
-    until: Version,
 }
 
 static TABLES: LazyLock<ChartTables> =
@@ -192,17 +181,13 @@ pub(crate) fn find_mode(chart_version: Version, name: &str) -> Option<&'static M
 
 /// Returns the modes that a chart version offers, without the migration modes.
 pub(crate) fn mode_names(chart_version: Version) -> Vec<&'static str> {
+    let modes =
+        || TABLES.modes.iter().filter(|mode| mode.from <= chart_version && !mode.name.contains("<->"));
     // If a mode has several names, the last one is the name that the chart recommends.
-    let is_preferred_name = |mode: &&ModeSpec| {
-        TABLES
-            .modes
-            .iter()
-            .rfind(|other| other.pods == mode.pods && other.from <= chart_version)
-            .map(|last| &last.name)
-            == Some(&mode.name)
-    };
-    let names = TABLES.modes.iter().filter(|mode| mode.from <= chart_version && !mode.name.contains("<->"));
-    names.filter(is_preferred_name).map(|mode| mode.name.as_str()).collect()
+    let preferred = modes().filter_map(|mode| modes().rfind(|it| it.pods == mode.pods));
+    let mut names: Vec<_> = preferred.map(|mode| mode.name.as_str()).collect();
+    names.dedup();
+    names
 }
 
 /// Looks up a component by the chart's name for it.
@@ -243,15 +228,7 @@ pub(crate) fn zone_update_strategy(chart_version: Version) -> Option<&'static Ch
 
 /// Whether a chart version rejects values for the given reason.
 pub(crate) fn rejects(chart_version: Version, reason: &str) -> bool {
-    TABLES.refusals.iter().any(|validation| {
-        validation.what == reason && (validation.from..=validation.until).contains(&chart_version)
-    })
-}
-
-/// Returns every reason for which some chart version rejects values.
-#[cfg(test)]
-pub(crate) fn rejection_reasons() -> impl Iterator<Item = &'static str> {
-    TABLES.refusals.iter().map(|validation| validation.what.as_str())
+    TABLES.refusals.iter().any(|it| it.value == reason && (it.from..=it.until).contains(&chart_version))
 }
 
 #[cfg(test)]

@@ -74,7 +74,7 @@ fn check_loopback_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Whether the ring is stored in Consul or etcd on another host, which implies that several machines share
 /// the ring.
 fn has_remote_store(context: &RuleContext<'_>) -> bool {
-    let tree = &context.file.tree;
+    let file = context.file;
     let is_remote = |text: &str| {
         let host = text.rsplit("://").next().unwrap_or(text);
         !host.is_empty() && !MemberAddress::parse(host).is_loopback()
@@ -83,13 +83,8 @@ fn has_remote_store(context: &RuleContext<'_>) -> bool {
     let host_keys = kvstores
         .iter()
         .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
-    let mut nodes =
-        host_keys.filter_map(|key| Some(tree.node(context.file.explicit_entry(&key)?.value.node)));
-    matches!(context.kv_store(&RINGS[0]), Some("consul" | "etcd"))
-        && nodes.any(|node| {
-            let mut items = node.items().iter().filter_map(|item| tree.node(item.node).text());
-            node.text().is_some_and(is_remote) || items.any(is_remote)
-        })
+    let mut hosts = host_keys.flat_map(|key| file.tree.texts_at(file.root, &file.path_for_key(&key)));
+    matches!(context.kv_store(&RINGS[0]), Some("consul" | "etcd")) && hosts.any(is_remote)
 }
 
 /// Reports an address that is only set in `common.ring`. Memberlist starts even if no ring needs it, and
@@ -209,7 +204,7 @@ fn check_ipv6_enabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let members = context.list("memberlist.join_members")?;
     let joins_over_v6 = !members.is_empty() && members.iter().all(is_v6);
     let lacks_address = |ring: &&RingSection| context.text(&ring.key_path("instance_addr")) == Some("");
-    let inherits = context.file.loki_version().map(|version| version >= COMMON_IPV6_SINCE);
+    let inherits = context.file.loki_version.map(|version| version >= COMMON_IPV6_SINCE);
     let may_be_off = |key: &String| {
         let is_certain = inherits.is_some() || context.is_explicit(key);
         context.value(key).as_bool().is_some_and(|is_on| !is_on || !is_certain)

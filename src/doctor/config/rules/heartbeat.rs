@@ -1,9 +1,8 @@
 //! Checks the heartbeat periods and heartbeat timeouts of the rings.
 
-use std::fmt::Display;
 use std::time::Duration;
 
-use super::RuleContext;
+use super::{RuleContext, TemplateArgs};
 use crate::base::go::duration;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
 
@@ -21,10 +20,10 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
             (ring.key_path("heartbeat_period"), ring.key_path("heartbeat_timeout"));
         // A problem that several rings inherit from `common.ring` is reported once.
         let source_lines = (context.line_of(&period_key), context.line_of(&timeout_key));
-        if reported_lines.contains(&source_lines) {
-            continue;
-        }
-        if let Some(finding) = check_timeout_too_short(context, ring.kind.name(), &period_key, &timeout_key) {
+        if !reported_lines.contains(&source_lines)
+            && let Some(finding) =
+                check_timeout_too_short(context, ring.kind.name(), &period_key, &timeout_key)
+        {
             findings.push(finding);
             reported_lines.push(source_lines);
         }
@@ -45,15 +44,9 @@ fn check_inherited_period(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     };
     let inherits_common_default =
         from.starts_with("common.") && !context.is_explicit("common.ring.heartbeat_period");
-    (inherits_common_default && context.duration(INGESTER_PERIOD_KEY)? == Duration::from_secs(15)).then(
-        || {
-            context.finding_for(
-                "HEARTBEAT-COMMON",
-                INGESTER_PERIOD_KEY,
-                &[("from", from), ("link", &explanation)],
-            )
-        },
-    )
+    let args: &TemplateArgs<'_> = &[("from", from), ("link", &explanation)];
+    (inherits_common_default && context.duration(INGESTER_PERIOD_KEY)? == Duration::from_secs(15))
+        .then(|| context.finding_for("HEARTBEAT-COMMON", INGESTER_PERIOD_KEY, args))
 }
 
 fn check_timeout_too_short(
@@ -66,8 +59,7 @@ fn check_timeout_too_short(
     if period.is_zero() || timeout >= period * 3 {
         return None;
     }
-    let zero_disables_check =
-        context.file.loki_version().is_some_and(|version| version < STRICT_TIMEOUT_SINCE);
+    let zero_disables_check = context.file.predates(STRICT_TIMEOUT_SINCE);
     let rule = if timeout.is_zero() {
         if zero_disables_check { "HEARTBEAT-TIMEOUT/off" } else { "HEARTBEAT-TIMEOUT/zero" }
     } else if timeout <= period {
@@ -77,8 +69,8 @@ fn check_timeout_too_short(
     };
     let suggested_timeout = duration::format((period * 4).max(Duration::from_secs(60)));
     let [period, timeout] = [period, timeout].map(duration::format);
-    let args = &[
-        ("ring", &ring_name as &dyn Display),
+    let args: &TemplateArgs<'_> = &[
+        ("ring", &ring_name),
         ("period", &period),
         ("timeout", &timeout),
         ("place", &key_to_edit(context, timeout_key)),
@@ -95,11 +87,8 @@ fn check_rejected_zero(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         "pattern_ingester.lifecycler.heartbeat_timeout",
         "pattern_ingester.lifecycler.heartbeat_period",
     ];
-    let is_rejected = context.file.loki_version().is_none_or(|version| version >= STRICT_TIMEOUT_SINCE);
-    let is_zero = |key: &&str| {
-        context.is_explicit(key) && context.duration(key).is_some_and(|duration| duration.is_zero())
-    };
-    let key = KEYS.into_iter().find(is_zero).filter(|_| is_rejected)?;
+    let is_zero = |key: &&str| context.is_explicit(key) && context.duration(key) == Some(Duration::ZERO);
+    let key = KEYS.into_iter().find(is_zero).filter(|_| !context.file.predates(STRICT_TIMEOUT_SINCE))?;
     Some(context.finding_for("HEARTBEAT-ZERO", key, &[]))
 }
 

@@ -66,23 +66,20 @@ type FindingWithEdit = (ConfigFinding, Option<Edit>);
 struct JoinEntry<'a, 'b> {
     context: &'b RuleContext<'a>,
     index: usize,
-    is_only_item: bool,
     member: MemberAddress<'b>,
 }
 
 impl<'a, 'b> JoinEntry<'a, 'b> {
     fn new(context: &'b RuleContext<'a>, members: &'b [String], index: usize) -> Self {
-        Self {
-            context,
-            index,
-            is_only_item: members.len() < 2,
-            member: MemberAddress::parse(&members[index]),
-        }
+        Self { context, index, member: MemberAddress::parse(&members[index]) }
     }
 
     fn list_node(&self) -> Option<&'a Node> {
-        let file = self.context.file;
-        Some(file.tree.node(file.explicit_entry(JOIN_MEMBERS_KEY)?.value.node))
+        self.context.file.explicit_node(JOIN_MEMBERS_KEY)
+    }
+
+    fn is_only_item(&self) -> bool {
+        self.list_node().is_some_and(|list| list.items().len() == 1)
     }
 
     fn item_node(&self) -> Option<&'a Node> {
@@ -119,7 +116,7 @@ fn check_malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> 
     if text.contains(',') || text.trim() != text || text.split_whitespace().count() > 1 {
         let parts: Vec<_> = text.split([',', ' ']).filter(|part| !part.is_empty()).collect();
         let list = parts.iter().map(|part| yaml_scalar(part)).collect::<Vec<_>>().join(", ");
-        let item = entry.item_node().filter(|_| entry.is_only_item && !parts.is_empty());
+        let item = entry.item_node().filter(|_| entry.is_only_item() && !parts.is_empty());
         let edit = item.and_then(|_| entry.context.edit_to_set(JOIN_MEMBERS_KEY, &format!("[{list}]")));
         return Some((entry.finding_for("JOIN-FORM/several", &[]), edit));
     }
@@ -127,10 +124,7 @@ fn check_malformed_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> 
     if matches!(lookup, "dns" | "dnssrv" | "dnssrvnoa") {
         return None;
     }
-    let suggested = match lookup {
-        "srv" | "dnssrv+" | "dns+srv" => "dnssrv",
-        _ => "dns",
-    };
+    let suggested = if lookup == "srv" { "dnssrv" } else { "dns" };
     let edit = entry.replace_edit(&format!("{suggested}{}", &text[lookup.len()..]));
     Some((
         entry.finding_for("JOIN-FORM/lookup", &[("lookup", &display_value(lookup)), ("meant", &suggested)]),
@@ -213,7 +207,9 @@ fn check_loopback_member(entry: &JoinEntry<'_, '_>) -> Option<FindingWithEdit> {
     }
     let severity = match entry.context.ingester_count() {
         Some(1) => return None,
-        _ if entry.is_only_item && entry.context.replication_factor().is_some_and(|factor| factor > 1) => Act,
+        _ if entry.is_only_item() && entry.context.replication_factor().is_some_and(|factor| factor > 1) => {
+            Act
+        }
         _ => Look,
     };
     Some((ConfigFinding { severity, ..entry.finding_for("JOIN-LOOPBACK", &[]) }, entry.remove_edit()))

@@ -1,6 +1,6 @@
 //! Checks a configuration for unknown and duplicate keys, and for invalid values.
 
-use super::{MAX_KEYS_PER_SECTION, RuleContext, build_finding, misplaced, yaml_scalar};
+use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, misplaced, yaml_scalar};
 use crate::base::go::duration;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
@@ -13,13 +13,8 @@ use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKi
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {
-        for entry in context.file.section_entries(section.path) {
-            check_section(context, section.path, entry, &section.key_names(), findings);
-        }
-        let kvstore = format!("{}.kvstore", section.path);
-        for entry in context.file.section_entries(&kvstore) {
-            check_section(context, &kvstore, entry, &KVSTORE_KEYS, findings);
-        }
+        check_section(context, section.path, &section.key_names(), findings);
+        check_section(context, &format!("{}.kvstore", section.path), &KVSTORE_KEYS, findings);
     }
     check_top_level(context, findings);
     findings.extend(check_ignored_by_chart(context));
@@ -32,56 +27,56 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 fn check_section(
     context: &RuleContext<'_>,
     path: &str,
-    section: &MapEntry,
-    valid_keys: &[&'static str],
+    valid_keys: &[&str],
     findings: &mut Vec<ConfigFinding>,
 ) {
-    let node = context.file.tree.node(section.value.node);
-    for (index, entry) in node.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
-        if entry.is_template || entry.key == "<<" {
-            continue;
+    for section in context.file.section_entries(path) {
+        let node = context.file.tree.node(section.value.node);
+        for (index, entry) in node.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
+            if entry.is_template || entry.key == "<<" {
+                continue;
+            }
+            if !valid_keys.contains(&entry.key.as_str()) {
+                let misplaced = misplaced::check_entry(context, path, node, entry);
+                findings.push(
+                    misplaced.unwrap_or_else(|| unknown_key_finding(context, path, node, entry, valid_keys)),
+                );
+            }
+            findings.extend(check_duplicate_key(context, node, index));
         }
-        if !valid_keys.contains(&entry.key.as_str()) {
-            findings.push(unknown_key_finding(context, path, node, entry, valid_keys));
-        }
-        findings.extend(check_duplicate_key(context, node, index, entry));
     }
 }
 
+/// `path` is empty for a key at the top level.
 fn unknown_key_finding(
     context: &RuleContext<'_>,
     path: &str,
     section: &Node,
     entry: &MapEntry,
-    valid_keys: &[&'static str],
+    valid_keys: &[&str],
 ) -> ConfigFinding {
-    let (key, line) = (entry.key.as_str(), Some(entry.line));
-    let name = display_value(key);
-    let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
-    if let Some(misplaced_finding) = misplaced::check_entry(context, path, section, entry) {
-        return misplaced_finding;
-    }
-    if KEY_LISTS.not_settable.contains(&key) {
-        return build_finding("KEY-FIXED", line, &[("path", &path), ("name", &name)])
-            .with_fix(context.fix_unknown_key(context.editor().delete_entry(entry), key));
-    }
-    match suggest_key(key, valid_keys).filter(|name| is_unused(name)) {
-        Some(suggestion) => build_finding(
-            "KEY-UNKNOWN/name",
-            line,
-            &[("path", &path), ("name", &name), ("meant", &suggestion)],
-        )
-        .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key)),
-        None => build_finding("KEY-UNKNOWN", line, &[("path", &path), ("name", &name)]),
-    }
+    let key = entry.key.as_str();
+    let is_unused = |name: &&str| section.entries().iter().all(|entry| entry.key != *name);
+    let suggestion = suggest_key(key, valid_keys).filter(is_unused);
+    let rename = |name| context.editor().rename_key(entry, name);
+    let home = SECTIONS.iter().find(|section| path.is_empty() && section.has_key(key));
+    let (rule, edit) = match (path, suggestion) {
+        ("", _) if KEY_LISTS.promtail.contains(&key) => ("KEY-UNKNOWN/promtail", None),
+        ("", _) if home.is_some() => ("KEY-UNKNOWN/place", None),
+        ("", Some(name)) => ("KEY-UNKNOWN/section-name", rename(name)),
+        ("", None) => ("KEY-UNKNOWN/section", None),
+        _ if KEY_LISTS.not_settable.contains(&key) => ("KEY-FIXED", context.editor().delete_entry(entry)),
+        (_, Some(name)) => ("KEY-UNKNOWN/name", rename(name)),
+        (_, None) => ("KEY-UNKNOWN", None),
+    };
+    let path = home.map_or(path, |section| section.path);
+    let args: &TemplateArgs<'_> =
+        &[("path", &path), ("name", &display_value(key)), ("meant", &suggestion.unwrap_or_default())];
+    build_finding(rule, Some(entry.line), args).with_fix(context.fix_unknown_key(edit, key))
 }
 
-fn check_duplicate_key(
-    context: &RuleContext<'_>,
-    section: &Node,
-    index: usize,
-    entry: &MapEntry,
-) -> Option<ConfigFinding> {
+fn check_duplicate_key(context: &RuleContext<'_>, section: &Node, index: usize) -> Option<ConfigFinding> {
+    let entry = &section.entries()[index];
     let is_duplicate = section.entries()[..index].iter().any(|earlier| earlier.key == entry.key);
     // In a template with `if`/`else` branches, the duplicates may be alternatives, of which only one is
     // rendered.
@@ -99,32 +94,14 @@ fn check_top_level(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>)
     for (index, entry) in root.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
         let key = entry.key.as_str();
         if KEY_LISTS.sections.contains(&key) {
-            findings.extend(check_duplicate_key(context, root, index, entry));
+            findings.extend(check_duplicate_key(context, root, index));
         } else if is_loki && !entry.is_template && key != "<<" {
             // Only the first Promtail section is reported.
             if !KEY_LISTS.promtail.contains(&key) || !seen_promtail_key {
-                findings.push(unknown_section_finding(context, root, entry));
+                findings.push(unknown_key_finding(context, "", root, entry, &KEY_LISTS.sections));
             }
             seen_promtail_key |= KEY_LISTS.promtail.contains(&key);
         }
-    }
-}
-
-fn unknown_section_finding(context: &RuleContext<'_>, root: &Node, entry: &MapEntry) -> ConfigFinding {
-    let (key, line, name) = (entry.key.as_str(), Some(entry.line), display_value(&entry.key));
-    if KEY_LISTS.promtail.contains(&key) {
-        return build_finding("KEY-UNKNOWN/promtail", line, &[("name", &name)]);
-    }
-    if let Some(section) = SECTIONS.iter().find(|section| section.has_key(key)) {
-        return build_finding("KEY-UNKNOWN/place", line, &[("name", &name), ("path", &section.path)]);
-    }
-    let is_unused = |name: &&str| root.entries().iter().all(|entry| entry.key != *name);
-    match suggest_key(key, &KEY_LISTS.sections).filter(is_unused) {
-        Some(suggestion) => {
-            build_finding("KEY-UNKNOWN/section-name", line, &[("name", &name), ("meant", &suggestion)])
-                .with_fix(context.fix_unknown_key(context.editor().rename_key(entry, suggestion), key))
-        }
-        None => build_finding("KEY-UNKNOWN/section", line, &[("name", &name)]),
     }
 }
 
@@ -167,20 +144,17 @@ fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 }
 
 fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> ConfigFinding {
-    let InvalidValue { key, line, kind, expected, found } = invalid;
+    let InvalidValue { key, kind, expected } = invalid;
+    let found = &context.file.explicit_node(key).and_then(Node::text).map(display_value).unwrap_or_default();
     let lacks_unit = matches!(kind, ValueKind::Span { .. })
         && !found.is_empty()
         && found.chars().all(|c| c.is_ascii_digit());
     let fix = match kind {
         ValueKind::Span { .. } if lacks_unit => context.fix_value(key, &format!("{found}s")),
         ValueKind::Span { .. } => {
-            let compact: String = found.split_whitespace().collect();
-            let with_short_seconds = compact
-                .to_ascii_lowercase()
-                .replace("seconds", "s")
-                .replace("second", "s")
-                .replace("sec", "s");
-            let text = with_short_seconds.replace("minutes", "m").replace("minute", "m").replace("min", "m");
+            let compact = found.to_ascii_lowercase().replace(char::is_whitespace, "");
+            let long_units = ["seconds", "second", "sec", "minutes", "minute", "min"];
+            let text = long_units.iter().fold(compact, |text, unit| text.replace(unit, &unit[..1]));
             duration::parse(&text).ok().and_then(|_| context.fix_value(key, &text))
         }
         ValueKind::List if !found.is_empty() => context.fix_value(key, &format!("[{}]", yaml_scalar(found))),
@@ -192,7 +166,8 @@ fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> C
         _ => "VALUE-FORM",
     };
     let found = format!("{found:?}");
-    build_finding(rule, Some(*line), &[("key", key), ("found", &found), ("wanted", expected)]).with_fix(fix)
+    let line = context.file.explicit_entry(key).map(|entry| entry.line);
+    build_finding(rule, line, &[("key", key), ("found", &found), ("wanted", expected)]).with_fix(fix)
 }
 
 fn check_store_names(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
@@ -254,32 +229,17 @@ fn suggest_key<'a>(key: &str, valid_keys: &[&'a str]) -> Option<&'a str> {
 
 /// Whether two words differ, but only by a typo or two.
 fn is_typo_of(word: &str, candidate: &str) -> bool {
-    let (length, max_edits) = (word.len().max(candidate.len()), candidate.len() / 5);
-    if length > 64
-        || !word.is_ascii()
-        || word.len().abs_diff(candidate.len()) > max_edits.clamp(1, 3)
-        || word == candidate
-    {
-        return false;
-    }
-    edit_distance(word.as_bytes(), candidate.as_bytes()) <= max_edits.clamp(1, 3)
+    let max_edits = (candidate.len() / 5).clamp(1, 3);
+    word.is_ascii() && word != candidate && is_within_edits(word.as_bytes(), candidate.as_bytes(), max_edits)
 }
 
-/// The Damerau-Levenshtein distance (optimal string alignment): the number of insertions, deletions,
-/// substitutions and swaps of adjacent bytes that turn `a` into `b`.
-fn edit_distance(a: &[u8], b: &[u8]) -> usize {
-    let mut rows = [(0..=b.len()).collect::<Vec<_>>(), vec![0; b.len() + 1], vec![0; b.len() + 1]];
-    for i in 1..=a.len() {
-        rows.rotate_right(1);
-        rows[0][0] = i;
-        for j in 1..=b.len() {
-            let substitution = rows[1][j - 1] + usize::from(a[i - 1] != b[j - 1]);
-            let mut best = substitution.min(rows[1][j] + 1).min(rows[0][j - 1] + 1);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                best = best.min(rows[2][j - 2] + 1);
-            }
-            rows[0][j] = best;
-        }
+/// Whether this many insertions, deletions, substitutions and swaps of adjacent bytes can turn `a` into `b`.
+fn is_within_edits(a: &[u8], b: &[u8], edits: usize) -> bool {
+    let after_edit = |a, b| edits > 0 && is_within_edits(a, b, edits - 1);
+    match (a, b) {
+        ([], rest) | (rest, []) => rest.len() <= edits,
+        ([x, a @ ..], [y, b @ ..]) if x == y => is_within_edits(a, b, edits),
+        ([w, x, a @ ..], [y, z, b @ ..]) if (w, x) == (z, y) && after_edit(a, b) => true,
+        _ => after_edit(&a[1..], b) || after_edit(a, &b[1..]) || after_edit(&a[1..], &b[1..]),
     }
-    rows[0][b.len()]
 }

@@ -41,12 +41,9 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     for path in COMPONENT_SECTIONS {
         for section in context.file.section_entries(path) {
             let node = context.file.tree.node(section.value.node);
-            findings.extend(
-                node.entries()
-                    .iter()
-                    .take(MAX_KEYS_PER_SECTION)
-                    .filter_map(|entry| check_entry(context, path, node, entry)),
-            );
+            for entry in node.entries().iter().take(MAX_KEYS_PER_SECTION) {
+                findings.extend(check_entry(context, path, node, entry));
+            }
         }
     }
 }
@@ -63,9 +60,10 @@ pub(super) fn check_entry(
     let name = display_value(key);
     let is_unused = |name: &str| section.entries().iter().all(|entry| entry.key != name);
     let editor = context.editor();
+    let deletion = || editor.delete_entry(entry).map(|edit| vec![edit]);
     let (rule, suggestion, edits) = match location {
         CorrectLocation::Below(keys) => {
-            let edits = editor.nest(entry, keys, key).filter(|_| is_unused(keys[0]));
+            let edits = editor.nest(entry, keys).filter(|_| is_unused(keys[0]));
             ("KEY-MISPLACED", format!("{path}.{}.{name}", keys.join(".")), edits)
         }
         CorrectLocation::Renamed(suggestion) => {
@@ -80,12 +78,8 @@ pub(super) fn check_entry(
             });
             ("KEY-MISPLACED", full_path, edits)
         }
-        CorrectLocation::OtherRingsOnly => {
-            ("KEY-MISPLACED/others", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
-        }
-        CorrectLocation::NoRing => {
-            ("KEY-MISPLACED/nowhere", String::new(), editor.delete_entry(entry).map(|edit| vec![edit]))
-        }
+        CorrectLocation::OtherRingsOnly => ("KEY-MISPLACED/others", String::new(), deletion()),
+        CorrectLocation::NoRing => ("KEY-MISPLACED/nowhere", String::new(), deletion()),
     };
     let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &suggestion)];
     let mut finding = build_finding(rule, Some(entry.line), args);
@@ -101,7 +95,7 @@ pub(super) fn check_entry(
         finding.advice += &format!(" Put {} directly into {path}.lifecycler.", format_list(&strays));
         return Some(finding);
     }
-    Some(finding.with_fix(edits.and_then(|edits| Fix::with_allowed_key(context.file.text, edits, key))))
+    Some(finding.with_fix(edits.and_then(|edits| Fix::new(context.file.text, edits, key))))
 }
 
 /// The full path that was meant by a ring setting that doesn't exist in the section at `path`.
@@ -119,13 +113,14 @@ fn correct_location(path: &str, key: &str) -> Option<CorrectLocation> {
     let is_lifecycler_key = LIFECYCLER.iter().any(|setting| setting.name == key);
     let is_store_key = KVSTORE_KEYS.contains(&key);
     let is_ring_section = path.ends_with(".ring") || path.ends_with("_ring");
-    let location = match (path, key) {
+    // Pattern ingesters have the same sections as ingesters.
+    let location = match (path.strip_prefix("pattern_").unwrap_or(path), key) {
         (_, "join_members") if path != "memberlist" => CorrectLocation::At("memberlist.join_members".into()),
         ("memberlist", "store") => CorrectLocation::At("common.ring.kvstore.store".into()),
         _ if is_ring_section && is_store_key => CorrectLocation::Below(&["kvstore"]),
         // The ingesters' copies are meant, and removing the key would leave those at 3.
         ("distributor.ring", "replication_factor") => CorrectLocation::At("common.replication_factor".into()),
-        ("ingester.lifecycler.ring" | "pattern_ingester.lifecycler.ring", _) if is_lifecycler_key => {
+        ("ingester.lifecycler.ring", _) if is_lifecycler_key => {
             CorrectLocation::At(format!("{}.{key}", path.strip_suffix(".ring")?))
         }
         ("distributor.ring" | "ruler.ring", _) if is_ring_key => CorrectLocation::OtherRingsOnly,
@@ -134,17 +129,13 @@ fn correct_location(path: &str, key: &str) -> Option<CorrectLocation> {
         (
             "ingester" | "distributor" | "querier" | "frontend" | "ingester.lifecycler",
             "replication_factor",
-        ) => CorrectLocation::At("common.replication_factor".into()),
-        ("ingester" | "pattern_ingester", "ring") => CorrectLocation::Below(&["lifecycler"]),
-        ("ingester" | "pattern_ingester", "kvstore") => CorrectLocation::Below(&["lifecycler", "ring"]),
-        ("ingester" | "pattern_ingester", _) if is_lifecycler_key => CorrectLocation::Below(&["lifecycler"]),
-        ("ingester.lifecycler" | "pattern_ingester.lifecycler", "kvstore" | "zone_awareness_enabled") => {
-            CorrectLocation::Below(&["ring"])
-        }
-        ("ingester.lifecycler" | "pattern_ingester.lifecycler", "store") => {
-            CorrectLocation::Below(&["ring", "kvstore"])
-        }
-        ("ingester.lifecycler" | "pattern_ingester.lifecycler", _) if is_ring_key => {
+        ) if !path.starts_with("pattern_") => CorrectLocation::At("common.replication_factor".into()),
+        ("ingester", "ring") => CorrectLocation::Below(&["lifecycler"]),
+        ("ingester", "kvstore") => CorrectLocation::Below(&["lifecycler", "ring"]),
+        ("ingester", _) if is_lifecycler_key => CorrectLocation::Below(&["lifecycler"]),
+        ("ingester.lifecycler", "kvstore" | "zone_awareness_enabled") => CorrectLocation::Below(&["ring"]),
+        ("ingester.lifecycler", "store") => CorrectLocation::Below(&["ring", "kvstore"]),
+        ("ingester.lifecycler", _) if is_ring_key => {
             let ingester_key = RINGS[0].key_path(key);
             CorrectLocation::Renamed(ingester_key.rsplit('.').next()?.to_owned())
         }

@@ -25,10 +25,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 pub(crate) use table::build_finding;
-#[cfg(test)]
-pub(super) use table::rule_names;
-pub(super) use table::{ConfigRule, basis, cross_file_rules};
-pub(super) use text::{chart_version_finding, first_line_indent_finding, flags_only_finding};
+pub(super) use table::{ConfigRule, RULES, basis};
 
 use super::edit::diff::Fix;
 use super::edit::{Edit, YamlEditor};
@@ -55,7 +52,7 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
     // Whether Loki can read the file at all.
     const SYNTAX_RULES: [Check; 3] = [keys::check, misplaced::check, versions::check];
-    const RULES: [Check; 10] = [
+    const VALUE_RULES: [Check; 10] = [
         validate::check_all,
         chart::check,
         replication_factor::check,
@@ -72,8 +69,8 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     const SIBLING_RULES: [Check; 3] = [join::check_members, addresses::check_memberlist, table::check];
     let rules: [&[Check]; 2] = match context.file.flavour {
         ConfigFlavour::Sibling(_) => [&[], &SIBLING_RULES],
-        _ if context.file.is_dump() => [&[], &RULES],
-        _ => [&SYNTAX_RULES, &RULES],
+        _ if context.file.is_dump() => [&[], &VALUE_RULES],
+        _ => [&SYNTAX_RULES, &VALUE_RULES],
     };
     let mut findings = Vec::new();
     text::check(context, &mut findings);
@@ -82,14 +79,9 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     }
     // Within a severity, values that Helm rejects come first, because nothing is deployed until they are
     // fixed.
-    let sorts_later = |finding: &ConfigFinding| finding.source != validate::VALIDATE_YAML_URL;
     findings.sort_by_key(|finding| {
-        (
-            Verdict::from(finding.severity),
-            basis(finding, context.file.flavour),
-            sorts_later(finding),
-            finding.line,
-        )
+        let is_rendered = finding.source != validate::VALIDATE_YAML_URL;
+        (Verdict::from(finding.severity), basis(finding, context.file.flavour), is_rendered, finding.line)
     });
     findings
 }
@@ -204,22 +196,19 @@ impl<'a> RuleContext<'a> {
     /// Returns an edit that removes a key of Loki's configuration or one of the chart's own values.
     fn edit_to_delete(&self, key: &str) -> Option<Edit> {
         let is_loki_key = settings::find(key).is_some();
-        self.editor().delete_entry(if is_loki_key {
-            self.file.explicit_entry(key)?
-        } else {
-            self.file.entry_at(key)?
-        })
+        let entry = if is_loki_key { self.file.explicit_entry(key) } else { self.file.entry_at(key) };
+        self.editor().delete_entry(entry?)
     }
 
     /// Combines edits into a fix. `None` if any edit is `None`.
     fn build_fix(&self, edits: impl IntoIterator<Item = Option<Edit>>) -> Option<Fix> {
         let edits = edits.into_iter().collect::<Option<Vec<_>>>()?;
-        Fix::new(self.file.text, edits)
+        Fix::new(self.file.text, edits, "")
     }
 
     /// Builds a fix for a line with an unknown key, whose name may then appear in the diff.
     fn fix_unknown_key(&self, edit: Option<Edit>, key: &str) -> Option<Fix> {
-        Fix::with_allowed_key(self.file.text, vec![edit?], key)
+        Fix::new(self.file.text, vec![edit?], key)
     }
 
     /// Builds a fix that changes the replication factor: on the ingesters' ring if it is set there, otherwise
@@ -247,10 +236,7 @@ struct MemberAddress<'a> {
 
 impl<'a> MemberAddress<'a> {
     fn parse(raw: &'a str) -> Self {
-        let (lookup, rest) = match raw.split_once('+') {
-            Some((lookup, rest)) => (Some(lookup), rest),
-            None => (None, raw),
-        };
+        let (lookup, rest) = raw.split_once('+').map_or((None, raw), |(lookup, rest)| (Some(lookup), rest));
         let (host, port) = match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             Some((host, after)) => (host, after.strip_prefix(':')),
             None if rest.matches(':').count() > 1 => (rest, None),

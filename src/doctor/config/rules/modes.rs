@@ -14,8 +14,8 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     if context.file.has_config_template {
         findings.push(context.finding_for("CONFIG-TEXT", "loki.config", &[]));
     }
-    if let other_count @ 1.. = context.file.other_document_count {
-        findings.push(build_finding("DOCUMENTS", None, &[("count", &(other_count + 1))]));
+    if let count @ 2.. = context.file.tree.non_empty_documents().len() {
+        findings.push(build_finding("DOCUMENTS", None, &[("count", &count)]));
     }
 }
 
@@ -78,21 +78,12 @@ fn suggest_mode<'m>(name: &str, modes: &[&'m str]) -> Option<&'m str> {
 /// over TCP.
 fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let tree = &context.file.tree;
-    let objects = context.file.entry_at("extraObjects")?.value.node;
-    let objects = tree.node(objects).items().iter().map(|item| item.node);
+    let objects = tree.items_at(context.file.root, "extraObjects");
     let policies = objects.filter(|object| tree.own_text(*object, "kind") == Some("NetworkPolicy"));
-    let mut ports = Vec::new();
-    for policy in policies {
-        for path in ["spec.ingress", "spec.egress"] {
-            let Some(rules) = tree.find(policy, path) else { continue };
-            for rule in tree.node(rules.value.node).items() {
-                let Some(list) = tree.own_entry(rule.node, "ports") else { continue };
-                ports.extend(tree.node(list.value.node).items().iter().map(|item| item.node));
-            }
-        }
-    }
-    let gossip_ports: Vec<_> =
-        ports.into_iter().filter(|port| tree.own_text(*port, "port") == Some("7946")).collect();
+    let rules =
+        policies.flat_map(|it| tree.items_at(it, "spec.ingress").chain(tree.items_at(it, "spec.egress")));
+    let ports = rules.flat_map(|rule| tree.items_at(rule, "ports"));
+    let gossip_ports: Vec<_> = ports.filter(|port| tree.own_text(*port, "port") == Some("7946")).collect();
     let udp_port =
         gossip_ports.iter().copied().find(|port| tree.own_text(*port, "protocol") == Some("UDP"))?;
     let has_tcp =
@@ -101,8 +92,8 @@ fn check_udp_only_policy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let entry = tree.own_entry(udp_port, "protocol")?;
-    let edits = gossip_ports.iter().map(|port| {
-        context.editor().replace_value(tree.node(tree.own_entry(*port, "protocol")?.value.node), "TCP")
-    });
+    let edits = gossip_ports
+        .iter()
+        .map(|port| context.editor().replace_value(tree.node_at(*port, "protocol")?, "TCP"));
     Some(build_finding("POLICY-UDP", Some(entry.line), &[]).with_fix(context.build_fix(edits)))
 }

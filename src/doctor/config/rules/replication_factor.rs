@@ -1,7 +1,7 @@
 //! Checks the number of ingesters against the replication factor.
 
 use super::{RuleContext, TemplateArgs};
-use crate::base::text::{is_or_are, plural_without_separators};
+use crate::base::text::is_or_are;
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 use crate::dskit::ring::{push_quorum, query_quorum};
@@ -36,24 +36,12 @@ fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_no_ingesters = topology.ingesters == Some(0)
         && deployed_mode(context).is_some()
         && helm::has_object_store(values) != Some(false);
-    has_no_ingesters.then(|| {
-        let replicas_key = topology.ingesters_key;
-        let suggested_replicas = context.replication_factor().unwrap_or(3).max(1);
-        let (default_note, location_note) = match topology.mode {
-            DeploymentMode::Distributed => ("0 is the chart’s default for this key. ", String::new()),
-            _ => {
-                let component = replicas_key.trim_end_matches(".replicas");
-                ("", format!("in this deploymentMode they run in the {component} pods, and "))
-            }
-        };
-        let args: &TemplateArgs<'_> = &[
-            ("place", &location_note),
-            ("replicas", &replicas_key),
-            ("default", &default_note),
-            ("wanted", &suggested_replicas),
-        ];
-        context.finding_for("INGESTERS-NONE", "deploymentMode", args)
-    })
+    let is_default = topology.mode == DeploymentMode::Distributed;
+    let rule = if is_default { "INGESTERS-NONE" } else { "INGESTERS-NONE/shared" };
+    let pods = topology.ingesters_key.trim_end_matches(".replicas");
+    let wanted = context.replication_factor().unwrap_or(3).max(1);
+    has_no_ingesters
+        .then(|| context.finding_for(rule, "deploymentMode", &[("pods", &pods), ("wanted", &wanted)]))
 }
 
 /// Reports a component other than the ingester that Loki needs but that has no pods.
@@ -107,9 +95,7 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let (push_required, query_required) =
         (push_quorum(replication_factor), query_quorum(ingester_count, replication_factor));
-    let (key, replicas_key) = (key_to_report(context), context.topology()?.ingesters_key);
-    let count_text = plural_without_separators(ingester_count, "ingester");
-    let add_replicas = || context.fix_value(replicas_key, &replication_factor.to_string());
+    let key = key_to_report(context);
     if ingester_count >= push_required {
         // With an even replication factor, a query needs one ingester fewer than a push.
         let affected_requests = if query_required == push_required { "Pushes and queries" } else { "Pushes" };
@@ -128,14 +114,10 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         let rule =
             if ingester_count >= 3 && replication_factor > 3 { "RF-SLACK/or-fewer" } else { "RF-SLACK" };
         let args: &TemplateArgs<'_> = &[
-            ("count", &count_text),
-            ("factor", &replication_factor),
             ("spare", &tolerance_text),
-            ("required", &push_required),
             ("found", &ingester_count),
             ("who", &affected_requests),
             ("when", &failure_time_text),
-            ("replicas", &replicas_key),
         ];
         return Some(context.finding_for(rule, key, args));
     }
@@ -150,7 +132,9 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             ("RF-REPLICAS/disk", context.fix_replication_factor(suggested_factor))
         }
         // With a factor of 1, every lost ingester would lose logs, so the fix adds pods instead.
-        None if suggested_factor == 1 && ingester_count > 1 => ("RF-REPLICAS/pods", add_replicas()),
+        None if suggested_factor == 1 && ingester_count > 1 => {
+            ("RF-REPLICAS/pods", context.fix_value("ingesters", &replication_factor.to_string()))
+        }
         None => ("RF-REPLICAS", context.fix_replication_factor(suggested_factor)),
     };
     let (component, mode) = ignored_component.unwrap_or_default();
@@ -160,15 +144,11 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         _ => "the ingesters report that they’re",
     };
     let args: &TemplateArgs<'_> = &[
-        ("count", &count_text),
         ("are", &is_or_are(ingester_count)),
-        ("factor", &replication_factor),
-        ("required", &push_required),
         ("found", &ingester_count),
         ("also", &query_note),
         ("they_are", &subject_phrase),
         ("fitting", &suggested_factor),
-        ("replicas", &replicas_key),
         ("kind", &component),
         ("mode", &mode),
     ];
@@ -189,18 +169,10 @@ fn check_even_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     } else {
         ""
     };
-    let args: &TemplateArgs<'_> = &[
-        ("factor", &replication_factor),
-        ("required", &push_quorum(replication_factor)),
-        ("fewer", &(replication_factor - 1)),
-        ("better", &suggested_factor),
-        ("storage", &storage_note),
-    ];
-    Some(
-        context
-            .finding_for("RF-EVEN", key_to_report(context), args)
-            .with_fix(context.fix_replication_factor(suggested_factor)),
-    )
+    let args: &TemplateArgs<'_> =
+        &[("fewer", &(replication_factor - 1)), ("better", &suggested_factor), ("storage", &storage_note)];
+    let finding = context.finding_for("RF-EVEN", key_to_report(context), args);
+    Some(finding.with_fix(context.fix_replication_factor(suggested_factor)))
 }
 
 /// Reports `common.ring.replication_factor`, which looks like the right key but is ignored by the ingesters.
@@ -210,9 +182,6 @@ fn check_common_ring_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> 
     let intended = usize::try_from(configured)
         .ok()
         .filter(|intended| *intended > 0 && *intended != replication_factor)?;
-    (context.is_explicit(key) && configured != 3).then(|| {
-        context
-            .finding_for("RF-PLACE", key, &[("factor", &replication_factor)])
-            .with_fix(context.fix_replication_factor(intended))
-    })
+    (context.is_explicit(key) && configured != 3)
+        .then(|| context.finding_for("RF-PLACE", key, &[]).with_fix(context.fix_replication_factor(intended)))
 }

@@ -8,6 +8,7 @@ use crate::doctor::config::{ConfigFinding, ValueOrigin};
 use crate::dskit::settings::{RINGS, RingSection};
 
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
+const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -24,11 +25,10 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 /// Reports a ring that ends up in Consul by accident: setting anything in `common.ring` also applies its
 /// store, which defaults to Consul.
 fn check_implicit_consul(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key_path("kvstore.store");
-    let ValueOrigin::Derived { from, line } = &context.values.get(key.as_str())?.origin else { return None };
+    let ValueOrigin::Derived { from, line } = &context.values.get(STORE_KEY)?.origin else { return None };
     let is_accidental_consul = from.starts_with("common.")
         && context.values.get(COMMON_STORE_KEY)?.origin == ValueOrigin::Default
-        && context.text(&key) == Some("consul")
+        && context.text(STORE_KEY) == Some("consul")
         && !context.value(JOIN_MEMBERS_KEY).is_empty();
     let finding =
         is_accidental_consul.then(|| context.finding_for("COMMON-RING-STORE", from, &[("from", from)]))?;
@@ -40,20 +40,25 @@ fn check_implicit_consul(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 /// Reports an in-memory ring in a cluster of several processes, which cannot share it.
 fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key_path("kvstore.store");
-    if context.text(&key) != Some("inmemory") {
+    if context.text(STORE_KEY) != Some("inmemory") {
         return None;
     }
     let has_join_members = context.list(JOIN_MEMBERS_KEY).is_some_and(|members| !members.is_empty());
     let has_join_list = has_join_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
-    let switch_to_memberlist =
-        || context.fix_value(if context.is_explicit(&key) { &key } else { COMMON_STORE_KEY }, "memberlist");
+    let switch_to_memberlist = || {
+        context.fix_value(
+            if context.is_explicit(STORE_KEY) { STORE_KEY } else { COMMON_STORE_KEY },
+            "memberlist",
+        )
+    };
     if context.ingester_count() > Some(1) {
-        return Some(context.finding_for("INMEMORY/several", &key, &[]).with_fix(switch_to_memberlist()));
+        return Some(
+            context.finding_for("INMEMORY/several", STORE_KEY, &[]).with_fix(switch_to_memberlist()),
+        );
     }
     let target = context.text("target").filter(|target| !target.split(',').any(|name| name.trim() == "all"));
     if let Some(target) = target {
-        let finding = context.finding_for("INMEMORY/target", &key, &[("target", &target)]);
+        let finding = context.finding_for("INMEMORY/target", STORE_KEY, &[("target", &target)]);
         return Some(finding.with_fix(switch_to_memberlist().filter(|_| has_join_list)));
     }
     let replication_factor = context.replication_factor()?;
@@ -62,7 +67,7 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
 
-    Some(context.finding_for("INMEMORY", &key, &[]).with_fix(fix))
+    Some(context.finding_for("INMEMORY", STORE_KEY, &[]).with_fix(fix))
 }
 
 /// Reports `join_members` that is set although no ring is stored in memberlist.
@@ -73,11 +78,10 @@ fn check_memberlist_unused(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let store = stores.first().copied().flatten()?;
-    let key = RINGS[0].key_path("kvstore.store");
-    let edit_key = if context.is_explicit(&key) { key.as_str() } else { COMMON_STORE_KEY };
+    let edit_key = if context.is_explicit(STORE_KEY) { STORE_KEY } else { COMMON_STORE_KEY };
     Some(context.finding_for(
         "MEMBERLIST-UNUSED",
-        context.key_with_line(&key, JOIN_MEMBERS_KEY),
+        context.key_with_line(STORE_KEY, JOIN_MEMBERS_KEY),
         &[("store", &store), ("place", &edit_key)],
     ))
 }
@@ -87,31 +91,25 @@ fn check_mixed_stores(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let store = context.kv_store(&RINGS[0])?;
     let uses_other_store = |ring: &&RingSection| context.kv_store(ring).is_some_and(|other| other != store);
     let other_rings: Vec<_> = context.enabled_rings().into_iter().filter(uses_other_store).collect();
-    let (ingester_key, other_key) =
-        (RINGS[0].key_path("kvstore.store"), other_rings.first()?.key_path("kvstore.store"));
+    let other_keys: Vec<_> = other_rings.iter().map(|ring| ring.key_path("kvstore.store")).collect();
+    let key = context.key_with_line(other_keys.first()?, STORE_KEY);
     // Only report stores that the user set explicitly. A differing default may never be used.
-    if !other_rings.iter().any(|ring| context.is_explicit(&ring.key_path("kvstore.store")))
-        && !context.is_explicit(&ingester_key)
-    {
+    if !other_keys.iter().any(|key| context.is_explicit(key)) && !context.is_explicit(STORE_KEY) {
         return None;
     }
     let names = other_rings
         .iter()
         .map(|ring| format!("the {} ring in {}", ring.kind.name(), context.kv_store(ring).unwrap_or("?")));
     let names = names.collect::<Vec<_>>().join(", ");
-    let edits = other_rings.iter().map(|ring| context.edit_to_set(&ring.key_path("kvstore.store"), store));
-    let finding = context.finding_for(
-        "STORE-MIXED",
-        context.key_with_line(&other_key, &ingester_key),
-        &[("store", &store), ("others", &names)],
-    );
+    let edits = other_keys.iter().map(|key| context.edit_to_set(key, store));
+    let finding = context.finding_for("STORE-MIXED", key, &[("store", &store), ("others", &names)]);
     Some(finding.with_fix(context.build_fix(edits)))
 }
 
 /// Reports that another ring names a Consul, while that of the ingesters is left at localhost.
 fn check_forgotten_consul_host(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let host_key = |ring: &RingSection| ring.key_path("kvstore.consul.host");
-    let store = context.values.get(RINGS[0].key_path("kvstore.store").as_str())?;
+    let store = context.values.get(STORE_KEY)?;
     let is_default =
         store.origin == ValueOrigin::Default && context.file.entry_at(&host_key(&RINGS[0])).is_none();
     let (key, entry) = RINGS[1..]
@@ -124,11 +122,10 @@ fn check_forgotten_consul_host(context: &RuleContext<'_>) -> Option<ConfigFindin
 
 /// Reports a complete configuration that sets no store, so that the store defaults to Consul.
 fn check_no_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = RINGS[0].key_path("kvstore.store");
-    let is_default = context.values.get(key.as_str())?.origin == ValueOrigin::Default;
+    let is_default = context.values.get(STORE_KEY)?.origin == ValueOrigin::Default;
     let is_complete =
         context.file.entry_at("schema_config").is_some() && context.file.entry_at("server").is_some();
-    let is_consul = context.text(&key) == Some("consul") && context.text("target") == Some("all");
+    let is_consul = context.text(STORE_KEY) == Some("consul") && context.text("target") == Some("all");
     let is_unreplicated = context.replication_factor() == Some(1);
     (is_default && is_consul && is_complete && !context.is_helm()).then(|| {
         build_finding("STORE-NONE", None, &[])

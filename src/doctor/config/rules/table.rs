@@ -13,7 +13,7 @@ use crate::base::redact::redact;
 use crate::base::text::{fill_template, plural_without_separators};
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::value::{ConfigValue, parse_bool};
-use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, helm};
+use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity};
 use crate::doctor::finding::Basis;
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 use crate::dskit::ring::push_quorum;
@@ -31,7 +31,7 @@ pub(crate) struct ConfigRule {
     /// Whether the rule also applies to Mimir, Tempo and Cortex.
     siblings: bool,
     /// Whether the rule requires all processes to have the same value for `key`.
-    shared: bool,
+    pub(crate) shared: bool,
     /// The configuration key that the rule is about.
     pub(crate) key: String,
     /// Conditions that must all hold. If there are none, Rust code decides when the rule applies.
@@ -48,7 +48,7 @@ pub(crate) struct ConfigRule {
     fix: BTreeMap<String, Option<String>>,
 }
 
-static RULES: LazyLock<Vec<ConfigRule>> =
+pub(crate) static RULES: LazyLock<Vec<ConfigRule>> =
     LazyLock::new(|| parse_table(RULES_JSON).expect("rules.json is valid"));
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
@@ -95,17 +95,6 @@ pub(crate) fn basis(finding: &ConfigFinding, flavour: ConfigFlavour) -> Basis {
     if assumes_version && flavour == ConfigFlavour::Loki { Basis::Assumed } else { Basis::Inferred }
 }
 
-/// Returns the rules for keys that must have the same value in all processes.
-pub(crate) fn cross_file_rules() -> impl Iterator<Item = &'static ConfigRule> {
-    RULES.iter().filter(|rule| rule.shared)
-}
-
-/// Returns the names of all rules and cases.
-#[cfg(test)]
-pub(crate) fn rule_names() -> impl Iterator<Item = &'static str> {
-    RULES.iter().map(|rule| rule.name.as_str())
-}
-
 /// Runs the rules that have conditions in `rules.json`. If several cases of a rule match, only the first is
 /// reported.
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -129,6 +118,7 @@ impl RuleContext<'_> {
         let resolve = |placeholder: &str| match placeholder {
             _ if let Some(text) = lookup_arg(args, placeholder) => Some(text),
             "key" => Some(key.to_owned()),
+            "replicas" => Some(self.topology()?.ingesters_key.to_owned()),
             "value" => Some(self.lookup(key).to_string()),
             "ingesters" => Some(plural_without_separators(self.ingester_count()?, "ingester")),
             _ => Some(self.lookup(placeholder))
@@ -146,15 +136,13 @@ impl RuleContext<'_> {
     /// Resolves a name in a condition or a placeholder. The name is a fact about the whole file (such as
     /// `chart`), a key of Loki's configuration, or a path in the input's YAML.
     fn lookup(&self, name: &str) -> ConfigValue {
+        let count =
+            |count: Option<usize>| count.map_or(ConfigValue::Unknown, |it| ConfigValue::Int(it as i64));
         match name {
             "chart" => ConfigValue::Bool(self.is_helm()),
-            "ingesters" => {
-                self.ingester_count().map_or(ConfigValue::Unknown, |count| ConfigValue::Int(count as i64))
-            }
+            "ingesters" => count(self.ingester_count()),
             "factor" => self.value("ingester.lifecycler.ring.replication_factor").clone(),
-            "required" => self
-                .replication_factor()
-                .map_or(ConfigValue::Unknown, |factor| ConfigValue::Int(push_quorum(factor) as i64)),
+            "required" => count(self.replication_factor().map(push_quorum)),
             "zones" => ConfigValue::Bool(self.topology().is_some_and(|topology| topology.has_zones)),
             "program" => ConfigValue::Text(match self.file.flavour {
                 ConfigFlavour::Sibling(product) => product.name().to_ascii_lowercase(),
@@ -163,9 +151,8 @@ impl RuleContext<'_> {
             "store" => self.value("ingester.lifecycler.ring.kvstore.store").clone(),
             _ if let Some(effective) = self.values.get(name) => effective.value.clone(),
             _ => {
-                let node = helm::get_scalar(self.file.values(), name).filter(|node| !node.is_template);
-                node.and_then(|node| node.text())
-                    .map_or(ConfigValue::Unknown, |text| ConfigValue::Text(text.to_owned()))
+                let text = self.file.values().node_at(name).and_then(|node| node.literal());
+                text.map_or(ConfigValue::Unknown, |text| ConfigValue::Text(text.to_owned()))
             }
         }
     }

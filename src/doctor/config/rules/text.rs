@@ -1,13 +1,9 @@
 //! Findings about the form of the input, which can limit what is checked: excerpts, redacted lines, other
-//! products, legacy charts and command lines.
+//! products and legacy charts.
 
 use super::{RuleContext, build_finding};
-use crate::base::text::plural_without_separators;
-use crate::cluster::version::Version;
-use crate::doctor::config::Severity::{Act, Look};
-use crate::doctor::config::syntax::indent::IndentError;
 use crate::doctor::config::syntax::paste;
-use crate::doctor::config::{ConfigFinding, ConfigFlavour, value};
+use crate::doctor::config::{ConfigFinding, ConfigFlavour};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let file = context.file;
@@ -27,54 +23,6 @@ fn check_redacted_lines(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (first_line, count) = (*line_numbers.first()?, line_numbers.len());
     let rule = if count == 1 { "TEXT-TAKEN-OUT" } else { "TEXT-TAKEN-OUT/lines" };
     Some(build_finding(rule, Some(first_line), &[("line", &first_line), ("count", &count)]))
-}
-
-/// Reports that the first line is indented differently from its siblings.
-pub(crate) fn first_line_indent_finding(error: &IndentError) -> ConfigFinding {
-    let expected = error.expected.first().copied().unwrap_or_default();
-    let spaces = plural_without_separators(expected, "space");
-    build_finding("FIRST-LINE", Some(error.line), &[("spaces", &spaces)])
-}
-
-/// Reports that the findings depend on the chart version. The input names no version, so `assumed_version`
-/// was used, and `assumed_rules` are the rules that need action with it. Versions from `other_version` up to,
-/// but not including, `next_change` give `other_findings` instead.
-pub(crate) fn chart_version_finding(
-    assumed_version: Version,
-    (other_version, next_change): (Version, Option<Version>),
-    other_findings: &[ConfigFinding],
-    assumed_rules: &[&str],
-) -> ConfigFinding {
-    let version_range = match next_change.filter(|next_change| *next_change <= assumed_version) {
-        Some(next_change) => format!("Before chart {next_change}"),
-        None => format!("From chart {other_version} on"),
-    };
-    let actionable = || other_findings.iter().filter(|finding| finding.severity == Act);
-    let outcome = match actionable().find(|finding| !assumed_rules.contains(&finding.rule)) {
-        Some(additional) => additional.what.as_str(),
-        None if actionable().next().is_none() => "these values work.",
-        None => "there are fewer problems.",
-    };
-    let base = build_finding(
-        "CHART-RELEASE",
-        None,
-        &[("release", &assumed_version), ("when", &version_range), ("there", &outcome)],
-    );
-    // Use severity `Look` if the values work with the assumed version but an upgrade would break them.
-    let severity =
-        if assumed_rules.is_empty() && assumed_version < other_version { Look } else { base.severity };
-    ConfigFinding { severity, ..base }
-}
-
-/// Reports that the input has only command-line flags and no configuration. `config_file` is the value of
-/// `-config.file`, with its line number.
-pub(crate) fn flags_only_finding(config_file: Option<(&str, usize)>) -> ConfigFinding {
-    match config_file {
-        Some((path, line)) => {
-            build_finding("FLAGS-ONLY/file", Some(line), &[("path", &value::display_value(path))])
-        }
-        None => build_finding("FLAGS-ONLY", None, &[]),
-    }
 }
 
 /// Reports a `loki.config` that is a mapping, where the chart expects a string.

@@ -26,50 +26,27 @@ const CHECKS: [(&str, ValidationCheck); 10] = [
     ("budgets", check_max_unavailable),
 ];
 
-/// One of the chart's deployment modes, which determines the components that run.
-struct ModeInfo {
-    /// The mode as it is described in findings.
-    description: &'static str,
-    mode: DeploymentMode,
-    /// The mode's original name in `releases.json`.
-    mode_name: &'static str,
-}
-
-/// The deployment modes, in the order of `versions::mode_names`.
-const DEPLOYMENT_MODES: [ModeInfo; 3] = [
-    ModeInfo {
-        description: "a single binary",
-        mode: DeploymentMode::SingleBinary,
-        mode_name: "SingleBinary",
-    },
-    ModeInfo {
-        description: "SimpleScalable (write, read and backend)",
-        mode: DeploymentMode::SimpleScalable,
-        mode_name: "SimpleScalable",
-    },
-    ModeInfo {
-        description: "Distributed (ingester, querier and others)",
-        mode: DeploymentMode::Distributed,
-        mode_name: "Distributed",
-    },
+/// The deployment modes in the order of `versions::mode_names`, each as it is described in findings.
+const MODES: [(DeploymentMode, &str); 3] = [
+    (DeploymentMode::SingleBinary, "a single binary"),
+    (DeploymentMode::SimpleScalable, "SimpleScalable (write, read and backend)"),
+    (DeploymentMode::Distributed, "Distributed (ingester, querier and others)"),
 ];
 
-impl ModeInfo {
-    fn components(&self) -> impl Iterator<Item = &'static str> {
-        let mode = versions::find_mode(versions::newest_chart_version(), self.mode_name);
-        mode.into_iter().flat_map(|mode| &mode.pods).map(String::as_str)
-    }
+/// The components of all modes, each after the index of its mode in `MODES`.
+fn components() -> impl Iterator<Item = (usize, &'static str)> {
+    let newest = versions::newest_chart_version();
+    let modes =
+        versions::mode_names(newest).into_iter().filter_map(move |it| versions::find_mode(newest, it));
+    modes.enumerate().flat_map(|(index, mode)| mode.pods.iter().map(move |name| (index, name.as_str())))
 }
 
 pub(super) fn check_all(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    let is_validated_by_chart =
-        |reason: &str| context.is_helm() && versions::rejects(context.file.chart_version, reason);
-    findings.extend(
-        CHECKS
-            .iter()
-            .filter(|(reason, _)| is_validated_by_chart(reason))
-            .filter_map(|(_, check)| check(context)),
-    );
+    for (reason, check) in CHECKS {
+        if context.is_helm() && versions::rejects(context.file.chart_version, reason) {
+            findings.extend(check(context));
+        }
+    }
 }
 
 /// The boolean at `path` in the Helm values, or `default` if it isn't set; `None` if its value is unknown.
@@ -84,7 +61,7 @@ fn has_non_empty_value(context: &RuleContext<'_>, path: &str) -> bool {
 /// Whether the text looks like a complete values file, so that a value missing here is probably also missing
 /// for Helm.
 fn is_complete_file(context: &RuleContext<'_>) -> bool {
-    let mut components = DEPLOYMENT_MODES.iter().flat_map(ModeInfo::components).chain(["deploymentMode"]);
+    let mut components = components().map(|(_, name)| name).chain(["deploymentMode"]);
     let has_pods = components.any(|component| context.file.entry_at(component).is_some());
     has_pods && ["loki.storage", "loki.schemaConfig"].iter().any(|path| has_non_empty_value(context, path))
 }
@@ -114,7 +91,7 @@ fn replica_count(context: &RuleContext<'_>, component: &str) -> usize {
 pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let uses_filesystem = helm::has_object_store(context.file.values()) == Some(false);
     let single_binary_count = helm::configured_replicas(context.file.values(), "singleBinary")?;
-    let mut other_components = DEPLOYMENT_MODES.iter().skip(1).flat_map(ModeInfo::components);
+    let mut other_components = components().map(|(_, name)| name).filter(|name| *name != "singleBinary");
     let deployed_component = other_components.find(|component| replica_count(context, component) > 0);
     if !uses_filesystem
         || single_binary_count == 1
@@ -137,63 +114,42 @@ pub(super) fn check_object_store(context: &RuleContext<'_>) -> Option<ConfigFind
 
 fn check_conflicting_modes(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let configured_mode_name = helm::mode_name(context.file.values(), context.file.chart_version)?;
-    let active_modes = DEPLOYMENT_MODES
-        .iter()
-        .filter(|mode_info| mode_info.components().any(|component| replica_count(context, component) > 0));
-    let active_modes: Vec<_> = active_modes.into_iter().collect();
+    let active = components().filter(|(_, name)| replica_count(context, name) > 0);
+    let active: Vec<_> = active.map(|(mode, name)| (mode, format!("{name}.replicas"))).collect();
+    let mut active_modes: Vec<_> = active.iter().map(|(mode, _)| MODES[*mode]).collect();
+    active_modes.dedup();
     let is_allowed = match active_modes[..] {
         [] | [_] => true,
-        [ModeInfo { mode: DeploymentMode::SimpleScalable, .. }, _] => {
-            configured_mode_name == "SimpleScalable<->Distributed"
-        }
-        [_, ModeInfo { mode: DeploymentMode::SimpleScalable, .. }] => {
-            configured_mode_name.ends_with("<->SimpleScalable")
-        }
+        [(DeploymentMode::SimpleScalable, _), _] => configured_mode_name == "SimpleScalable<->Distributed",
+        [_, (DeploymentMode::SimpleScalable, _)] => configured_mode_name.ends_with("<->SimpleScalable"),
         _ => false,
     };
     if is_allowed {
         return None;
     }
     let topology = context.topology()?;
-    let replicas_key = |component: &str| format!("{component}.replicas");
-    let matches_mode =
-        |mode_info: &&&ModeInfo| topology.mode_line.is_some() && topology.mode == mode_info.mode;
+    let named =
+        active.iter().find(|(mode, _)| topology.mode_line.is_some() && topology.mode == MODES[*mode].0);
     // Only explicit replica counts show which mode was intended; defaults don't.
-    let has_explicit_replicas = |mode_info: &&&ModeInfo| {
-        mode_info.components().any(|component| {
-            replica_count(context, component) > 0 && context.is_explicit(&replicas_key(component))
-        })
-    };
-    let intended = *active_modes
-        .iter()
-        .find(matches_mode)
-        .or_else(|| active_modes.iter().find(has_explicit_replicas))?;
-    let index = DEPLOYMENT_MODES.iter().position(|mode_info| mode_info.mode == intended.mode)?;
-    let intended_mode_name = *versions::mode_names(context.file.chart_version).get(index)?;
-    let conflicting_components = active_modes
-        .iter()
-        .filter(|mode_info| mode_info.mode != intended.mode)
-        .flat_map(|mode_info| mode_info.components());
-    let conflicting_keys =
-        conflicting_components.filter(|component| replica_count(context, component) > 0).map(replicas_key);
-    let conflicting_keys: Vec<_> = conflicting_keys.into_iter().collect();
-    let mut edits: Vec<_> = conflicting_keys.iter().map(|key| context.edit_to_set(key, "0")).collect();
-    if topology.mode != intended.mode {
-        edits.push(context.edit_to_set("deploymentMode", intended_mode_name));
+    let &(intended, _) = named.or_else(|| active.iter().find(|(_, key)| context.is_explicit(key)))?;
+    let (intended_mode, description) = MODES[intended];
+    let mode_name = *versions::mode_names(context.file.chart_version).get(intended)?;
+    let others: Vec<_> = active.iter().filter(|(mode, _)| *mode != intended).map(|(_, key)| key).collect();
+    let mut edits: Vec<_> = others.iter().map(|key| context.edit_to_set(key, "0")).collect();
+    if topology.mode != intended_mode {
+        edits.push(context.edit_to_set("deploymentMode", mode_name));
     }
-    let descriptions =
-        active_modes.iter().map(|mode_info| mode_info.description).collect::<Vec<_>>().join(" and for ");
-    let explicit_key = intended.components().map(replicas_key).find(|key| context.is_explicit(key));
+    let names = active_modes.iter().map(|(_, text)| *text).collect::<Vec<_>>().join(" and for ");
+    let own = components().filter(|(mode, _)| *mode == intended);
+    let key = own.map(|(_, name)| format!("{name}.replicas")).find(|key| context.is_explicit(key));
     let args: &TemplateArgs<'_> = &[
-        ("names", &descriptions),
-        ("wanted", &intended.description),
-        ("mode", &intended_mode_name),
-        ("others", &format_list(&conflicting_keys)),
+        ("names", &names),
+        ("wanted", &description),
+        ("mode", &mode_name),
+        ("others", &format_list(&others)),
     ];
     Some(
-        context
-            .finding_for("CHART-MODES", &explicit_key.unwrap_or_default(), args)
-            .with_fix(context.build_fix(edits)),
+        context.finding_for("CHART-MODES", &key.unwrap_or_default(), args).with_fix(context.build_fix(edits)),
     )
 }
 
@@ -201,7 +157,7 @@ fn check_autoscalers(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_scaler_enabled = |component: &str, scaler: &str| {
         chart_bool(context, &format!("{component}.{scaler}.enabled"), false) == Some(true)
     };
-    let mut components = DEPLOYMENT_MODES.iter().flat_map(ModeInfo::components);
+    let mut components = components().map(|(_, name)| name);
     let component = components.find(|component| {
         is_scaler_enabled(component, "autoscaling") && is_scaler_enabled(component, "kedaAutoscaling")
     })?;
@@ -288,8 +244,10 @@ mod tests {
                 "{reason}"
             );
         }
-        let unknown =
-            versions::rejection_reasons().find(|reason| CHECKS.iter().all(|(name, _)| name != reason));
+        let tables: serde_json::Value = serde_json::from_str(include_str!("../helm/releases.json")).unwrap();
+        let mut reasons =
+            tables["refusals"].as_array().unwrap().iter().map(|it| it["value"].as_str().unwrap());
+        let unknown = reasons.find(|reason| CHECKS.iter().all(|(name, _)| name != reason));
         assert_eq!(unknown, None, "has no check");
     }
 }

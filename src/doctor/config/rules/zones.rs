@@ -4,8 +4,7 @@
 use super::{RuleContext, TemplateArgs};
 
 use crate::doctor::config::Severity::Look;
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::{ConfigFinding, ValueOrigin, helm};
+use crate::doctor::config::{ConfigFinding, RolloutSettings, ValueOrigin};
 
 const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
 const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
@@ -50,14 +49,11 @@ fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports an update strategy with which an upgrade restarts one ingester in every zone at once, or never
 /// restarts any.
 fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let default_strategy = versions::zone_update_strategy(context.file.chart_version)
-        .filter(|_| context.topology().is_some_and(|topology| topology.has_zones))?;
-    let (values, key) = (context.file.values(), default_strategy.value.as_str());
-    let strategy = match helm::get_scalar(values, key).filter(|_| !key.is_empty()) {
-        Some(node) => node.text().filter(|_| !node.is_template)?,
-        None => default_strategy.is.as_str(),
-    };
-    let has_operator = helm::get_bool(values, "rollout_operator.enabled", false);
+    context.topology().filter(|topology| topology.has_zones)?;
+    let rollout =
+        RolloutSettings::from_values(context.file.values(), context.file.chart_version, "ingester", true);
+    let (key, strategy) = (rollout.strategy.key.as_str(), rollout.strategy.value.as_text()?);
+    let has_operator = rollout.operator.value.as_bool();
     let line_key = context.key_with_line("ingester.replicas", "deploymentMode");
     if strategy == "OnDelete" {
         let strategy = if key.is_empty() { "Their update strategy" } else { key };
@@ -75,7 +71,7 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             Some(count) => format!("pushes fail for {} of the streams", format_failing_share(count)),
         };
     let keeps_logs = context.is_true("ingester.wal.flush_on_shutdown")
-        || helm::get_bool(values, "ingester.persistence.enabled", false) != Some(false);
+        || rollout.persistence.value.as_bool() != Some(false);
     let data_loss_note = if keeps_logs {
         ""
     } else {

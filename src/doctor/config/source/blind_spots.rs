@@ -60,11 +60,8 @@ impl BlindSpot {
             _ if has_line(&["resource \"helm_release\""]) => true,
             _ => return has_line(&["{{", "{%", "%{"]).then_some(Self::Template),
         };
-        (names_chart && is_about_loki).then_some(if is_other_chart {
-            Self::OtherChart
-        } else {
-            Self::NoValues
-        })
+        let blind_spot = if is_other_chart { Self::OtherChart } else { Self::NoValues };
+        (names_chart && is_about_loki).then_some(blind_spot)
     }
 }
 
@@ -74,8 +71,11 @@ pub(crate) struct ChartValues<'a>(ConfigFile<'a>);
 impl<'a> ChartValues<'a> {
     /// The `name` of each item in the list at `path`.
     pub(crate) fn names_at(&self, path: &str) -> std::collections::BTreeSet<&str> {
-        let items = helm::get_scalar(self.0.values(), path).into_iter().flat_map(Node::items);
-        items.filter_map(|item| self.0.tree.own_text(item.node, "name")).collect()
+        self.0
+            .tree
+            .items_at(self.0.root, path)
+            .filter_map(|item| self.0.tree.own_text(item, "name"))
+            .collect()
     }
 
     pub(crate) fn parse(text: &'a str) -> Option<Self> {
@@ -89,7 +89,7 @@ impl<'a> ChartValues<'a> {
 
     /// Whether `path` is set to null, which makes Helm drop the chart's default.
     pub(crate) fn is_null(&self, path: &str) -> bool {
-        self.0.entry_at(path).is_some_and(|entry| self.0.tree.node(entry.value.node).is_null())
+        self.0.values().node_at(path).is_some_and(Node::is_null)
     }
 
     /// Whether there is a value at `path` that Helm's `if` takes for true.
@@ -106,8 +106,7 @@ impl<'a> ChartValues<'a> {
 
     /// Whether a key of Loki's configuration is set to anything but `false`, wherever the text has it.
     pub(crate) fn is_switched_on(&self, key: &str) -> bool {
-        let text = self.0.explicit_entry(key).and_then(|entry| self.0.tree.node(entry.value.node).text());
-        text.is_some_and(|text| parse_bool(text) != Some(false))
+        self.0.explicit_node(key).and_then(Node::text).is_some_and(|text| parse_bool(text) != Some(false))
     }
 
     /// One chart version for each way in which the chart may treat these values, newest first.
@@ -144,17 +143,14 @@ impl<'a> ChartValues<'a> {
 
     fn is_for_other_chart(&self) -> bool {
         let file = &self.0;
-        let document_keys = || file.tree.documents.iter().flat_map(|root| file.tree.node(*root).entries());
-        let is_loki_stack = document_keys()
-            .any(|entry| entry.key == "kind" && file.tree.node(entry.value.node).text() == Some("LokiStack"));
+        let documents = || file.tree.documents.iter().copied();
+        let has_top_key = |key| documents().any(|root| file.tree.own_entry(root, key).is_some());
+        let is_object = has_top_key("kind") || has_top_key("services");
+        let is_loki_stack = documents().any(|root| file.tree.own_text(root, "kind") == Some("LokiStack"));
         let is_other_wrapper = match file.flavour {
             ConfigFlavour::Helm => file.chart.name.as_ref().is_some_and(|name| !name.contains("loki")),
             // Loki's own configuration is only nested in values if they are for another chart.
-            _ => {
-                let is_object =
-                    document_keys().any(|entry| matches!(entry.key.as_str(), "kind" | "services"));
-                !file.root_path.is_empty() && (!is_object || file.root_path.contains("values"))
-            }
+            _ => !file.root_path.is_empty() && (!is_object || file.root_path.contains("values")),
         };
         file.legacy_chart.is_some() || is_loki_stack || is_other_wrapper
     }
@@ -176,13 +172,8 @@ impl<'a> ChartValues<'a> {
         let mut inner = self.0.root;
         // The values may be those of a subchart, so the wrapper can be two levels up.
         for _ in 0..2 {
-            let holds_inner = |map: &usize| {
-                tree.node(*map)
-                    .entries()
-                    .iter()
-                    .any(|entry| entry.value.node == inner && !entry.value.is_alias)
-            };
-            let wrapper = (0..tree.len()).find(holds_inner)?;
+            let holds_inner = |entry: &MapEntry| entry.value.node == inner && !entry.value.is_alias;
+            let wrapper = (0..tree.len()).find(|map| tree.node(*map).entries().iter().any(holds_inner))?;
             let adds_values =
                 |key: &&str| tree.own_entry(wrapper, key).is_some_and(|entry| self.adds_values(entry));
             if let Some(key) = LAYER_KEYS.into_iter().find(adds_values) {

@@ -12,7 +12,7 @@ use crate::cluster::version::Version;
 use crate::doctor::config::helm::{Topology, versions};
 use crate::doctor::config::syntax::error::MAX_BYTES;
 use crate::doctor::config::syntax::paste;
-use crate::doctor::config::syntax::yaml::{MapEntry, NodeId, Subtree, YamlTree};
+use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, Subtree, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour, helm};
 
 #[derive(Debug)]
@@ -33,8 +33,6 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) has_config_template: bool,
     /// Whether the rest of the configuration is in another file.
     pub(crate) is_partial: bool,
-    /// The number of other non-empty YAML documents in the text.
-    pub(crate) other_document_count: usize,
     /// The list of Argo CD's `parameters`, if they were merged into the values.
     pub(crate) applied_parameters: Option<NodeId>,
     /// The dotted path to `root`, if it is nested in another document.
@@ -43,8 +41,8 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) chart: ChartRef,
     /// The chart version for which the values are interpreted. It is guessed unless the text names it.
     pub(crate) chart_version: Version,
-    /// Loki's version, from an image or a label next to the configuration.
-    loki_version: Option<(u32, u32)>,
+    /// Loki's version, if the text reveals it: in the values, or in an image or label around the configuration.
+    pub(crate) loki_version: Option<(u32, u32)>,
     /// The legacy chart that the values are for, if any. Only Loki's configuration in such values is
     /// examined.
     pub(crate) legacy_chart: Option<&'static str>,
@@ -73,33 +71,20 @@ impl<'a> ConfigFile<'a> {
     }
 
     fn parse_blocks(text: &'a str, clean_text: &str) -> Result<Self, ConfigError> {
-        let mut best_error = None;
-        for (range, lines_before) in paste::candidate_blocks(clean_text) {
-            match Self::parse_range(text, clean_text, range, lines_before) {
+        let mut errors = Vec::new();
+        for range in paste::candidate_blocks(clean_text) {
+            match Self::parse_range(text, clean_text, range) {
                 Ok(file) => return Ok(file),
-                // Prefer an error from a block that is a configuration over the error that a block isn't one.
-                Err(error @ (ConfigError::Other { .. } | ConfigError::Empty)) => {
-                    best_error.get_or_insert(error);
-                }
-                Err(error) if best_error.as_ref().is_none_or(ConfigError::is_not_a_config) => {
-                    best_error = Some(error)
-                }
-                Err(_) => {}
+                Err(error) => errors.push(error),
             }
         }
-        Err(best_error.unwrap_or(ConfigError::Empty))
+        // Prefer an error from a block that is a configuration over the error that a block isn't one.
+        Err(errors.into_iter().min_by_key(ConfigError::is_not_a_config).unwrap_or(ConfigError::Empty))
     }
 
-    fn parse_range(
-        text: &'a str,
-        clean_text: &str,
-        range: Range<usize>,
-        lines_before: usize,
-    ) -> Result<Self, ConfigError> {
-        let mut tree = YamlTree::parse(clean_text, range.clone(), lines_before)?;
-        let Some(&first_document) = tree.non_empty_documents().first() else {
-            return Err(ConfigError::Empty);
-        };
+    fn parse_range(text: &'a str, clean_text: &str, range: Range<usize>) -> Result<Self, ConfigError> {
+        let mut tree = YamlTree::parse(clean_text, range.clone())?;
+        let first_document = *tree.non_empty_documents().first().ok_or(ConfigError::Empty)?;
         let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
         let mut excerpt_section = None;
         let location = wrapper::find_config(&tree).or_else(|| {
@@ -112,10 +97,8 @@ impl<'a> ConfigFile<'a> {
         };
         let chart_from_text =
             ChartRef::from_oci_repository(&tree).unwrap_or_else(|| ChartRef::from_text(text));
-        chart = ChartRef {
-            name: chart.name.or(chart_from_text.name),
-            version: chart.version.or(chart_from_text.version),
-        };
+        chart.name = chart.name.or(chart_from_text.name);
+        chart.version = chart.version.or(chart_from_text.version);
         let has_top_key = |key| tree.own_entry(first_document, key).is_some();
         let is_chart_before_v3 = path == "config" && (has_top_key("persistence") || has_top_key("image"));
         let mut legacy_chart =
@@ -124,26 +107,13 @@ impl<'a> ConfigFile<'a> {
         if flavour == ConfigFlavour::Helm {
             layers::merge_documents(&mut tree, root);
             applied_parameters = layers::apply_parameters(&mut tree, root);
-        }
-        if let (ConfigFlavour::Helm, Some(entry)) = (flavour, tree.own_entry(root, "loki")) {
-            let nested = entry.value.node;
-            let has_any = |map, keys: &[&str]| keys.iter().any(|key| tree.own_entry(map, key).is_some());
-            // Beside other sections of the chart, a `deploymentMode` under `loki` is only misplaced.
-            let is_chart_values = has_any(root, &["singleBinary", "write", "read", "backend"]);
-            if has_any(nested, &["loki"])
-                || has_any(nested, &["deploymentMode", "singleBinary"]) && !is_chart_values
-            {
-                root = nested;
+            root = subchart_values(&tree, root).unwrap_or(root);
+            legacy_chart = legacy_chart.or_else(|| product::detect_legacy_chart(&tree, root));
+            if let Some(name) = legacy_chart {
+                root = config_in_legacy_values(&tree, root).ok_or(ConfigError::OldChart { name })?;
+                flavour = ConfigFlavour::Loki;
             }
         }
-        if flavour == ConfigFlavour::Helm {
-            legacy_chart = legacy_chart.or_else(|| product::detect_legacy_chart(&tree, root));
-        }
-        if let (Some(name), ConfigFlavour::Helm) = (legacy_chart, flavour) {
-            let config = config_in_legacy_values(&tree, root);
-            (root, flavour) = (config.ok_or(ConfigError::OldChart { name })?, ConfigFlavour::Loki);
-        }
-        let other_document_count = tree.non_empty_documents().len() - 1;
         let mut file = Self {
             text,
             tree,
@@ -155,7 +125,6 @@ impl<'a> ConfigFile<'a> {
             flags: super::flags::names_in_comment(text),
             has_config_template: false,
             is_partial: excerpt_section.is_some(),
-            other_document_count,
             applied_parameters,
             root_path: path,
             chart,
@@ -171,7 +140,7 @@ impl<'a> ConfigFile<'a> {
     }
 
     fn read_chart_settings(&mut self) {
-        let config = self.entry_at("loki.config").map(|entry| self.tree.node(entry.value.node));
+        let config = self.values().node_at("loki.config");
         let source =
             config.filter(|node| node.text().is_some()).and_then(|node| self.text.get(node.span.clone()));
         let is_copy_of_defaults = source.is_some_and(is_charts_own_template);
@@ -195,22 +164,14 @@ impl<'a> ConfigFile<'a> {
     pub(crate) fn set_chart_version(&mut self, chart_version: Version) {
         let mut topology = helm::compute_topology(self.values(), chart_version);
         topology.version = topology.version.or_else(|| versions::bundled_loki_version(self.chart.version?));
+        self.loki_version = topology.version;
         topology.updates.is_named = self.chart.version.is_some();
         (self.chart_version, self.topology) = (chart_version, Some(topology));
     }
 
-    /// Returns Loki's version if the text reveals it: in the values, or in an image or label of the
-    /// surrounding document.
-    pub(crate) fn loki_version(&self) -> Option<(u32, u32)> {
-        match &self.topology {
-            Some(topology) => topology.version,
-            None => self.loki_version,
-        }
-    }
-
     /// Whether Loki is known to be older than `version`.
     pub(crate) fn predates(&self, version: (u32, u32)) -> bool {
-        self.loki_version().is_some_and(|own| own < version)
+        self.loki_version.is_some_and(|own| own < version)
     }
 
     /// Returns the entry at a dotted path below `root`.
@@ -225,35 +186,32 @@ impl<'a> ConfigFile<'a> {
 
     /// Returns the entry that sets a key of Loki's configuration to a non-null value.
     pub(crate) fn explicit_entry(&self, key: &str) -> Option<&MapEntry> {
-        let has_value = |entry: &&MapEntry| !self.tree.node(entry.value.node).is_null();
-        match self.flavour {
-            ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => self.entry_at(key).filter(has_value),
-            ConfigFlavour::Helm => helm::candidate_paths(self.values(), key)
-                .iter()
-                .find_map(|path| self.entry_at(path).filter(has_value)),
-        }
+        self.section_entries(key).into_iter().find(|entry| !self.tree.node(entry.value.node).is_null())
+    }
+
+    /// The value that the text gives a key of Loki's configuration, unless it is null.
+    pub(crate) fn explicit_node(&self, key: &str) -> Option<&Node> {
+        Some(self.tree.node(self.explicit_entry(key)?.value.node))
     }
 
     /// The dotted path in the text at which a key of Loki's configuration is set, or would be added.
     pub(crate) fn path_for_key(&self, key: &str) -> String {
-        match self.flavour {
-            ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => key.to_owned(),
-            ConfigFlavour::Helm => {
-                let candidates = helm::candidate_paths(self.values(), key);
-                let existing = candidates.iter().find(|path| self.entry_at(path).is_some());
-                existing.cloned().unwrap_or_else(|| helm::insertion_path(self.values(), key))
-            }
+        if self.flavour != ConfigFlavour::Helm {
+            return key.to_owned();
         }
+        let paths = helm::candidate_paths(self.values(), key);
+        let section = format!("loki.structuredConfig.{}", key.split('.').next().unwrap_or(key));
+        let new_path = if self.entry_at(&section).is_some() { paths.first() } else { paths.last() };
+        paths.iter().find(|path| self.entry_at(path).is_some()).or(new_path).cloned().unwrap_or_default()
     }
 
     /// Returns the entries that hold a section of Loki's configuration. The chart splits some sections over
     /// two paths.
     pub(crate) fn section_entries(&self, path: &str) -> Vec<&MapEntry> {
-        let paths = match self.flavour {
-            ConfigFlavour::Loki | ConfigFlavour::Sibling(_) => vec![path.to_owned()],
-            ConfigFlavour::Helm => helm::candidate_paths(self.values(), path),
-        };
-        paths.iter().filter_map(|path| self.entry_at(path)).collect()
+        if self.flavour != ConfigFlavour::Helm {
+            return self.entry_at(path).into_iter().collect();
+        }
+        helm::candidate_paths(self.values(), path).iter().filter_map(|path| self.entry_at(path)).collect()
     }
 }
 
@@ -263,6 +221,16 @@ fn is_charts_own_template(source: &str) -> bool {
     const RING_SETTINGS: [&str; 6] =
         ["replication_factor", "kvstore", "lifecycler", "ring:", "wal:", "cluster_label:"];
     source.contains(".Values.loki.commonConfig") && !RING_SETTINGS.iter().any(|key| source.contains(key))
+}
+
+/// The chart's values, if those at `root` are for a parent chart.
+fn subchart_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
+    let nested = tree.own_entry(root, "loki")?.value.node;
+    let has_any = |map, keys: &[&str]| keys.iter().any(|key| tree.own_entry(map, key).is_some());
+    // Beside other sections of the chart, a `deploymentMode` under `loki` is only misplaced.
+    let is_chart_values = has_any(root, &["singleBinary", "write", "read", "backend"]);
+    let has_mode = has_any(nested, &["deploymentMode", "singleBinary"]) && !is_chart_values;
+    (has_mode || has_any(nested, &["loki"])).then_some(nested)
 }
 
 fn config_in_legacy_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
@@ -278,12 +246,8 @@ fn unrecognised_error(tree: &YamlTree, root: NodeId) -> ConfigError {
     if let (Some(kind), Some(_)) = (kind, tree.own_entry(root, "apiVersion")) {
         return ConfigError::Wrapped { kind: redact(kind).chars().take(40).collect() };
     }
-    let names = node
-        .entries()
-        .iter()
-        .take(MAX_LISTED_KEYS)
-        .map(|entry| redact(&entry.key).chars().take(30).collect::<String>());
-    let names = names.collect::<Vec<_>>();
+    let listed = node.entries().iter().take(MAX_LISTED_KEYS);
+    let names: Vec<String> = listed.map(|entry| redact(&entry.key).chars().take(30).collect()).collect();
     let key_description = match node.entries().len() {
         0 => "it has no keys".to_owned(),
         1 => format!("its only top-level key is {}", format_list(&names)),

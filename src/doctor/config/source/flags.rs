@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::doctor::config::edit::format_block;
 use crate::doctor::config::keys;
 use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
 
@@ -33,8 +34,8 @@ pub(crate) struct CommandLine {
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     let settings_by_flag: BTreeMap<_, _> =
         all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
-    // Maps each key path to (kind, values, line, whether all processes agree on the value).
-    let mut settings_by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<String>, usize, bool)> = BTreeMap::new();
+    // Maps each key path to (kind, its distinct values, line).
+    let mut settings_by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<&str>, usize)> = BTreeMap::new();
     let mut config_file = None;
     for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {
         if name == "config.file" {
@@ -42,24 +43,22 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
             continue;
         }
         let Some((key, kind)) = settings_by_flag.get(name) else { continue };
-        let entry =
-            settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line, true));
+        let (_, values, _) =
+            settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line));
         match kind {
             // Several pods may repeat the same value.
-            ValueKind::List if entry.1.iter().any(|existing| existing == value) => {}
-            // This flag is repeated for each member, so a comma is part of the name.
-            ValueKind::List if name == "memberlist.join" => entry.1.push(value.to_owned()),
-            ValueKind::List => entry.1.extend(value.split(',').map(str::to_owned)),
-            _ if entry.1.is_empty() => entry.1.push(value.to_owned()),
-            _ => entry.3 &= entry.1[0] == value,
+            _ if values.contains(&value) => {}
+            // `memberlist.join` is repeated for each member, so a comma is part of the name.
+            ValueKind::List if name != "memberlist.join" => values.extend(value.split(',')),
+            _ => values.push(value),
         }
     }
-    settings_by_path.retain(|_, (.., is_consistent)| *is_consistent);
-    let rendered = settings_by_path.into_iter().map(|(path, (kind, values, line, _))| {
+    settings_by_path.retain(|_, (kind, values, _)| *kind == ValueKind::List || values.len() == 1);
+    let rendered = settings_by_path.into_iter().map(|(path, (kind, values, line))| {
         let value = match kind {
             ValueKind::List => format!("{values:?}"),
             ValueKind::Text | ValueKind::Store => format!("{:?}", values[0]),
-            _ => values[0].clone(),
+            _ => values[0].to_owned(),
         };
         (path, (value, line))
     });
@@ -71,24 +70,16 @@ impl CommandLine {
     /// Renders settings as YAML. `settings` maps each key path to its value and its line in the original
     /// text.
     pub(crate) fn from_settings(settings: &BTreeMap<Vec<&str>, (String, usize)>) -> Self {
-        let (mut command_line, mut open_sections) = (Self::default(), Vec::<&str>::new());
+        let mut command_line = Self::default();
+        let mut previous_path: &[&str] = &[];
         for (path, (value, line)) in settings {
-            let Some((name, sections)) = path.split_last() else { continue };
-            let shared_depth = open_sections.iter().zip(sections).take_while(|(a, b)| a == b).count();
-            open_sections.truncate(shared_depth);
-            for section in &sections[shared_depth..] {
-                command_line.push_line(&format!("{}{section}:", "  ".repeat(open_sections.len())), *line);
-                open_sections.push(section);
-            }
-            command_line.push_line(&format!("{}{name}: {value}", "  ".repeat(open_sections.len())), *line);
+            let shared_depth = previous_path.iter().zip(path).take_while(|(a, b)| a == b).count();
+            let new_keys = &path[shared_depth..];
+            command_line.yaml += &format_block(new_keys, value, &"  ".repeat(shared_depth), "\n");
+            command_line.source_lines.extend(new_keys.iter().map(|_| *line));
+            previous_path = path;
         }
         command_line
-    }
-
-    fn push_line(&mut self, text: &str, line: usize) {
-        self.yaml.push_str(text);
-        self.yaml.push('\n');
-        self.source_lines.push(line);
     }
 }
 
@@ -108,32 +99,22 @@ fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
 /// Yields (name, value, line) for anything that looks like a Go flag: `-a.b=c` or `--a.b c`, quoted or not.
 fn scan_flags(text: &str) -> impl Iterator<Item = (&str, &str, usize)> {
     let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '[' | ']' | '`');
-    text.lines()
-        .enumerate()
-        .filter(|(_, line)| line.contains('-') && !line.trim_start().starts_with('#'))
-        .flat_map(move |(index, line)| {
-            let mut words =
-                line.split(is_separator).filter(|word| !word.is_empty() && *word != ",").peekable();
-            std::iter::from_fn(move || {
-                loop {
-                    let word = words.next()?;
-                    let Some(flag) = word.strip_prefix("--").or_else(|| word.strip_prefix('-')) else {
-                        continue;
-                    };
-                    if !flag.starts_with(|c: char| c.is_ascii_lowercase()) {
-                        continue;
-                    }
-                    let (name, value) = match flag.split_once('=') {
-                        Some((name, "")) => {
-                            (name, words.next_if(|next| !next.starts_with('-')).unwrap_or_default())
-                        }
-                        Some(pair) => pair,
-                        None => (flag, words.next_if(|next| !next.starts_with('-')).unwrap_or("true")),
-                    };
-                    return Some((name, value.trim_end_matches([',', '\\']), index + 1));
-                }
-            })
+    let lines = text.lines().zip(1..).filter(|(line, _)| !line.trim_start().starts_with('#'));
+    lines.flat_map(move |(line, number)| {
+        let mut words = line.split(is_separator).filter(|word| !word.is_empty() && *word != ",").peekable();
+        std::iter::from_fn(move || {
+            let mut flags =
+                words.by_ref().filter_map(|word| word.strip_prefix("--").or(word.strip_prefix('-')));
+            let flag = flags.find(|flag| flag.starts_with(|c: char| c.is_ascii_lowercase()))?;
+            let mut next_value = || words.next_if(|next| !next.starts_with('-'));
+            let (name, value) = match flag.split_once('=') {
+                Some((name, "")) => (name, next_value().unwrap_or_default()),
+                Some(pair) => pair,
+                None => (flag, next_value().unwrap_or("true")),
+            };
+            Some((name, value.trim_end_matches([',', '\\']), number))
         })
+    })
 }
 
 #[cfg(test)]

@@ -41,9 +41,8 @@ pub(super) fn apply_parameters(tree: &mut YamlTree, root: NodeId) -> Option<Node
     let list = tree.own_entry((0..tree.len()).find(holds_values)?, "parameters")?.value.node;
     let read_parameter = |item: NodeId| {
         let name = tree.node(tree.own_entry(item, "name")?.value.node);
-        let path = name.text().filter(|path| {
-            !name.is_template && !path.contains(['[', '\\']) && path.split('.').count() < MAX_DEPTH / 4
-        })?;
+        let is_plain = |path: &&str| !path.contains(['[', '\\']) && path.split('.').count() < MAX_DEPTH / 4;
+        let path = name.literal().filter(is_plain)?;
         let value = tree.own_entry(item, "value")?.value.node;
         tree.node(value).text().map(|_| (path.to_owned(), value))
     };

@@ -25,16 +25,17 @@ impl Product {
 /// Detects which other database a mapping configures. `None` if it may be Loki's configuration.
 pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
     let has_path = |path: &str| tree.find(root, path).is_some();
+    // Mimir's chart has its name in the join list.
+    let mut members = tree.texts_at(root, "memberlist.join_members");
     if has_loki_only_key(tree, root) {
-        return None;
-    }
-    if KEY_LISTS.tempo.iter().any(|key| has_path(key)) {
+        None
+    } else if KEY_LISTS.tempo.iter().any(|key| has_path(key)) {
         Some(Product::Tempo)
     } else if KEY_LISTS.mimir.iter().any(|key| has_path(key)) {
         Some(Product::Mimir)
     } else if KEY_LISTS.cortex.iter().any(|key| has_path(key)) {
         Some(Product::Cortex)
-    } else if has_path("ingester.ring") && join_members_mention_mimir(tree, root) {
+    } else if has_path("ingester.ring") && members.any(|name| name.contains("mimir")) {
         Some(Product::Mimir)
     } else if !KEY_LISTS.mimir_or_cortex.iter().any(|key| has_path(key)) {
         None
@@ -43,14 +44,6 @@ pub(crate) fn detect(tree: &YamlTree, root: NodeId) -> Option<Product> {
     } else {
         Some(Product::Mimir)
     }
-}
-
-/// Whether a name in `join_members` contains "mimir", as it does with Mimir's chart.
-fn join_members_mention_mimir(tree: &YamlTree, root: NodeId) -> bool {
-    let members = tree.find(root, "memberlist.join_members").map(|entry| tree.node(entry.value.node));
-    let items =
-        members.into_iter().flat_map(|members| members.items().iter().map(|item| tree.node(item.node)));
-    members.into_iter().chain(items).any(|member| member.text().is_some_and(|name| name.contains("mimir")))
 }
 
 fn has_loki_only_key(tree: &YamlTree, root: NodeId) -> bool {

@@ -1,18 +1,16 @@
 //! Classifies a mapping by its keys: Loki's configuration, its chart's values, an excerpt of either, or
 //! something else.
 
-use super::product::{self, Product};
+use super::product::{self};
 use crate::doctor::config::ConfigFlavour;
 use crate::doctor::config::keys::KEY_LISTS;
+use crate::doctor::config::syntax::indent::content_lines;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::syntax::yaml::{MapEntry, NodeId, YamlTree};
 use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 
 /// Classifies a mapping. Also returns a score: the number of keys that support the result.
 pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFlavour, usize)> {
-    let entries = tree.node(root).entries();
-    let count_keys =
-        |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
     let chart_paths = [
         "memberlist.service",
         "ingester.replicas",
@@ -22,11 +20,9 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         "ingester.zoneAwareReplication",
     ];
     let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, path).is_some()).count();
-    let (loki_score, chart_score, shared_score) = (
-        count_keys(&KEY_LISTS.only_loki),
-        count_keys(&KEY_LISTS.only_chart) + 2 * nested_chart_key_count,
-        count_keys(&KEY_LISTS.loki_and_chart),
-    );
+    let loki_score = count_keys(tree, root, &KEY_LISTS.only_loki);
+    let chart_score = count_keys(tree, root, &KEY_LISTS.only_chart) + 2 * nested_chart_key_count;
+    let shared_score = count_keys(tree, root, &KEY_LISTS.loki_and_chart);
     if let Some(product) = product::detect(tree, root) {
         return Some((ConfigFlavour::Sibling(product), loki_score + shared_score + 1));
     }
@@ -39,21 +35,23 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
     }
 }
 
+fn count_keys(tree: &YamlTree, map: NodeId, names: &[&str]) -> usize {
+    tree.node(map).entries().iter().filter(|entry| names.contains(&entry.key.as_str())).count()
+}
+
 /// Like `detect_flavour`, for a mapping nested in another document, which needs stronger evidence.
 pub(crate) fn detect_nested_flavour(tree: &YamlTree, map: NodeId) -> Option<(ConfigFlavour, usize)> {
     let detected = detect_flavour(tree, map)?;
     let entries = tree.node(map).entries();
-    let is_distinctive = |entry: &MapEntry| {
-        let inner = tree.node(entry.value.node);
-        match entry.key.as_str() {
-            // The key `loki` alone proves nothing, because many things have that name, such as a service in a
-            // compose file.
-            "loki" => inner.entries().iter().any(|entry| KEY_LISTS.below_loki.contains(&entry.key.as_str())),
-            key => KEY_LISTS.telling.contains(&key) && (inner.is_map() || key.contains('_')),
+    let is_distinctive = |entry: &MapEntry| match entry.key.as_str() {
+        // The key `loki` alone proves nothing, because many things have that name, such as a service in a
+        // compose file.
+        "loki" => count_keys(tree, entry.value.node, &KEY_LISTS.below_loki) > 0,
+        key => {
+            KEY_LISTS.telling.contains(&key) && (tree.node(entry.value.node).is_map() || key.contains('_'))
         }
     };
-    let is_other_product =
-        matches!(detected.0, ConfigFlavour::Sibling(Product::Mimir | Product::Tempo | Product::Cortex));
+    let is_other_product = matches!(detected.0, ConfigFlavour::Sibling(_));
     (is_other_product || entries.iter().any(is_distinctive)).then_some(detected)
 }
 
@@ -64,45 +62,31 @@ pub(crate) fn detect_excerpt_section(tree: &YamlTree, root: NodeId) -> Option<&'
     if !entries.iter().any(|entry| is_distinctive(&entry.key)) {
         return None;
     }
-    let count_matches =
-        |names: &[&str]| entries.iter().filter(|entry| names.contains(&entry.key.as_str())).count();
+    let count_matches = |names: &[&str]| count_keys(tree, root, names);
     let extra_sections = [
         ("ingester", count_matches(&["lifecycler", "wal", "autoforget_unhealthy"])),
         ("common.ring.kvstore", count_matches(&KVSTORE_KEYS)),
     ];
     let sections = SECTIONS.iter().map(|section| (section.path, count_matches(&section.key_names())));
-    let mut best: Option<(&str, usize)> = None;
-    for (path, count) in extra_sections.into_iter().chain(sections) {
-        if count * 2 > entries.len() && best.is_none_or(|(_, best_count)| count > best_count) {
-            best = Some((path, count));
-        }
-    }
-    best.map(|(path, _)| path)
+    let (path, count) = extra_sections.into_iter().chain(sections).rev().max_by_key(|(_, count)| *count)?;
+    (count * 2 > entries.len()).then_some(path)
 }
 
 /// Whether the text has a known section with keys below it. If so, a text that fails to parse was probably
 /// meant as a configuration.
 pub(crate) fn has_known_section(text: &str) -> bool {
     let clean_text = paste::strip_markup(text);
-    let is_content = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    let mut lines = clean_text.lines().filter(is_content).peekable();
-    while let Some(line) = lines.next() {
-        let indent_of = |line: &str| line.len() - line.trim_start().len();
-        let Some((key, "")) = line.trim().split_once(':') else { continue };
-        let is_key = |word: &str| !word.is_empty() && !word.contains([' ', '"', '{']);
-        let is_nested_key = |next: &&str| {
-            indent_of(next) > indent_of(line)
-                && next.trim().split_once(':').is_some_and(|(key, _)| is_key(key))
-        };
-        if is_known_section(key) && lines.peek().is_some_and(is_nested_key) {
-            return true;
-        }
-    }
-    false
+    content_lines(&clean_text).zip(content_lines(&clean_text).skip(1)).any(|(line, next)| {
+        let key = next.text.split_once(':').map_or("", |(key, _)| key);
+        let is_nested = next.spaces > line.spaces || key.starts_with('\t');
+        let is_key = !key.trim().is_empty() && !key.trim_start().contains([' ', '"', '{']);
+        line.text.ends_with(':') && opens_section(line.text.trim_start()) && is_nested && is_key
+    })
 }
 
-/// Whether a key begins a section of Loki's configuration or of its chart's values.
-pub(crate) fn is_known_section(key: &str) -> bool {
+/// Whether a line begins a section of Loki's configuration or of its chart's values.
+pub(crate) fn opens_section(line: &str) -> bool {
+    let Some((key, _)) = line.split_once(':') else { return false };
     let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.only_chart, &KEY_LISTS.loki_and_chart];
     lists.iter().any(|names| names.contains(&key)) && key != "test" && key != "target"
 }

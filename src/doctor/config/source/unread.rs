@@ -8,7 +8,7 @@ use super::wrapper::ChartRef;
 use crate::cluster::version::Version;
 use crate::doctor::config::ConfigFlavour;
 use crate::doctor::config::edit::changes::{CHART_KEY, ConfigChange, YamlDiffer, may_be_secret};
-use crate::doctor::config::syntax::yaml::{MapEntry, NodeId};
+use crate::doctor::config::syntax::yaml::NodeId;
 
 /// Returns the location of the first difference that `changes` doesn't account for, such as
 /// `spec.replicas in document 2` or `line 7`.
@@ -16,12 +16,8 @@ pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigCha
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
         let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == CHART_KEY));
-        return find_change_in_tokens(
-            &tokenize(old, |_| true),
-            &tokenize(new, |_| true),
-            changes,
-            chart_versions,
-        );
+        let [old_tokens, new_tokens] = [old, new].map(|text| tokenize(text, |_| true));
+        return find_change_in_tokens(&old_tokens, &new_tokens, changes, chart_versions);
     };
     let chart_versions =
         before.chart.version.zip(after.chart.version).filter(|_| after.flavour == ConfigFlavour::Helm);
@@ -37,12 +33,8 @@ pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigCha
 /// Whether the syntax tree doesn't represent all of the parsed text, because of template branches, skipped
 /// prose or templated keys.
 fn is_incomplete(file: &ConfigFile<'_>) -> bool {
-    let has_masked_key = all_entries(file).any(|entry| entry.is_template && !entry.span.is_empty());
+    let has_masked_key = file.tree.all_entries().any(|entry| entry.is_template && !entry.span.is_empty());
     file.tree.has_template_branches || file.has_prose || has_masked_key
-}
-
-fn all_entries<'a>(file: &'a ConfigFile<'_>) -> impl Iterator<Item = &'a MapEntry> {
-    (0..file.tree.len()).flat_map(|node| file.tree.node(node).entries())
 }
 
 /// Finds a difference in the other documents, or in the wrapper around the examined mapping.
@@ -69,30 +61,26 @@ fn find_change_outside_root(
         let equal_index = before.iter().position(|old| differ.is_equivalent(*old, *new, 0));
         equal_index.map(|index| before.remove(index)).is_none()
     });
-    let number_in = |file: &ConfigFile<'_>, root: &NodeId| {
-        file.tree.non_empty_documents().iter().position(|other| other == root).unwrap_or(0) + 1
+    let name_in = |file: &ConfigFile<'_>, root: &NodeId| {
+        let index = file.tree.non_empty_documents().iter().position(|other| other == root);
+        format!("document {}", index.unwrap_or(0) + 1)
     };
     if before.len() != after.len() {
-        let added = after.first().map(|root| format!("document {}", number_in(new, root)));
-        return added
-            .or(before.first().map(|root| format!("document {} of the old file", number_in(old, root))));
+        let added = after.first().map(|root| name_in(new, root));
+        return added.or(before.first().map(|root| name_in(old, root) + " of the old file"));
     }
     before.iter().zip(&after).find_map(|(old_root, new_root)| {
         differ.changes.clear();
         differ.diff_maps("", Some(*old_root), Some(*new_root), None, 0);
         if differ.changes.is_empty() {
-            return Some(format!("document {}", number_in(new, new_root)));
+            return Some(name_in(new, new_root));
         }
         let mut keys = differ.changes.iter().map(|change| &change.key);
         let key = keys.find(|key| {
             !is_flux_bookkeeping(new, *new_root, key)
                 && (has_several_documents || !is_for_other_subchart(new, key))
         })?;
-        Some(if has_several_documents {
-            format!("{key} in document {}", number_in(new, new_root))
-        } else {
-            key.clone()
-        })
+        Some(if has_several_documents { format!("{key} in {}", name_in(new, new_root)) } else { key.clone() })
     })
 }
 
@@ -133,8 +121,10 @@ fn is_flux_bookkeeping(file: &ConfigFile<'_>, document: NodeId, key: &str) -> bo
 
 /// The nodes from which the chart version was read.
 fn version_nodes(file: &ConfigFile<'_>, version: Version) -> impl Iterator<Item = NodeId> {
-    let version_entries =
-        all_entries(file).filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision" | "tag"));
+    let version_entries = file
+        .tree
+        .all_entries()
+        .filter(|entry| matches!(entry.key.as_str(), "version" | "targetRevision" | "tag"));
     let nodes = version_entries.map(|entry| entry.value.node);
     nodes.filter(move |node| file.tree.node(*node).text().and_then(Version::parse) == Some(version))
 }
@@ -144,11 +134,8 @@ fn find_change_in_templates(old: &ConfigFile<'_>, new: &ConfigFile<'_>) -> Optio
     let mut differ = YamlDiffer::new(old, new);
     differ.diff_maps("", Some(old.root), Some(new.root), None, 0);
     let has_config_template = old.has_config_template || new.has_config_template;
-    let config_key = differ
-        .changes
-        .into_iter()
-        .map(|change| change.key)
-        .find(|key| has_config_template && key == "loki.config");
+    let mut keys = differ.changes.into_iter().map(|change| change.key);
+    let config_key = keys.find(|key| has_config_template && key == "loki.config");
     // Skip credentials: they don't affect the ring, whatever their value is.
     config_key.or_else(|| differ.template_keys.into_iter().find(|key| !may_be_secret(key)))
 }

@@ -48,9 +48,9 @@ pub(crate) fn expand_embedded_yaml(tree: &mut YamlTree, text: &str) -> Option<Co
     let (mut node, mut parsed_count) = (0, 0);
     // New nodes are appended, so the loop also reaches YAML that is embedded in embedded YAML.
     while node < tree.len().min(MAX_VISITED_NODES) && parsed_count < MAX_EMBEDDED_TEXTS {
-        if let Some((range, lines_before)) = embedded_yaml_range(tree, node, text) {
+        if let Some(range) = embedded_yaml_range(tree, node, text) {
             parsed_count += 1;
-            if let Err(parse_error) = tree.graft(node, text, range, lines_before) {
+            if let Err(parse_error) = tree.graft(node, text, range) {
                 first_error.get_or_insert(parse_error);
             }
         }
@@ -59,16 +59,11 @@ pub(crate) fn expand_embedded_yaml(tree: &mut YamlTree, text: &str) -> Option<Co
     first_error
 }
 
-/// If a node is a block scalar with configuration sections, returns its byte range and the number of lines
-/// before it.
-fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<(std::ops::Range<usize>, usize)> {
+/// If a node is a block scalar with configuration sections, returns its byte range.
+fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<std::ops::Range<usize>> {
     let node = tree.node(node);
     let NodeKind::Scalar { text: inner, is_plain: false } = &node.kind else { return None };
-    let is_section = |line: &str| {
-        let key = line.trim_start().split(':').next().unwrap_or_default();
-        !key.is_empty() && key.len() < line.trim().len() && recognise::is_known_section(key)
-    };
-    if !inner.contains('\n') || !inner.lines().any(is_section) {
+    if !inner.contains('\n') || !inner.lines().any(|line| recognise::opens_section(line.trim_start())) {
         return None;
     }
     let source = text.get(node.span.clone())?;
@@ -81,11 +76,7 @@ fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<(std
     };
     let range = start..node.span.end.max(start);
     // Skip a Helm template: its sections come from the Helm values, which are examined directly instead.
-    if text.get(range.clone())?.contains(".Values.") {
-        return None;
-    }
-    let lines_before = text[..start].matches('\n').count();
-    Some((range, lines_before))
+    (!text.get(range.clone())?.contains(".Values.")).then_some(range)
 }
 
 /// Finds the mapping with the most Loki keys.
@@ -119,11 +110,9 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
             if let Some((flavour, score)) = candidate
                 && best.as_ref().is_none_or(|(best_score, _)| (may_be_loki, score) > *best_score)
             {
-                let path = path.join(".");
-                best = Some((
-                    (may_be_loki, score),
-                    ConfigLocation { root: map, flavour, path, chart: chart.clone() },
-                ));
+                let location =
+                    ConfigLocation { root: map, flavour, path: path.join("."), chart: chart.clone() };
+                best = Some(((may_be_loki, score), location));
             }
             // In the chart's values, `loki` has many keys of Loki's configuration, but is only a part of the whole.
             let is_chart_values = matches!(candidate, Some((ConfigFlavour::Helm, _)))
@@ -209,16 +198,13 @@ fn is_name_char(c: char) -> bool {
 
 /// Finds the chart in a label such as `helm.sh/chart: loki-6.55.0`, even inside a comment.
 fn chart_from_label(text: &str) -> Option<(&str, Version)> {
-    let labels = text.lines().filter_map(|line| {
+    text.lines().find_map(|line| {
         let (_, label) = line.split_once("helm.sh/chart")?;
-        label.split(|c| !is_name_char(c)).find(|word| !word.is_empty())
-    });
-    let mut charts = labels.filter_map(|label| {
-        let (name, version) = label.rsplit_once('-')?;
-        Some((name, Version::parse(version)?))
-    });
-    // Skip the labels of other charts in the same text.
-    charts.find(|(name, _)| *name == "loki" || LEGACY_CHARTS.contains(name))
+        let (name, version) =
+            label.split(|c| !is_name_char(c)).find(|word| !word.is_empty())?.rsplit_once('-')?;
+        // Skip the labels of other charts in the same text.
+        (name == "loki" || LEGACY_CHARTS.contains(&name)).then_some((name, Version::parse(version)?))
+    })
 }
 
 /// Finds the chart version in a command such as `helm upgrade loki … --version 6.55.0`.

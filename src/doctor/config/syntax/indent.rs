@@ -1,25 +1,16 @@
 //! Explains YAML indentation errors: finds the offending line, and the indentations that would be valid.
 
-/// A line whose indentation matches none of the levels above it.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct IndentError {
-    /// The 1-based line number.
-    pub(crate) line: usize,
-    /// The line's actual indentation.
-    pub(crate) spaces: usize,
-    /// The indentations that would be valid.
-    pub(crate) expected: Vec<usize>,
-}
+use super::error::ConfigError;
 
 /// A line, split into its indentation and its trimmed text.
-struct IndentedLine<'a> {
+pub(crate) struct IndentedLine<'a> {
     number: usize,
-    spaces: usize,
-    text: &'a str,
+    pub(crate) spaces: usize,
+    pub(crate) text: &'a str,
 }
 
 /// The lines that are neither blank nor comments.
-fn content_lines(text: &str) -> impl Iterator<Item = IndentedLine<'_>> {
+pub(crate) fn content_lines(text: &str) -> impl Iterator<Item = IndentedLine<'_>> {
     let numbered = text.lines().enumerate().map(|(index, line)| {
         let text = line.trim_start_matches(' ');
         IndentedLine { number: index + 1, spaces: line.len() - text.len(), text: text.trim_end() }
@@ -28,7 +19,7 @@ fn content_lines(text: &str) -> impl Iterator<Item = IndentedLine<'_>> {
 }
 
 /// Finds the first wrongly indented line, up to the line after `error_line`.
-pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentError> {
+pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<ConfigError> {
     // The columns of the open mappings, and whether the last key still expects its value.
     let mut open_columns: Vec<usize> = Vec::new();
     let mut expects_value = true;
@@ -47,15 +38,18 @@ pub(crate) fn find_indent_error(text: &str, error_line: usize) -> Option<IndentE
         let current_column = open_columns.last().copied();
         match current_column {
             Some(current_column) if spaces > current_column && !expects_value => {
-                return Some(IndentError { line: number, spaces, expected: vec![current_column] });
+                return Some(ConfigError::Indent {
+                    line: number,
+                    found: spaces,
+                    wanted: vec![current_column],
+                });
             }
             Some(current_column) if spaces < current_column => {
                 let next_deeper_column = open_columns.iter().copied().find(|column| *column > spaces);
                 open_columns.retain(|column| *column <= spaces);
                 if open_columns.last() != Some(&spaces) {
-                    let expected =
-                        open_columns.last().copied().into_iter().chain(next_deeper_column).collect();
-                    return Some(IndentError { line: number, spaces, expected });
+                    let wanted = open_columns.last().copied().into_iter().chain(next_deeper_column).collect();
+                    return Some(ConfigError::Indent { line: number, found: spaces, wanted });
                 }
             }
             _ if current_column != Some(spaces) => open_columns.push(spaces),
@@ -94,8 +88,8 @@ pub(crate) fn expected_indent(text: &str, line: usize) -> usize {
 }
 
 /// Restores the first line's indentation to that of its siblings. The indentation is lost when a mouse
-/// selection starts at the first letter. Returns the repaired text and the error that was repaired.
-pub(crate) fn reindent_first_line(text: &str) -> Option<(String, IndentError)> {
+/// selection starts at the first letter. Returns the repaired text, that line's number and its new indentation.
+pub(crate) fn reindent_first_line(text: &str) -> Option<(String, usize, usize)> {
     let text = text.trim_start_matches('\u{feff}');
     let first = content_lines(text).next()?;
     let second = content_lines(text).nth(1)?;
@@ -106,16 +100,9 @@ pub(crate) fn reindent_first_line(text: &str) -> Option<(String, IndentError)> {
     if min_indent == first.spaces || is_section && second.spaces == min_indent {
         return None;
     }
-    let mut repaired = String::with_capacity(text.len() + min_indent);
-    for (index, line) in text.split_inclusive('\n').enumerate() {
-        if index + 1 == first.number {
-            repaired.push_str(&" ".repeat(min_indent));
-            repaired.push_str(line.trim_start_matches(' '));
-        } else {
-            repaired.push_str(line)
-        }
-    }
-    Some((repaired, IndentError { line: first.number, spaces: first.spaces, expected: vec![min_indent] }))
+    let start = text.split_inclusive('\n').take(first.number - 1).map(str::len).sum();
+    let repaired = [&text[..start], &" ".repeat(min_indent), &text[start + first.spaces..]].concat();
+    Some((repaired, first.number, min_indent))
 }
 
 #[cfg(test)]
@@ -126,7 +113,7 @@ mod tests {
     fn a_line_between_two_levels_is_reported_with_both() {
         let text = "common:\n  ring:\n    kvstore:\n      store: memberlist\n   heartbeat_period: 5s\n";
         let error = find_indent_error(text, 5).unwrap();
-        assert_eq!((error.line, error.spaces, error.expected), (5, 3, vec![2, 4]));
+        assert_eq!(error, ConfigError::Indent { line: 5, found: 3, wanted: vec![2, 4] });
         assert_eq!(find_indent_error(&text.replace("   heartbeat", "    heartbeat"), 5), None);
     }
 
@@ -134,7 +121,7 @@ mod tests {
     fn a_line_indented_below_a_value_is_reported() {
         let error =
             find_indent_error("common:\n  path_prefix: /loki\n    replication_factor: 1\n", 3).unwrap();
-        assert_eq!((error.line, error.spaces, error.expected), (3, 4, vec![2]));
+        assert_eq!(error, ConfigError::Indent { line: 3, found: 4, wanted: vec![2] });
         let valid = "a: |\n    x: 1\n  y\nb:\n- c: 1\n  d: 2\n- e\nf: [1,\n     2]\n";
         assert_eq!(find_indent_error(valid, 9), None);
     }
@@ -147,9 +134,9 @@ mod tests {
 
     #[test]
     fn first_line_is_reindented_to_match_its_siblings() {
-        let (text, error) = reindent_first_line("common:\n      ring: {}\n    memberlist:\n").unwrap();
+        let (text, line, spaces) = reindent_first_line("common:\n      ring: {}\n    memberlist:\n").unwrap();
         assert_eq!(text, "    common:\n      ring: {}\n    memberlist:\n");
-        assert_eq!((error.spaces, error.expected), (0, vec![4]));
+        assert_eq!((line, spaces), (1, 4));
         assert_eq!(reindent_first_line("a:\n  b: 1\nc: 2\n"), None);
     }
 }

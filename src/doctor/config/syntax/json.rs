@@ -6,7 +6,7 @@ use super::yaml::{NodeKind, NodeRef, YamlTree};
 
 pub(crate) fn yaml_to_json(text: &str) -> Option<String> {
     let text = super::paste::strip_markup(text);
-    let tree = YamlTree::parse(&text, 0..text.len(), 0).ok()?;
+    let tree = YamlTree::parse(&text, 0..text.len()).ok()?;
     let documents = tree
         .documents
         .iter()

@@ -27,8 +27,7 @@ pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
         if is_omission_marker(content) || is_prompt(content) {
-            clean.extend(content.bytes().map(|_| ' '));
-            clean.push_str(&line[content.len()..]);
+            clean.push_str(&blank_out(line));
             continue;
         }
         if let Some((indent, inside)) = parse_bold_line(content) {
@@ -106,19 +105,13 @@ pub(crate) fn is_redacted(word: &str) -> bool {
 
 /// Blanks out the prose around a configuration, as in an email or a chat. `None` if there is no prose.
 pub(crate) fn strip_prose(text: &str) -> Option<String> {
-    let mut clean = String::with_capacity(text.len());
-    let mut has_prose = false;
-    for line in text.split_inclusive('\n') {
-        let content = line.trim_end_matches(['\n', '\r']);
-        if is_prose(content) {
-            has_prose = true;
-            clean.extend(content.bytes().map(|_| ' '));
-            clean.push_str(&line[content.len()..]);
-        } else {
-            clean.push_str(line);
-        }
-    }
-    has_prose.then_some(clean)
+    let strip = |line: &str| if is_prose(line) { blank_out(line) } else { line.to_owned() };
+    text.lines().any(is_prose).then(|| text.split_inclusive('\n').map(strip).collect())
+}
+
+fn blank_out(line: &str) -> String {
+    let content_len = line.trim_end_matches(['\n', '\r']).len();
+    " ".repeat(content_len) + &line[content_len..]
 }
 
 /// Whether a line is prose: it consists of words, none of which looks like a key.
@@ -133,24 +126,24 @@ fn is_prose(line: &str) -> bool {
     line.starts_with(char::is_alphabetic) && reads_as_sentence && words.split_whitespace().all(is_word)
 }
 
-/// Returns the byte ranges that may be YAML, most likely first, each with the number of lines before it.
-pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
+/// Returns the byte ranges that may be YAML, most likely first.
+pub(crate) fn candidate_blocks(text: &str) -> Vec<Range<usize>> {
     let mut blocks = Vec::new();
-    // The block being read, as (closing lines, start offset, number of lines before it).
-    let mut open_block: Option<(Vec<&str>, usize, usize)> = None;
+    // The block being read, as (closing lines, start offset).
+    let mut open_block: Option<(Vec<&str>, usize)> = None;
     let mut offset = 0;
-    for (index, line) in text.split_inclusive('\n').enumerate() {
+    for line in text.split_inclusive('\n') {
         let trimmed = line.trim();
-        let open_here = || Some((block_terminators(trimmed)?, offset + line.len(), index + 1));
+        let open_here = || Some((block_terminators(trimmed)?, offset + line.len()));
         match &open_block {
-            Some((terminators, start, lines_before)) if terminators.contains(&trimmed) => {
-                blocks.push((*start..offset, *lines_before));
+            Some((terminators, start)) if terminators.contains(&trimmed) => {
+                blocks.push(*start..offset);
                 open_block = None;
             }
             // `kubectl describe` underlines the name of a ConfigMap's next file.
-            Some((_, start, lines_before)) if trimmed == "----" => {
+            Some((_, start)) if trimmed == "----" => {
                 let end = text[..offset].trim_end().rfind('\n').unwrap_or(0).max(*start);
-                blocks.push((*start..end, *lines_before));
+                blocks.push(*start..end);
                 open_block = open_here();
             }
             Some(_) => {}
@@ -161,22 +154,16 @@ pub(crate) fn candidate_blocks(text: &str) -> Vec<(Range<usize>, usize)> {
             break;
         }
     }
-    if let Some((_, start, lines_before)) = open_block.filter(|_| blocks.is_empty()) {
-        blocks.push((start..text.len(), lines_before));
-    }
     if blocks.is_empty() {
-        blocks.push((0..text.len(), 0));
+        blocks.push(open_block.map_or(0, |(_, start)| start)..text.len());
     }
     blocks
 }
 
 /// If `line` opens a code fence or a heredoc, returns the lines that would close it.
 fn block_terminators(line: &str) -> Option<Vec<&str>> {
-    if line.starts_with("```") {
-        return Some(vec!["```"]);
-    }
-    if line.starts_with("~~~") {
-        return Some(vec!["~~~"]);
+    if let Some(fence @ ("```" | "~~~")) = line.get(..3) {
+        return Some(vec![fence]);
     }
     if line == "----" {
         return Some(vec!["BinaryData", "Events:", "Events:  <none>"]);
@@ -194,7 +181,10 @@ mod tests {
     use super::*;
 
     fn block_texts(text: &str) -> Vec<(&str, usize)> {
-        candidate_blocks(text).into_iter().map(|(range, lines_before)| (&text[range], lines_before)).collect()
+        candidate_blocks(text)
+            .into_iter()
+            .map(|range| (&text[range.clone()], text[..range.start].lines().count()))
+            .collect()
     }
 
     #[test]

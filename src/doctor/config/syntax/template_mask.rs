@@ -4,6 +4,7 @@
 use std::ops::Range;
 
 /// A text in which templates and HTTP headers are replaced with placeholders of the same byte length.
+#[derive(Default)]
 pub(crate) struct TemplateMask {
     pub(crate) text: String,
     /// The byte offset of `text` in the original.
@@ -22,12 +23,7 @@ impl TemplateMask {
         let slice = text.get(byte_range).unwrap_or_default();
         let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
         let offset = start + slice.len() - body.len();
-        let mut mask = Self {
-            text: String::with_capacity(body.len()),
-            offset,
-            ranges: Vec::new(),
-            has_template_branches: false,
-        };
+        let mut mask = Self { offset, ..Self::default() };
         let mut is_in_http_header = body.starts_with("HTTP/");
         // The indentation of the line that opened the block scalar that the current line is in.
         let mut block_indent = None;
@@ -63,22 +59,15 @@ impl TemplateMask {
         let mut cursor = 0;
         while let Some(distance) = content[cursor..].find(['{', '$']) {
             let start = cursor + distance;
-            let end = match &content.as_bytes()[start..] {
-                [b'{', b'{', ..] if Some(start) < last_double_close => {
-                    content[start..].find("}}").map(|end| start + end + 2)
-                }
-                [b'$', b'{', ..] if Some(start) < last_close => {
-                    content[start..].find('}').map(|end| start + end + 1)
-                }
+            let closing = match &content.as_bytes()[start..] {
+                [b'{', b'{', ..] if Some(start) < last_double_close => Some("}}"),
+                [b'$', b'{', ..] if Some(start) < last_close => Some("}"),
                 _ => None,
             };
-            match end {
-                Some(end) => {
-                    templates.push(start..end);
-                    cursor = end;
-                }
-                None => cursor = start + 1,
-            }
+            let end =
+                closing.and_then(|closing| Some(start + content[start..].find(closing)? + closing.len()));
+            templates.extend(end.map(|end| start..end));
+            cursor = end.unwrap_or(start + 1);
         }
         // Also masks a value that was redacted with asterisks, which YAML would read as an alias.
         let value = content.split(" #").next().unwrap_or(content).trim_end();
@@ -89,38 +78,23 @@ impl TemplateMask {
         if value.len() > start + 2 && value[..start].ends_with(' ') && !is_in_template {
             templates.insert(index, start..value.len());
         }
-        let mut literal_text = String::new();
-        let mut cursor = 0;
-        for template in &templates {
-            literal_text.push_str(&content[cursor..template.start]);
-            cursor = template.end;
-        }
-        literal_text.push_str(&content[cursor..]);
-        let has_only_templates = !templates.is_empty() && literal_text.trim().is_empty();
-        if has_only_templates && is_in_block {
-            // Here the template is the text of a string. Blanks would end the string or break its indentation.
-            let indent = templates[0].start;
-            let start = self.offset + self.text.len() + indent;
-            self.text.push_str(&content[..indent]);
-            self.text.push('#');
-            self.text.extend((indent + 1..content.len()).map(|_| 'x'));
-            self.ranges.push(start..self.offset + self.text.len());
-            return;
-        }
-        if has_only_templates {
+        let visible_count = |text: &str| text.chars().filter(|c| !c.is_whitespace()).count();
+        let masked_count: usize = templates.iter().map(|range| visible_count(&content[range.clone()])).sum();
+        let has_only_templates = masked_count > 0 && masked_count == visible_count(content);
+        if has_only_templates && !is_in_block {
             self.has_template_branches = true;
             self.push_blanks(content);
             return;
         }
-        let mut cursor = 0;
+        // In a block, such a line is the text of a string. Blanks would end it or break its indentation.
+        let filler = if has_only_templates { "#" } else { "x" };
+        let line_start = self.text.len();
+        self.text.push_str(content);
         for template in templates {
-            self.text.push_str(&content[cursor..template.start]);
-            let start = self.offset + self.text.len();
-            self.text.extend(template.clone().map(|_| 'x'));
-            self.ranges.push(start..self.offset + self.text.len());
-            cursor = template.end;
+            let (start, end) = (line_start + template.start, line_start + template.end);
+            self.text.replace_range(start..end, &filler.repeat(template.len()));
+            self.ranges.push(self.offset + start..self.offset + end);
         }
-        self.text.push_str(&content[cursor..]);
     }
 
     /// Whether `span`, a byte range in the original, overlaps a template.

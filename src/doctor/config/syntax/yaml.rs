@@ -54,7 +54,7 @@ pub(crate) struct MapEntry {
 }
 
 /// All documents of a text.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct YamlTree {
     nodes: Vec<Node>,
     /// The root of each document.
@@ -71,6 +71,11 @@ impl Node {
             NodeKind::Scalar { text, is_plain } if !(*is_plain && is_null(text)) => Some(text),
             _ => None,
         }
+    }
+
+    /// The text of a scalar, unless a template hides it.
+    pub(crate) fn literal(&self) -> Option<&str> {
+        self.text().filter(|_| !self.is_template)
     }
 
     pub(crate) fn is_null(&self) -> bool {
@@ -119,13 +124,17 @@ impl<'a> Subtree<'a> {
     pub(crate) fn entry_at(self, path: &str) -> Option<&'a MapEntry> {
         self.tree.find(self.root, path)
     }
+
+    /// The value at a path, even if it is null.
+    pub(crate) fn node_at(self, path: &str) -> Option<&'a Node> {
+        self.tree.node_at(self.root, path)
+    }
 }
 
 impl YamlTree {
-    /// Parses a byte range of `text`. `lines_before` is the number of lines before that range.
-    pub(crate) fn parse(text: &str, range: Range<usize>, lines_before: usize) -> Result<Self, ConfigError> {
-        let mut tree = Self { nodes: Vec::new(), documents: Vec::new(), has_template_branches: false };
-        tree.add_documents(text, range, lines_before)?;
+    pub(crate) fn parse(text: &str, range: Range<usize>) -> Result<Self, ConfigError> {
+        let mut tree = Self::default();
+        tree.add_documents(text, range)?;
         Ok(tree)
     }
 
@@ -135,10 +144,9 @@ impl YamlTree {
         scalar: NodeId,
         text: &str,
         range: Range<usize>,
-        lines_before: usize,
     ) -> Result<(), ConfigError> {
         let document_count = self.documents.len();
-        let result = self.add_documents(text, range, lines_before);
+        let result = self.add_documents(text, range);
         let mut new_documents = self.documents.split_off(document_count).into_iter();
         result?;
         if let Some(root) = new_documents.find(|root| self.nodes[*root].is_map()) {
@@ -208,14 +216,9 @@ impl YamlTree {
         }
     }
 
-    /// Parses a byte range of `text`, and adds its documents. `lines_before` is the number of lines before
-    /// that range.
-    fn add_documents(
-        &mut self,
-        text: &str,
-        byte_range: Range<usize>,
-        lines_before: usize,
-    ) -> Result<(), ConfigError> {
+    /// Parses a byte range of `text`, and adds its documents.
+    fn add_documents(&mut self, text: &str, byte_range: Range<usize>) -> Result<(), ConfigError> {
+        let lines_before = memchr::memchr_iter(b'\n', &text.as_bytes()[..byte_range.start]).count();
         let mask = TemplateMask::new(text, byte_range);
         self.has_template_branches |= mask.has_template_branches;
         let mut builder =
@@ -249,26 +252,24 @@ impl YamlTree {
 
     /// Looks up a key in the mapping, or in the mappings merged into it with `<<`.
     pub(crate) fn get(&self, map: NodeId, key: &str) -> Option<&MapEntry> {
-        let direct = self.own_entry(map, key);
-        if direct.is_some() || self.own_entry(map, "<<").is_none() {
-            return direct;
-        }
+        self.own_entry(map, key).or_else(|| {
+            self.own_entry(map, "<<")?;
+            self.with_merged(map).find_map(|map| self.own_entry(map, key))
+        })
+    }
+
+    /// A mapping and those merged into it with `<<`, in order of precedence.
+    pub(crate) fn with_merged(&self, map: NodeId) -> impl Iterator<Item = NodeId> {
         let mut seen = BTreeSet::new();
         let mut stack = vec![map];
-        while let Some(map) = stack.pop() {
-            if !seen.insert(map) {
-                continue;
-            }
-            if let Some(entry) = self.own_entry(map, key) {
-                return Some(entry);
-            }
+        std::iter::from_fn(move || {
+            let map = std::iter::from_fn(|| stack.pop()).find(|map| seen.insert(*map))?;
             for merged in self.nodes[map].entries().iter().filter(|entry| entry.key == "<<") {
-                let node = &self.nodes[merged.value.node];
-                stack.extend(node.items().iter().rev().map(|item| item.node));
+                stack.extend(self.nodes[merged.value.node].items().iter().rev().map(|item| item.node));
                 stack.push(merged.value.node);
             }
-        }
-        None
+            Some(map)
+        })
     }
 
     /// Looks up the entry at a dotted path below `root`.
@@ -279,9 +280,28 @@ impl YamlTree {
         }
     }
 
+    pub(crate) fn node_at(&self, root: NodeId, path: &str) -> Option<&Node> {
+        Some(self.node(self.find(root, path)?.value.node))
+    }
+
+    /// The items of the list at a dotted path below `root`.
+    pub(crate) fn items_at(&self, root: NodeId, path: &str) -> impl Iterator<Item = NodeId> + use<'_> {
+        self.node_at(root, path).into_iter().flat_map(Node::items).map(|item| item.node)
+    }
+
+    /// The scalar at a dotted path below `root`, or the scalars of the list there.
+    pub(crate) fn texts_at(&self, root: NodeId, path: &str) -> impl Iterator<Item = &str> + use<'_> {
+        self.items_at(root, path).filter_map(|item| self.node(item).text()).chain(self.text_at(root, path))
+    }
+
+    /// The entries of all mappings.
+    pub(crate) fn all_entries(&self) -> impl Iterator<Item = &MapEntry> {
+        self.nodes.iter().flat_map(Node::entries)
+    }
+
     /// The scalar at a dotted path below `root`.
     pub(crate) fn text_at(&self, root: NodeId, path: &str) -> Option<&str> {
-        self.node(self.find(root, path)?.value.node).text()
+        self.node_at(root, path)?.text()
     }
 
     /// The scalar of a key in the mapping itself, ignoring merges.
@@ -293,28 +313,23 @@ impl YamlTree {
         self.documents.iter().copied().filter(|root| !self.node(*root).is_null()).collect()
     }
 
-    /// Returns the byte offset at which a node and all of its children end.
-    pub(crate) fn end_offset(&self, id: NodeId) -> usize {
-        let node = &self.nodes[id];
-        let children = node.entries().iter().map(|entry| (entry.value, entry.span.end));
-        let items = node.items().iter().map(|item| (*item, 0));
-        let has_exact_span = matches!(
-            node.kind,
-            NodeKind::Seq { is_flow: true, .. }
-                | NodeKind::Map { is_flow: true, .. }
-                | NodeKind::Scalar { .. }
-        );
-        if has_exact_span {
-            return node.span.end;
-        }
-        let ends = children.chain(items).map(|(item, end)| {
-            if item.is_alias || self.nodes[item.node].is_null() {
-                end
-            } else {
-                self.end_offset(item.node).max(end)
+    /// Returns the byte offset at which a value and all of its children end. `None` for an alias or a null,
+    /// which have no position of their own.
+    fn end_offset(&self, value: NodeRef) -> Option<usize> {
+        let node = Some(self.node(value.node)).filter(|node| !value.is_alias && !node.is_null())?;
+        match &node.kind {
+            NodeKind::Map { entries, is_flow: false } => {
+                entries.iter().map(|entry| self.entry_end(entry)).max()
             }
-        });
-        ends.max().unwrap_or(node.span.end)
+            NodeKind::Seq { items, is_flow: false } => {
+                items.iter().filter_map(|item| self.end_offset(*item)).max()
+            }
+            _ => Some(node.span.end),
+        }
+    }
+
+    pub(crate) fn entry_end(&self, entry: &MapEntry) -> usize {
+        self.end_offset(entry.value).unwrap_or(0).max(entry.span.end)
     }
 }
 
@@ -327,34 +342,31 @@ struct TreeBuilder<'a> {
 
 struct OpenCollection {
     node: NodeId,
-    /// A key that still needs its value, as (key, span, line, whether it is a template).
-    pending_key: Option<(String, Range<usize>, usize, bool)>,
+    /// An entry that still needs its value.
+    pending_entry: Option<MapEntry>,
 }
 
 impl TreeBuilder<'_> {
     fn handle_event(&mut self, event: Event<'_>, span: Range<usize>, line: usize) -> Result<(), ConfigError> {
-        match event {
+        let (kind, anchor) = match event {
+            Event::Scalar(text, ..) if text.len() > MAX_SCALAR_BYTES => {
+                return Err(ConfigError::LongValue { line, bytes: text.len() });
+            }
             Event::Scalar(text, style, anchor, _) => {
-                if text.len() > MAX_SCALAR_BYTES {
-                    return Err(ConfigError::LongValue { line, bytes: text.len() });
-                }
-                let kind =
-                    NodeKind::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
-                self.add_node(kind, span, line, anchor)?;
+                (NodeKind::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain }, anchor)
             }
             Event::SequenceStart(style, anchor, _) => {
-                let is_flow = style == StructureStyle::Flow;
-                self.open_collection(NodeKind::Seq { items: Vec::new(), is_flow }, span, line, anchor)?;
+                (NodeKind::Seq { items: Vec::new(), is_flow: style == StructureStyle::Flow }, anchor)
             }
             Event::MappingStart(style, anchor, _) => {
-                let is_flow = style == StructureStyle::Flow;
-                self.open_collection(NodeKind::Map { entries: Vec::new(), is_flow }, span, line, anchor)?;
+                (NodeKind::Map { entries: Vec::new(), is_flow: style == StructureStyle::Flow }, anchor)
             }
             Event::SequenceEnd | Event::MappingEnd => {
                 if let Some(open) = self.stack.pop() {
                     let node = &mut self.tree.nodes[open.node];
                     node.span.end = span.end.max(node.span.end);
                 }
+                return Ok(());
             }
             Event::Alias(anchor) => {
                 let error = |message: &str| ConfigError::Syntax { line, column: 1, message: message.into() };
@@ -364,46 +376,31 @@ impl TreeBuilder<'_> {
                     return Err(error("an alias (*) inside its own anchor (&), which would never end"));
                 }
                 self.attach(NodeRef { node, is_alias: true }, span, line);
+                return Ok(());
             }
-            Event::DocumentStart(..) => self.anchors.clear(),
-            _ => {}
-        }
-        Ok(())
-    }
-
-    fn open_collection(
-        &mut self,
-        kind: NodeKind,
-        span: Range<usize>,
-        line: usize,
-        anchor: usize,
-    ) -> Result<(), ConfigError> {
-        if self.stack.len() >= MAX_DEPTH {
-            return Err(ConfigError::TooDeep { line });
-        }
-        let node = self.add_node(kind, span, line, anchor)?;
-        self.stack.push(OpenCollection { node, pending_key: None });
-        Ok(())
-    }
-
-    fn add_node(
-        &mut self,
-        kind: NodeKind,
-        span: Range<usize>,
-        line: usize,
-        anchor: usize,
-    ) -> Result<NodeId, ConfigError> {
+            Event::DocumentStart(..) => {
+                self.anchors.clear();
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+        let is_scalar = matches!(kind, NodeKind::Scalar { .. });
         let node = self.tree.nodes.len();
-        if node >= MAX_NODES {
+        if !is_scalar && self.stack.len() >= MAX_DEPTH {
+            return Err(ConfigError::TooDeep { line });
+        } else if node >= MAX_NODES {
             return Err(ConfigError::TooMany { line });
         }
-        let is_template = matches!(kind, NodeKind::Scalar { .. }) && self.mask.overlaps(&span);
+        let is_template = is_scalar && self.mask.overlaps(&span);
         self.tree.nodes.push(Node { kind, span: span.clone(), line, is_template });
         if anchor != 0 {
             self.anchors.insert(anchor, node);
         }
         self.attach(NodeRef { node, is_alias: false }, span, line);
-        Ok(node)
+        if !is_scalar {
+            self.stack.push(OpenCollection { node, pending_entry: None });
+        }
+        Ok(())
     }
 
     /// Attaches a node to its parent: as the value of a pending key, as a list item, or as a key.
@@ -412,43 +409,36 @@ impl TreeBuilder<'_> {
             self.tree.documents.push(item.node);
             return;
         };
-        match (&mut self.tree.nodes[open.node].kind, open.pending_key.take()) {
-            (NodeKind::Map { entries, .. }, Some((key, span, line, is_template))) => {
-                entries.push(MapEntry { key, span, line, is_template, value: item });
-            }
+        match (&mut self.tree.nodes[open.node].kind, open.pending_entry.take()) {
+            (NodeKind::Map { entries, .. }, Some(entry)) => entries.push(MapEntry { value: item, ..entry }),
             (NodeKind::Seq { items, .. }, _) => items.push(item),
             _ => {
-                let key = &self.tree.nodes[item.node];
-                open.pending_key = Some(match &key.kind {
-                    NodeKind::Scalar { text, .. } => (text.clone(), span, line, key.is_template),
-                    _ => (String::new(), span, line, true),
-                });
+                let (key, is_template) = match &self.tree.nodes[item.node] {
+                    Node { kind: NodeKind::Scalar { text, .. }, is_template, .. } => {
+                        (text.clone(), *is_template)
+                    }
+                    _ => (String::new(), true),
+                };
+                open.pending_entry = Some(MapEntry { key, span, line, is_template, value: item });
             }
         }
     }
 }
 
 fn to_config_error(error: &ScanError, text: &str, lines_before: usize) -> ConfigError {
-    let (line_in_range, column) = (error.marker().line(), error.marker().col() + 1);
-    let line = lines_before + line_in_range;
+    let (line, column) = (lines_before + error.marker().line(), error.marker().col() + 1);
+    // Blank lines give the parsed range the line numbers of the whole text.
+    let text = &("\n".repeat(lines_before) + text);
     match error.kind() {
         ErrorKind::TabNotAllowed
         | ErrorKind::TabInBlockIndentation
         | ErrorKind::TabInIndentation
         | ErrorKind::TabAtBlockScalarStart => {
-            ConfigError::Tab { line, spaces: indent::expected_indent(text, line_in_range) }
+            ConfigError::Tab { line, spaces: indent::expected_indent(text, line) }
         }
         ErrorKind::RecursionLimitExceeded => ConfigError::TooDeep { line },
-        _ if let Some(line) = indent::find_missing_colon(text, line_in_range) => {
-            ConfigError::Colon { line: lines_before + line }
-        }
-        _ => match indent::find_indent_error(text, line_in_range) {
-            Some(indent_error) => ConfigError::Indent {
-                line: lines_before + indent_error.line,
-                found: indent_error.spaces,
-                wanted: indent_error.expected,
-            },
-            None => ConfigError::Syntax { line, column, message: error.info() },
-        },
+        _ if let Some(line) = indent::find_missing_colon(text, line) => ConfigError::Colon { line },
+        _ if let Some(error) = indent::find_indent_error(text, line) => error,
+        _ => ConfigError::Syntax { line, column, message: error.info() },
     }
 }

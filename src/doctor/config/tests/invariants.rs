@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use super::triggered_rules;
-use crate::doctor::config::rules::rule_names;
+use crate::doctor::config::rules::RULES;
 use crate::doctor::config::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
@@ -32,6 +32,10 @@ const RULES_WITHOUT_FIX: [&str; 22] = [
     "SCHEMA-NONE",
     "TEXT-TAKEN-OUT",
 ];
+
+fn rule_names() -> impl Iterator<Item = &'static str> {
+    RULES.iter().map(|rule| rule.name.as_str())
+}
 
 /// Applies a unified diff as `patch` does. Panics if the text doesn't match the diff.
 fn apply_patch(text: &str, diff: &str) -> String {

@@ -33,7 +33,7 @@ fn every_example_runs_or_is_rejected_with_a_reason() {
 #[test]
 fn rule_to_scenario_links_are_valid() {
     for (rule, scenario_name) in scenarios::RULE_SCENARIOS {
-        assert!(rules::rule_names().any(|rule_name| rule_name == *rule), "{rule}");
+        assert!(rules::RULES.iter().any(|it| it.name == *rule), "{rule}");
         assert!(catalog::find(scenario_name).is_some(), "{scenario_name}");
     }
 }
