@@ -3,7 +3,6 @@
 
 use super::analysis::rating::LineVerdicts;
 use super::analysis::{LogAnalysis, ObservedLine};
-use super::catalogue::Catalogue;
 use super::model::LogReport;
 use super::parse::stream::FileStream;
 use super::report::commands::DraftReport;
@@ -44,7 +43,7 @@ impl<'o> LogAnalyzer<'o> {
             self.begin_file("pasted text");
         }
         if let Some(stream) = &mut self.stream {
-            stream.feed(&Catalogue::embedded().matcher, bytes, &mut self.analysis);
+            stream.feed(bytes, &mut self.analysis);
         }
     }
 
@@ -54,7 +53,7 @@ impl<'o> LogAnalyzer<'o> {
 
     fn end_file(&mut self) {
         if let Some(stream) = self.stream.take() {
-            let (lines, bytes) = stream.finish(&Catalogue::embedded().matcher, &mut self.analysis);
+            let (lines, bytes) = stream.finish(&mut self.analysis);
             self.analysis.end_file();
             if !std::mem::take(&mut self.analysis.is_file_understood) && lines > 0 {
                 self.analysis.unread_files.extend(self.analysis.totals.files.last().cloned());

@@ -30,7 +30,6 @@ pub struct LogReport {
     /// The explanation, in a sentence or two.
     pub why: String,
     /// A sentence on what not to do.
-    #[serde(default)]
     pub avoid: Option<String>,
     /// Most urgent first.
     pub incidents: Vec<Incident>,
@@ -324,29 +323,26 @@ pub struct Omissions {
 impl Omissions {
     /// Returns a sentence for each kind of omission.
     pub fn notes(&self) -> Vec<String> {
-        let until_clause =
-            self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
-        let notes = [
-            (self.repeated > 0).then(|| match self.repeated {
-                1 => "1 line was given more than once and counts once.".to_owned(),
-                count => format!("{count} lines were given more than once and count once."),
-            }),
-            (self.older > 0).then(|| {
-                format!(
-                    "These logs have more events than fit: {}{until_clause}, {} left out.",
-                    text::plural_without_separators(self.older as usize, "older line"),
-                    text::is_or_are(self.older as usize)
-                )
-            }),
-            (self.moments > 0).then(|| {
-                format!(
-                    "The timeline leaves out {}.",
-                    text::plural_without_separators(self.moments as usize, "older event")
-                )
-            }),
-            self.pods
-                .then(|| "There are too many pods to tell apart, so some of them count as one.".to_owned()),
-        ];
-        notes.into_iter().flatten().collect()
+        let mut notes = Vec::new();
+        match self.repeated {
+            0 => {}
+            1 => notes.push("1 line was given more than once and counts once.".to_owned()),
+            count => notes.push(format!("{count} lines were given more than once and count once.")),
+        }
+        if self.older > 0 {
+            let lines = text::plural_without_separators(self.older as usize, "older line");
+            let until =
+                self.until.map_or_else(String::new, |time| format!(", the last from {}", time.to_rfc3339()));
+            let are = text::is_or_are(self.older as usize);
+            notes.push(format!("These logs have more events than fit: {lines}{until}, {are} left out."));
+        }
+        if self.moments > 0 {
+            let events = text::plural_without_separators(self.moments as usize, "older event");
+            notes.push(format!("The timeline leaves out {events}."));
+        }
+        if self.pods {
+            notes.push("There are too many pods to tell apart, so some of them count as one.".to_owned());
+        }
+        notes
     }
 }

@@ -103,6 +103,11 @@ pub(super) fn earliest(a: Option<LogTime>, b: Option<LogTime>) -> Option<LogTime
     a.into_iter().chain(b).min()
 }
 
+/// Whether both times are known, and `to` is at least `seconds` after `from`.
+pub(super) fn is_at_least_apart(from: Option<LogTime>, to: Option<LogTime>, seconds: i64) -> bool {
+    from.is_some_and(|from| to >= Some(from.plus_secs(seconds)))
+}
+
 /// Parses a Unix timestamp, and infers its unit from the number of digits.
 fn parse_unix_time(text: &str) -> Option<LogTime> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));

@@ -14,13 +14,14 @@ const MAX_LISTED_ADDRESSES: usize = 3;
 
 /// For each kind of connection failure: the substrings that identify it in an error, and its description in
 /// the singular and the plural.
-const CONNECTION_FAILURES: [(&[&str], [&str; 2]); 4] = [
+const CONNECTION_FAILURES: [(&[&str], [&str; 2]); 5] = [
     (&["refused"], ["refuses connections", "refuse connections"]),
     (&["timeout", "timed out", "deadline"], ["isn’t responding", "aren’t responding"]),
     (&["no route to host", "unreachable"], ["can’t be reached", "can’t be reached"]),
     (&["no such host"], ["can’t be found in DNS", "can’t be found in DNS"]),
+    // Any other error.
+    (&[""], ["fails", "fail"]),
 ];
-const FALLBACK_PHRASES: [&str; 2] = ["fails", "fail"];
 
 /// Describes how the connection to each address of an incident failed: `10.0.0.7:7946 refuses connections,
 /// 10.0.0.8:7946 isn't responding`.
@@ -39,18 +40,13 @@ pub(crate) fn describe_connection_failures(
         let failure_index = CONNECTION_FAILURES
             .iter()
             .position(|(needles, _)| needles.iter().any(|needle| text.contains(needle)));
-        let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-        peers_by_failure.entry(failure_index.unwrap_or(CONNECTION_FAILURES.len())).or_default().insert(peer);
+        let peer = analysis.pod_of_peer(&group.peer);
+        peers_by_failure.entry(failure_index?).or_default().insert(peer);
     }
     let clauses = peers_by_failure.into_iter().map(|(failure_index, peers)| {
-        let phrases =
-            CONNECTION_FAILURES.get(failure_index).map_or(FALLBACK_PHRASES, |(_, phrases)| *phrases);
-        let peers: Vec<_> = peers.into_iter().collect();
-        format!(
-            "{} {}",
-            format_short_list(&peers, MAX_LISTED_ADDRESSES),
-            phrases[usize::from(peers.len() > 1)]
-        )
+        let (_, [singular, plural]) = CONNECTION_FAILURES[failure_index];
+        let phrase = if peers.len() > 1 { plural } else { singular };
+        format!("{} {phrase}", format_short_list(&Vec::from_iter(peers), MAX_LISTED_ADDRESSES))
     });
     let description = clauses.into_iter().collect::<Vec<_>>().join(", ");
     (!description.is_empty()).then_some(description)

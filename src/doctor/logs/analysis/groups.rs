@@ -22,7 +22,7 @@ const MAX_PEERS: usize = 4_096;
 /// The maximum number of evidence lines in all groups together.
 const MAX_EVIDENCE_LINES: usize = 6_000;
 
-/// The peer ID for lines that aren't about a peer, or whose peer was evicted.
+/// The peer ID for lines that aren't about a peer.
 pub(crate) const NO_PEER: u32 = 0;
 
 /// Returns how many items to keep during eviction: `limit` if it hasn't been reached, and otherwise three
@@ -52,6 +52,8 @@ pub(crate) struct LineGroup {
     /// Unique among all groups, including evicted ones.
     pub(crate) id: u32,
     pub(crate) key: GroupKey,
+    /// The name or address of the peer; empty for `NO_PEER`.
+    pub(crate) peer: String,
     pub(crate) count: u64,
     /// Like `count`, but lines less than a second apart count once: a library and its caller often both log
     /// the same event.
@@ -88,14 +90,12 @@ impl LineGroup {
     }
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct LineGroups {
     /// All groups, sorted by ID.
     pub(crate) all: Vec<LineGroup>,
     /// Indexes into `all`.
     by_key: BTreeMap<GroupKey, Vec<u32>>,
-    /// Peer names, indexed by peer ID.
-    peer_names: Vec<String>,
     peer_ids: BTreeMap<String, u32>,
     evidence_count: usize,
     next_id: u32,
@@ -103,57 +103,30 @@ pub(crate) struct LineGroups {
     pub(crate) evicted_lines: (u64, Option<LogTime>),
 }
 
-impl Default for LineGroups {
-    fn default() -> Self {
-        Self {
-            all: Vec::new(),
-            by_key: BTreeMap::new(),
-            peer_names: vec![String::new()],
-            peer_ids: BTreeMap::new(),
-            evidence_count: 0,
-            next_id: 0,
-            evicted_lines: (0, None),
-        }
-    }
-}
-
 impl LineGroups {
-    /// Whether old groups have to be evicted before the next line is counted.
-    pub(crate) const fn is_full(&self) -> bool {
-        self.all.len() >= MAX_GROUPS
-            || self.peer_names.len() >= MAX_PEERS
-            || self.evidence_count >= MAX_EVIDENCE_LINES
-    }
-
-    /// Returns the ID for a peer's name, and assigns one if the name is new.
-    pub(crate) fn intern_peer(&mut self, name: &str) -> u32 {
-        let name = &name[..name.floor_char_boundary(MAX_NAME_BYTES)];
-        if name.is_empty() {
-            return NO_PEER;
-        }
-        if let Some(id) = self.peer_ids.get(name) {
-            return *id;
-        }
-        let id = self.peer_names.len() as u32;
-        self.peer_names.push(name.to_owned());
-        self.peer_ids.insert(name.to_owned(), id);
-        id
-    }
-
-    /// Returns the name of a peer; empty for `NO_PEER`.
-    pub(crate) fn peer_name(&self, id: u32) -> &str {
-        self.peer_names.get(id as usize).map_or("", String::as_str)
-    }
-
     /// Adds a line to its group, and returns the group's ID. `write_evidence` stores the line's text.
     pub(crate) fn add_line(
         &mut self,
-        key: GroupKey,
+        mut key: GroupKey,
+        peer: &str,
         time: Option<LogTime>,
         position: u64,
         inner_entries: impl Iterator<Item = u32>,
         write_evidence: impl FnOnce(&mut EvidenceLine),
     ) -> u32 {
+        if self.all.len() >= MAX_GROUPS
+            || self.peer_ids.len() >= MAX_PEERS
+            || self.evidence_count >= MAX_EVIDENCE_LINES
+        {
+            self.evict();
+        }
+        let peer = &peer[..peer.floor_char_boundary(MAX_NAME_BYTES)];
+        key.peer = match self.peer_ids.get(peer) {
+            Some(id) => *id,
+            None if peer.is_empty() => NO_PEER,
+            // A new peer also makes a new group, so this ID is never given out again.
+            None => *self.peer_ids.entry(peer.to_owned()).or_insert(self.next_id + 1),
+        };
         let indexes = self.by_key.entry(key).or_default();
         let is_within_gap = |group: &LineGroup| match (time, group.first_time, group.last_time) {
             (Some(time), Some(first), Some(last)) => {
@@ -170,6 +143,7 @@ impl LineGroups {
             self.all.push(LineGroup {
                 id: self.next_id,
                 key,
+                peer: peer.to_owned(),
                 first_position: position,
                 ..LineGroup::default()
             });
@@ -200,7 +174,7 @@ impl LineGroups {
 
     /// Evicts groups to get below the limits. Groups in the older half go first: those that a later group of
     /// the same process repeats, then those whose catalogue entry is routine.
-    pub(crate) fn evict(&mut self) {
+    fn evict(&mut self) {
         let mut sorted_indexes: Vec<_> = (0..self.all.len()).collect();
         let groups = &self.all;
         sorted_indexes.sort_by_key(|index| Reverse((groups[*index].last_time, groups[*index].last_position)));
@@ -213,7 +187,7 @@ impl LineGroups {
             priority[*index] = (rank < groups.len() / 2, is_latest_of_kind, !is_routine);
         }
         sorted_indexes.sort_by_key(|index| Reverse(priority[*index]));
-        let max_peers = retention_budget(self.peer_names.len(), MAX_PEERS);
+        let max_peers = retention_budget(self.peer_ids.len(), MAX_PEERS);
         let max_evidence = retention_budget(self.evidence_count, MAX_EVIDENCE_LINES);
         let (mut kept_peers, mut kept_evidence_count) = (BTreeSet::from([NO_PEER]), 0);
         let mut should_keep = vec![false; groups.len()];
@@ -229,11 +203,8 @@ impl LineGroups {
                 }
             }
         }
-        let new_peer_ids = self.retain_peers(&kept_peers);
-        self.retain(|index, group| {
-            group.key.peer = new_peer_ids.get(&group.key.peer).copied().unwrap_or(NO_PEER);
-            should_keep[index]
-        });
+        self.peer_ids.retain(|_, id| kept_peers.contains(id));
+        self.retain(|index, _| should_keep[index]);
     }
 
     /// Keeps the groups for which `keep` returns true. `keep` may change their keys.
@@ -252,14 +223,6 @@ impl LineGroups {
         for (index, group) in self.all.iter().enumerate() {
             self.by_key.entry(group.key).or_default().push(index as u32);
         }
-    }
-
-    /// Keeps only the names of the `used` peers. Returns a map from their old IDs to their new ones.
-    fn retain_peers(&mut self, used_ids: &BTreeSet<u32>) -> BTreeMap<u32, u32> {
-        self.peer_names =
-            used_ids.iter().map(|id| std::mem::take(&mut self.peer_names[*id as usize])).collect();
-        self.peer_ids = self.peer_names.iter().cloned().zip(0..).skip(1).collect();
-        used_ids.iter().copied().zip(0..).collect()
     }
 
     /// Extends groups that have the same key and are at most `GROUP_GAP_SECS` apart, so that each covers
@@ -300,11 +263,7 @@ impl LineGroups {
             Some(run) => first_key(process, run, entry)..first_key(process, run, entry + 1),
             None => first_key(process, 0, 0)..first_key(process + 1, 0, 0),
         };
-        let indexes = self
-            .by_key
-            .range(range)
-            .filter(move |(key, _)| key.entry == entry)
-            .flat_map(|(_, group_indexes)| group_indexes);
-        indexes.map(|index| &self.all[*index as usize])
+        let keys = self.by_key.range(range).filter(move |(key, _)| key.entry == entry);
+        keys.flat_map(|(_, indexes)| indexes).map(|index| &self.all[*index as usize])
     }
 }

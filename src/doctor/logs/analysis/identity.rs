@@ -1,7 +1,7 @@
 //! Records what a process logs about itself: names, addresses, rings, join list and version.
 
 use super::MAX_NAME_BYTES;
-use super::process::{LogProcess, RunFacts, host_of, strip_random_suffix};
+use super::process::{LogProcess, extend_unique, host_of, strip_random_suffix};
 use crate::doctor::logs::catalogue::LifecycleMark;
 use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::truncate;
@@ -21,8 +21,7 @@ pub(crate) fn record_identity(
     let facts = &mut process.run_mut(run)?.facts;
     // Grafana Alloy logs its join list as "peers".
     if let Some(seeds) = fields.get("join_members").or_else(|| fields.get("peers")) {
-        let hosts = seeds.split(',').map(host_of).filter(is_usable);
-        hosts.for_each(|host| RunFacts::push_unique(&mut facts.seeds, host.to_owned()));
+        extend_unique(&mut facts.seeds, seeds.split(',').map(host_of).filter(is_usable).map(str::to_owned));
     }
     if let Some(reached_count) = fields.get("reached_nodes").and_then(|nodes| nodes.parse().ok()) {
         facts.reached_seed_count = reached_count;
@@ -34,7 +33,7 @@ pub(crate) fn record_identity(
     }
     let ring = fields.get("ring").filter(is_usable);
     if let (Some(ring), Some(id)) = (ring, fields.get("instance").filter(is_usable)) {
-        RunFacts::push_unique(&mut facts.ring_ids, (ring.to_owned(), id.to_owned()));
+        extend_unique(&mut facts.ring_ids, [(ring.to_owned(), id.to_owned())]);
     }
     if let Some(label) = fields.get("cluster_label").filter(|label| label.len() <= MAX_NAME_BYTES) {
         facts.cluster_label = Some(label.to_owned());

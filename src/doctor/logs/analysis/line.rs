@@ -7,7 +7,7 @@ use xxhash_rust::xxh64::xxh64;
 use super::duplicates::Occurrence;
 use super::groups::GroupKey;
 use super::identity::record_identity;
-use super::process::RunFacts;
+use super::process::extend_unique;
 use super::root_error::RootError;
 use super::stack_trace::StackTrace;
 use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
@@ -20,8 +20,6 @@ use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
 use crate::doctor::logs::parse::fields::LogFields;
 use crate::doctor::logs::report::quote::{shorten, truncate};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
-
-const MAX_VERSIONS: usize = 16;
 
 /// The maximum size of the map from addresses to member names.
 const MAX_ALIASES: usize = 4_096;
@@ -66,11 +64,11 @@ impl LogAnalysis<'_> {
             fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
-        let entry = classified.matches.first().map(|entry_match| entry_match.entry);
+        let entry = classified.matches.first().map(|entry_match| entry_match.key.entry);
         self.is_file_understood |= entry.is_some() || fields.is_log_line();
         if entry.is_some() {
             let version = record_identity(source_process, run, mark, fields);
-            self.record_version(version);
+            extend_unique(&mut self.totals.versions, version);
         }
         self.record_exit((process, run), classified.may_explain_exit, fields);
         let is_warn_or_above = fields.level >= Level::Warn;
@@ -93,50 +91,21 @@ impl LogAnalysis<'_> {
                 }
             };
             self.totals.matched += u64::from(entry.is_some());
-            for (index, EntryMatch { entry, rule_bits, peer, is_inner }) in
-                classified.matches.iter().enumerate()
-            {
-                if self.groups.is_full() {
-                    self.groups.evict();
-                }
-                let peer = self.groups.intern_peer(peer);
-                let key = GroupKey {
-                    process,
-                    run,
-                    entry: *entry,
-                    rule_bits: *rule_bits,
-                    peer,
-                    is_inner: *is_inner,
-                };
+            for (index, EntryMatch { key, peer }) in classified.matches.iter().enumerate() {
+                let key = GroupKey { process, run, ..*key };
                 let inner_entries =
-                    classified.matches[1..].iter().map(|inner| inner.entry).filter(|_| index == 0);
-                let group = self.groups.add_line(
-                    key,
-                    time,
-                    self.totals.lines + line_number,
-                    inner_entries,
-                    write_evidence,
-                );
+                    classified.matches[1..].iter().map(|inner| inner.key.entry).filter(|_| index == 0);
+                let position = self.totals.lines + line_number;
+                let group = self.groups.add_line(key, peer, time, position, inner_entries, write_evidence);
                 observed.group.get_or_insert(group);
             }
             if is_warn_or_above && entry.is_none() {
-                self.unknown_lines.record(fields, || {
-                    let mut evidence = EvidenceLine::default();
-                    write_evidence(&mut evidence);
-                    evidence
-                });
+                self.unknown_lines.record(fields, write_evidence);
             }
         }
         if let Some(observer) = self.observer.as_mut().filter(|_| is_warn_or_above || entry.is_some()) {
             observer(observed);
         }
-    }
-
-    fn record_version(&mut self, version: Option<String>) {
-        let versions = &mut self.totals.versions;
-        let new_version =
-            version.filter(|candidate| versions.len() < MAX_VERSIONS && !versions.contains(candidate));
-        versions.extend(new_version);
     }
 
     /// Whether a line with this hash appeared before, in another file or in another part of this file. A line
@@ -167,13 +136,9 @@ impl LogAnalysis<'_> {
             }
         };
         let mut overlaps = std::mem::take(&mut self.processes[process_index as usize].overlaps);
-        for overlap in overlaps.iter_mut().filter(|_| original_process.is_none()) {
-            overlap.unshared_lines += u64::from(
-                self.processes[overlap.other_process as usize]
-                    .runs
-                    .last()
-                    .is_some_and(|run| run.last_time >= Some(time)),
-            );
+        for (other, overlap) in overlaps.iter_mut().filter(|_| original_process.is_none()) {
+            let other_run = self.processes[*other as usize].runs.last();
+            overlap.unshared_lines += u64::from(other_run.is_some_and(|run| run.last_time >= Some(time)));
         }
         let process = &mut self.processes[process_index as usize];
         (process.overlaps, process.last_was_duplicate) = (overlaps, original_process.is_some());
@@ -216,12 +181,12 @@ impl LogAnalysis<'_> {
             let error =
                 if has_separate_error { &format!("{}\n{error}", previous_line_text()) } else { error };
             let root_error = RootError::extract(error, fields.get("module"));
-            if let Some((reason, run)) = root_error.zip(self.processes[process as usize].run_mut(run)) {
-                RunFacts::push_unique(&mut run.facts.exit_errors, reason);
+            if let Some(run) = self.processes[process as usize].run_mut(run) {
+                extend_unique(&mut run.facts.exit_errors, root_error);
             }
         }
         if fields.msg.starts_with("panic: ") || fields.msg.starts_with("goroutine ") {
-            self.stack_trace = Some(StackTrace::new((process, run)));
+            self.stack_trace = Some(StackTrace { process, run, line_count: 0 });
         }
     }
 }

@@ -138,10 +138,8 @@ pub(crate) struct LineFacts {
     store_refusal: Option<StoreRefusal>,
     /// The hosts that a ring reports as unhealthy.
     unhealthy_hosts: Vec<String>,
-    /// Whether `unhealthy_hosts` are in the ingesters' ring.
-    in_ingester_ring: bool,
-    /// Whether the ring has one instance, and that is unhealthy.
-    is_whole_ring: bool,
+    /// What the line says about each of `unhealthy_hosts`.
+    unhealthy: UnhealthyInstance,
     missed_quorum: Option<MissedQuorum>,
 }
 
@@ -160,7 +158,11 @@ impl LineFacts {
         let address_list =
             address_list.filter(|list| list.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '['));
         let is_push = request_effect.or(effect) == Some(FailureEffect::PushesFail);
-        let quorum = texts().find_map(parse_quorum).filter(|_| is_push && address_list.is_none());
+        let missing = after_unhealthy.map(|_| MissingReplicas::Unhealthy);
+        let quorum = texts().find_map(|text| parse_quorum(text, missing));
+        let is_one_address = address_list.is_some_and(|it| !it.split(' ').next().unwrap_or(it).contains(','));
+        let is_whole_ring = is_one_address && texts().any(|text| text.contains("could only find 0"));
+        let in_ingester_ring = is_push || effect == Some(FailureEffect::QueriesFail);
         Self {
             effect: request_effect.or(effect),
             // A query may also fail because the query itself is bad, so a failed query only counts if the
@@ -171,14 +173,8 @@ impl LineFacts {
             store_error: store.map(|store| (store.to_owned(), shorten(error, MAX_ERROR_CHARS))),
             store_refusal: store.and_then(|_| StoreRefusal::of(error)),
             unhealthy_hosts: address_list.map_or_else(Vec::new, parse_hosts),
-            is_whole_ring: address_list
-                .is_some_and(|list| !list.split(' ').next().unwrap_or(list).contains(','))
-                && texts().any(|text| text.contains("could only find 0")),
-            in_ingester_ring: is_push || effect == Some(FailureEffect::QueriesFail),
-            missed_quorum: quorum.map(|quorum| match after_unhealthy {
-                Some(_) => MissedQuorum { missing: MissingReplicas::Unhealthy, ..quorum },
-                None => quorum,
-            }),
+            unhealthy: UnhealthyInstance { is_whole_ring, in_ingester_ring, ..UnhealthyInstance::default() },
+            missed_quorum: quorum.filter(|_| is_push && address_list.is_none()),
             ..Self::from_query_log(fields)
         }
     }
@@ -206,7 +202,11 @@ impl LogObservations {
             }
         }
         self.record_store_error(process, time, facts);
-        self.record_unhealthy(process, run, time, facts);
+        for host in &facts.unhealthy_hosts {
+            let sighting =
+                UnhealthyInstance { first_time: time, last_time: time, run, count: 1, ..facts.unhealthy };
+            self.record_unhealthy((process, host.clone()), sighting);
+        }
         if let Some(quorum) = facts.missed_quorum {
             self.record_missed_quorum(process, quorum, time);
         }
@@ -236,16 +236,7 @@ impl LogObservations {
         }
         for ((old_process, host), instance) in std::mem::take(&mut self.unhealthy_instances) {
             let Some(run) = map_run((old_process, instance.run)) else { continue };
-            let existing = self
-                .unhealthy_instances
-                .entry((map_process(old_process), host))
-                .or_insert(UnhealthyInstance { run, count: 0, ..instance });
-            existing.count += instance.count;
-            existing.is_whole_ring |= instance.is_whole_ring;
-            existing.run = existing.run.min(run);
-            existing.first_time = earliest(existing.first_time, instance.first_time);
-            existing.last_time = existing.last_time.max(instance.last_time);
-            existing.in_ingester_ring |= instance.in_ingester_ring;
+            self.record_unhealthy((map_process(old_process), host), UnhealthyInstance { run, ..instance });
         }
         for (old_process, (quorum, time)) in std::mem::take(&mut self.missed_quorums) {
             self.record_missed_quorum(map_process(old_process), quorum, time);
@@ -311,22 +302,18 @@ impl LogObservations {
         }
     }
 
-    fn record_unhealthy(&mut self, process: u32, run: u32, time: Option<LogTime>, facts: &LineFacts) {
-        for host in &facts.unhealthy_hosts {
-            let key = (process, host.clone());
-            if !self.unhealthy_instances.contains_key(&key) {
-                evict_if_full(&mut self.unhealthy_instances, MAX_ADDRESSES, |instance| instance.last_time);
-            }
-            let instance = self
-                .unhealthy_instances
-                .entry(key)
-                .or_insert(UnhealthyInstance { run, ..UnhealthyInstance::default() });
-            instance.first_time = earliest(instance.first_time, time);
-            instance.last_time = instance.last_time.max(time);
-            instance.in_ingester_ring |= facts.in_ingester_ring;
-            instance.is_whole_ring |= facts.is_whole_ring;
-            instance.count += 1;
-        }
+    fn record_unhealthy(&mut self, key: (u32, String), new: UnhealthyInstance) {
+        let Some(known) = self.unhealthy_instances.get_mut(&key) else {
+            evict_if_full(&mut self.unhealthy_instances, MAX_ADDRESSES, |instance| instance.last_time);
+            self.unhealthy_instances.insert(key, new);
+            return;
+        };
+        known.first_time = earliest(known.first_time, new.first_time);
+        known.last_time = known.last_time.max(new.last_time);
+        known.run = known.run.min(new.run);
+        known.in_ingester_ring |= new.in_ingester_ring;
+        known.is_whole_ring |= new.is_whole_ring;
+        known.count += new.count;
     }
 }
 
@@ -406,24 +393,20 @@ fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
 }
 
 /// Parses `at least 2 live replicas required, could only find 1`.
-fn parse_quorum(text: &str) -> Option<MissedQuorum> {
-    let leading_number = |text: &str| text.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
-    if text.contains("empty ring") {
-        return Some(MissedQuorum {
-            required_replicas: 1,
-            found_replicas: 0,
-            is_zone_aware: false,
-            missing: MissingReplicas::EmptyRing,
-        });
-    }
-    let (_, rest) = text.split_once("at least ")?;
-    let (_, found_text) = rest.split_once("could only find ")?;
-    let is_zone_aware = rest.contains("availability zones");
+fn parse_quorum(text: &str, missing: Option<MissingReplicas>) -> Option<MissedQuorum> {
+    let number_after =
+        |marker| text.split_once(marker)?.1.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok();
+    let (required_replicas, found_replicas, implied) = if text.contains("empty ring") {
+        (1, 0, MissingReplicas::EmptyRing)
+    } else {
+        (number_after("at least ")?, number_after("could only find ")?, MissingReplicas::Unspecified)
+    };
+    let is_zone_aware = text.contains("availability zones");
     Some(MissedQuorum {
-        required_replicas: leading_number(rest)?,
-        found_replicas: leading_number(found_text)?,
+        required_replicas,
+        found_replicas,
         is_zone_aware,
-        missing: MissingReplicas::Unspecified,
+        missing: missing.unwrap_or(implied),
     })
 }
 

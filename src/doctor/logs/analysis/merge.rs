@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::LogAnalysis;
-use super::process::{LogProcess, ProcessRun, RunFacts};
+use super::process::{LogProcess, ProcessRun, extend_unique};
 use crate::doctor::logs::timestamp::earliest;
 
 /// If a run's start line is missing, two estimates of its start time may differ by this much.
@@ -58,14 +58,10 @@ fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
     let mut roots: Vec<_> = (0..processes.len()).collect();
     let mut by_name = BTreeMap::new();
     for (index, process) in processes.iter().enumerate() {
-        let significant_overlaps = process
-            .overlaps
-            .iter()
-            .filter(|overlap| overlap.is_conclusive || overlap.shared_lines > overlap.unshared_lines);
+        let overlaps =
+            process.overlaps.iter().filter(|(_, it)| it.is_conclusive || it.shared_lines > it.unshared_lines);
         let same_name_index = *by_name.entry(process.name.as_str()).or_insert(index);
-        for other in
-            significant_overlaps.map(|overlap| overlap.other_process as usize).chain([same_name_index])
-        {
+        for other in overlaps.map(|(other, _)| *other as usize).chain([same_name_index]) {
             let (a, b) = (roots[index], roots[other]);
             if a != b && !are_distinct(&processes[other], process) {
                 roots.iter_mut().filter(|root| **root == a.max(b)).for_each(|root| *root = a.min(b));
@@ -92,10 +88,8 @@ fn are_distinct(a: &LogProcess, b: &LogProcess) -> bool {
 
 /// Merges the records of one process into a single record, and adds its runs to `run_mapping`.
 fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut RunMapping) -> LogProcess {
-    let overlaps_itself = |(old_index, process): &(u32, LogProcess)| {
-        process.overlaps.iter().any(|overlap| overlap.other_process == *old_index)
-    };
-    let is_fragmented = parts.len() > 1 || parts.iter().any(overlaps_itself);
+    let overlaps_itself = parts.iter().any(|(old_index, process)| process.overlaps.contains_key(old_index));
+    let is_fragmented = parts.len() > 1 || overlaps_itself;
     let is_ordered = !is_fragmented && !parts.iter().any(|(_, process)| process.is_newest_first());
     let (mut merged, mut runs, mut latest_line) = (None::<LogProcess>, Vec::new(), None);
     for (old_index, mut process) in parts {
@@ -152,24 +146,20 @@ impl LogProcess {
         }
         self.logged_name = self.logged_name.take().or(part.logged_name);
         self.program = self.program.or(part.program);
-        part.addresses.into_iter().for_each(|address| RunFacts::push_unique(&mut self.addresses, address));
+        extend_unique(&mut self.addresses, part.addresses);
     }
 }
 
 impl ProcessRun {
     fn absorb(&mut self, part: Self) {
         self.last_time = self.last_time.max(part.last_time);
-        for (time, other) in [
-            (&mut self.first_time, part.first_time),
-            (&mut self.started_at, part.started_at),
-            (&mut self.up_at, part.up_at),
-            (&mut self.joined_at, part.joined_at),
-            (&mut self.stopping_at, part.stopping_at),
-            (&mut self.stopped_at, part.stopped_at),
-            (&mut self.crashed_at, part.crashed_at),
-        ] {
-            *time = earliest(*time, other);
-        }
+        self.first_time = earliest(self.first_time, part.first_time);
+        self.started_at = earliest(self.started_at, part.started_at);
+        self.up_at = earliest(self.up_at, part.up_at);
+        self.joined_at = earliest(self.joined_at, part.joined_at);
+        self.stopping_at = earliest(self.stopping_at, part.stopping_at);
+        self.stopped_at = earliest(self.stopped_at, part.stopped_at);
+        self.crashed_at = earliest(self.crashed_at, part.crashed_at);
         self.has_start_line |= part.has_start_line;
         self.has_crashed |= part.has_crashed;
         let (facts, other_facts) = (&mut self.facts, part.facts);
@@ -178,11 +168,8 @@ impl ProcessRun {
         facts.panic_function = facts.panic_function.take().or(other_facts.panic_function);
         facts.reached_seed_count = facts.reached_seed_count.max(other_facts.reached_seed_count);
         facts.is_unregistered |= other_facts.is_unregistered;
-        other_facts.ring_ids.into_iter().for_each(|id| RunFacts::push_unique(&mut facts.ring_ids, id));
-        other_facts.seeds.into_iter().for_each(|seed| RunFacts::push_unique(&mut facts.seeds, seed));
-        other_facts
-            .exit_errors
-            .into_iter()
-            .for_each(|error| RunFacts::push_unique(&mut facts.exit_errors, error));
+        extend_unique(&mut facts.ring_ids, other_facts.ring_ids);
+        extend_unique(&mut facts.seeds, other_facts.seeds);
+        extend_unique(&mut facts.exit_errors, other_facts.exit_errors);
     }
 }

@@ -23,9 +23,9 @@ use std::collections::BTreeMap;
 use duplicates::DuplicateDetector;
 use groups::{LineGroup, LineGroups};
 use line_facts::LogObservations;
-use process::{LogProcess, host_of, strip_random_suffix};
+use process::{LogProcess, ProcessRun, host_of, strip_random_suffix};
 use routine::RoutineLines;
-use stack_trace::StackTrace;
+use stack_trace::{MAX_TRACE_LINES, StackTrace};
 use unknown::UnknownLineCounter;
 
 use super::catalogue::message::MessageCache;
@@ -187,23 +187,36 @@ impl<'o> LogAnalysis<'o> {
         self.stack_trace = None;
     }
 
+    pub(super) fn process_of(&self, group: &LineGroup) -> &LogProcess {
+        &self.processes[group.key.process as usize]
+    }
+
+    pub(super) fn run_of(&self, group: &LineGroup) -> Option<&ProcessRun> {
+        self.process_of(group).runs.get(group.key.run as usize)
+    }
+
+    /// The latest run of each pod, among those that pass `filter`. Each restart may be in a separate file.
+    pub(super) fn latest_runs(&self, filter: fn(&&ProcessRun) -> bool) -> Vec<(&str, &ProcessRun)> {
+        let latest = |pod| {
+            let runs = self.processes_of_pod(pod).flat_map(|process| &process.runs);
+            runs.filter(filter).max_by_key(|run| run.first_time)
+        };
+        self.processes_by_pod.keys().filter_map(|pod| Some((pod.as_str(), latest(pod)?))).collect()
+    }
+
     /// Whether one of `pods` logged the group's lines.
     pub(super) fn is_logged_by(&self, group: &LineGroup, pods: &[String]) -> bool {
-        pods.contains(&self.processes[group.key.process as usize].display_name)
+        pods.contains(&self.process_of(group).display_name)
     }
 
     /// Returns the name of the pod with this address or memberlist name. If the pod is unknown, returns
     /// `peer` without its random suffix.
     pub(super) fn pod_of_peer(&self, peer: &str) -> String {
         let host = host_of(peer);
-        match self.process_by_host.get(host) {
-            Some(process) => self.processes[*process as usize].display_name().to_owned(),
-            None => self
-                .member_name_by_host
-                .get(host)
-                .cloned()
-                .unwrap_or_else(|| strip_random_suffix(peer).to_owned()),
-        }
+        let own_name =
+            self.process_by_host.get(host).map(|index| &self.processes[*index as usize].display_name);
+        let name = own_name.or_else(|| self.member_name_by_host.get(host));
+        name.map_or(strip_random_suffix(peer), String::as_str).to_owned()
     }
 
     /// Returns the time up to which the logs would show any failure of a process. For a process that hasn't
@@ -221,7 +234,7 @@ impl<'o> LogAnalysis<'o> {
     /// Whether the process was shutting down when it logged these lines. If so, lost connections are
     /// expected, and no other process is at fault.
     pub(super) fn is_stopping(&self, group: &LineGroup) -> bool {
-        let run = self.processes[group.key.process as usize].runs.get(group.key.run as usize);
+        let run = self.run_of(group);
         run.and_then(|run| run.stopping_at).is_some_and(|stop| group.first_time >= Some(stop.plus_secs(-1)))
     }
 
@@ -319,7 +332,7 @@ impl<'o> LogAnalysis<'o> {
     fn flush_pending(&mut self) {
         let Some(pending) = self.pending_line.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
-        if pending.pieces.len() > 1 && recognise(Catalogue::embedded(), &unwrapped.body.fields()).is_empty() {
+        if pending.pieces.len() > 1 && recognise(&unwrapped.body.fields()).is_empty() {
             // The joined line isn't recognised, so try again as if it had been wrapped at word boundaries.
             let word_wrapped = pending.pieces.iter().map(|piece| piece.trim()).collect::<Vec<_>>().join(" ");
             // Joining with spaces could split a URL, so that `redact` would miss its password. Only use this
@@ -339,7 +352,7 @@ impl<'o> LogAnalysis<'o> {
         let is_candidate = line_number <= LEADING_LINES
             && self.fragment_search_count < MAX_FRAGMENT_SEARCHES
             && fragment::may_be_fragment(fields)
-            && recognise(Catalogue::embedded(), fields).is_empty();
+            && recognise(fields).is_empty();
         self.fragment_search_count += u32::from(is_candidate);
         is_candidate.then(|| fragment::match_fragment(fields))?
     }
@@ -397,13 +410,13 @@ impl<'o> LogAnalysis<'o> {
     /// Consumes a line of the stack trace after a panic. Returns whether the line was part of the trace.
     fn try_read_stack_frame(&mut self, text: &str) -> bool {
         let Some(trace) = &mut self.stack_trace else { return false };
-        let (process, run) = trace.process_and_run;
-        if !trace.advance() || text.contains("level=") || text.contains("\"level\"") {
+        trace.line_count += 1;
+        if trace.line_count >= MAX_TRACE_LINES || text.contains("level=") || text.contains("\"level\"") {
             self.stack_trace = None;
             return false;
         }
         if let Some(function) = stack_trace::loki_function(text) {
-            if let Some(run) = self.processes[process as usize].run_mut(run) {
+            if let Some(run) = self.processes[trace.process as usize].run_mut(trace.run) {
                 run.facts.panic_function = Some(function.to_owned());
             }
             self.stack_trace = None;
@@ -501,7 +514,7 @@ impl LogAnalysis<'_> {
             self.record_line(&unwrapped, &unwrapped.body.fields(), line_number);
             return false;
         }
-        if self.stack_trace.is_some() && self.try_read_stack_frame(text) {
+        if self.try_read_stack_frame(text) {
             return self.stack_trace.is_some();
         }
         if self.try_append_piece(text) {

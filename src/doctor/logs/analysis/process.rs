@@ -1,6 +1,7 @@
 //! The processes that wrote the logs, and when each of their runs started and ended.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 
 use super::root_error::RootError;
 use crate::doctor::logs::catalogue::LifecycleMark;
@@ -58,15 +59,14 @@ pub(crate) struct LogProcess {
     reverse_score: i64,
     /// The records in which some of this record's lines appeared earlier in the input. Such a record is
     /// probably the same process.
-    pub(crate) overlaps: Vec<LineOverlap>,
+    pub(crate) overlaps: BTreeMap<u32, LineOverlap>,
     /// Whether the last line with a timestamp was a duplicate.
     pub(crate) last_was_duplicate: bool,
 }
 
 /// Counts a process's lines that already appeared under another process, or in another part of the same log.
-#[derive(Debug, Clone)]
+#[derive(Debug, Default)]
 pub(crate) struct LineOverlap {
-    pub(crate) other_process: u32,
     pub(crate) shared_lines: u64,
     /// The lines that the other process lacks, although it was logging at that time.
     pub(crate) unshared_lines: u64,
@@ -122,9 +122,9 @@ pub(crate) struct RunFacts {
     pub(crate) is_unregistered: bool,
 }
 
-impl RunFacts {
-    /// Adds a fact unless it is already there or `MAX_FACTS` is reached.
-    pub(crate) fn push_unique<T: PartialEq>(facts: &mut Vec<T>, fact: T) {
+/// Adds the facts that aren't there yet, until `MAX_FACTS` is reached.
+pub(super) fn extend_unique<T: PartialEq>(facts: &mut Vec<T>, new: impl IntoIterator<Item = T>) {
+    for fact in new {
         if facts.len() < MAX_FACTS && !facts.contains(&fact) {
             facts.push(fact);
         }
@@ -132,6 +132,11 @@ impl RunFacts {
 }
 
 impl ProcessRun {
+    /// The first sign of a requested shutdown.
+    pub(crate) fn shutdown_at(&self) -> Option<LogTime> {
+        self.stopping_at.or(self.stopped_at)
+    }
+
     /// Whether the log shows how the run ended: with a shutdown or with an error.
     pub(crate) const fn has_logged_exit(&self) -> bool {
         self.stopping_at.is_some() || self.stopped_at.is_some() || self.has_crashed
@@ -169,17 +174,10 @@ impl LogProcess {
 
     /// Records that a line already appeared under `other_process`.
     pub(crate) fn record_duplicate(&mut self, other_process: u32, is_conclusive: bool) {
-        if let Some(overlap) = self.overlaps.iter_mut().find(|overlap| overlap.other_process == other_process)
-        {
+        if self.overlaps.len() < MAX_OVERLAPS || self.overlaps.contains_key(&other_process) {
+            let overlap = self.overlaps.entry(other_process).or_default();
             overlap.shared_lines += 1;
             overlap.is_conclusive |= is_conclusive;
-        } else if self.overlaps.len() < MAX_OVERLAPS {
-            self.overlaps.push(LineOverlap {
-                other_process,
-                shared_lines: 1,
-                unshared_lines: 0,
-                is_conclusive,
-            });
         }
     }
 
@@ -212,16 +210,14 @@ impl LogProcess {
         if let Some(time) = time {
             run.first_time = run.first_time.filter(|first| predates_run || *first < time).or(Some(time));
             run.last_time = run.last_time.max(Some(time));
-            let mark_time = match mark {
-                Some(LifecycleMark::Up) => Some(&mut run.up_at),
-                Some(LifecycleMark::Joined) => Some(&mut run.joined_at),
-                Some(LifecycleMark::Stopping) => Some(&mut run.stopping_at),
-                Some(LifecycleMark::Stopped) => Some(&mut run.stopped_at),
-                Some(LifecycleMark::Crashed) => Some(&mut run.crashed_at),
-                _ => None,
-            };
-            if let Some(mark_time) = mark_time {
-                *mark_time = earliest(*mark_time, Some(time));
+            let keep_first = |marked_at: &mut Option<LogTime>| *marked_at = earliest(*marked_at, Some(time));
+            match mark {
+                Some(LifecycleMark::Up) => keep_first(&mut run.up_at),
+                Some(LifecycleMark::Joined) => keep_first(&mut run.joined_at),
+                Some(LifecycleMark::Stopping) => keep_first(&mut run.stopping_at),
+                Some(LifecycleMark::Stopped) => keep_first(&mut run.stopped_at),
+                Some(LifecycleMark::Crashed) => keep_first(&mut run.crashed_at),
+                _ => {}
             }
         }
         run.number
@@ -238,9 +234,10 @@ impl LogProcess {
             && time.zip(run.first_time).is_some_and(|(time, first)| time <= first.plus_secs(PRE_START_SECS));
         let is_new_run = (run.first_time.is_some() || run.has_start_line) && !is_reversed && !is_pre_start;
         // Other startup lines may come before the start line.
-        let started_recently = run.started_at.zip(time).is_some_and(|(start, time)| {
-            (time.0 - start.0).abs() < STARTUP_SECS * crate::doctor::logs::timestamp::NANOS_PER_SEC / 6
-        });
+        let started_recently = run
+            .started_at
+            .zip(time)
+            .is_some_and(|(start, time)| time.seconds_since(start).abs() < STARTUP_SECS / 6);
         if is_new_run && !(started_recently && !run.has_logged_exit() && !run.has_start_line) {
             self.begin_run(None);
         }
@@ -272,6 +269,11 @@ impl LogProcess {
         previous.is_some_and(|previous| {
             previous != node && strip_random_suffix(previous) == strip_random_suffix(node)
         })
+    }
+
+    /// When the process last joined other members, and not only itself.
+    pub(crate) fn last_joined_at(&self) -> Option<LogTime> {
+        self.runs.iter().filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max()
     }
 
     pub(crate) fn display_name(&self) -> &str {

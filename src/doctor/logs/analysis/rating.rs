@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::groups::{LineGroup, NO_PEER};
-use super::process::{LogProcess, ProcessRun, strip_random_suffix};
+use super::process::{ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
-use crate::doctor::finding::{Urgency, Verdict};
+use crate::doctor::finding::Urgency;
 use crate::doctor::logs::catalogue::{Catalogue, FailureEffect, Rating, RatingRule, RuleCondition};
-use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
+use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
 
 /// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -36,209 +36,157 @@ pub(crate) struct GroupRating {
     pub(crate) rule_index: Option<usize>,
 }
 
-impl GroupRating {
-    pub(crate) fn verdict(self) -> Verdict {
-        self.rating.into()
-    }
-}
-
 /// Rates a group by the first rule that holds for it, or else by its catalogue entry's default.
 pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> GroupRating {
     let catalogue = Catalogue::embedded();
+    let context = GroupContext { analysis, group, run: analysis.run_of(group) };
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
-    match rules.find(|(rule_index, rule)| rule_holds(analysis, group, *rule_index, rule)) {
+    match rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule)) {
         Some((rule_index, rule)) => GroupRating { rating: rule.verdict, rule_index: Some(rule_index) },
         None => GroupRating { rating: catalogue.entries[group.canonical_index()].verdict, rule_index: None },
     }
 }
 
-fn rule_holds(analysis: &LogAnalysis<'_>, group: &LineGroup, rule_index: usize, rule: &RatingRule) -> bool {
-    if group.key.rule_bits & (1 << rule_index) == 0 {
-        return false;
-    }
-    let condition = &rule.when;
-    let process = &analysis.processes[group.key.process as usize];
-    let run = process.runs.get(group.key.run as usize);
-    let (first_time, last_time) = (group.first_time, group.last_time);
-    let duration_nanos = first_time.zip(last_time).map_or(0, |(first, last)| last.0 - first.0);
-
-    let comes_before = |other: &LineGroup| match (first_time, other.first_time, other.last_time) {
-        (Some(first), Some(other_first), Some(other_last)) => {
-            other_first <= first && other_last >= first.plus_secs(-condition.within)
-        }
-        _ => other.first_position < group.first_position,
-    };
-    let is_still_seen = |other: &LineGroup| {
-        first_time
-            .zip(other.last_time)
-            .is_some_and(|(first, other_last)| other_last >= first.plus_secs(condition.within))
-    };
-
-    satisfies_followed_by(analysis, group, condition)
-        && has_required_group(analysis, group, &condition.preceded_by, comes_before)
-        && has_required_group(analysis, group, &condition.still_seen, is_still_seen)
-        && condition
-            .at_start
-            .is_none_or(|seconds| is_just_after(run.and_then(|run| run.started_at), group, seconds))
-        && condition.after_start.is_none_or(|seconds| is_long_after_start(run, first_time, seconds))
-        && (!condition.timeless || first_time.is_none())
-        && (!condition.joined || run.is_some_and(|run| run.facts.reached_seed_count > 1))
-        && (!condition.ended || has_run_ended(process, run, last_time))
-        && (!condition.queries_fail
-            || analysis
-                .observations
-                .failure_windows
-                .contains_key(&(group.key.process, FailureEffect::QueriesFail)))
-        && condition.at_stop.is_none_or(|seconds| {
-            is_just_after(run.and_then(|run| run.stopping_at.or(run.stopped_at)), group, seconds)
-        })
-        && condition.quiet_after.is_none_or(|seconds| is_quiet_after(analysis, group, run, seconds))
-        && (!condition.not_again || !is_logged_again(analysis, group))
-        && condition.lasts.is_none_or(|seconds| duration_nanos >= seconds * NANOS_PER_SEC)
-        && condition.lasts_at_most.is_none_or(|seconds| duration_nanos <= seconds * NANOS_PER_SEC)
-        && condition.repeats.is_none_or(|min_count| is_frequent(analysis, group, min_count, rule))
-        && condition.peers.is_none_or(|min_peers| peer_count(analysis, group) >= min_peers)
-        && condition
-            .pods
-            .is_none_or(|min_pods| matching_pod_count(analysis, group, rule_index, condition) >= min_pods)
-        && condition.peer_back.is_none_or(|seconds| peer_came_back(analysis, group, seconds))
+/// A group, and what the conditions of a rule compare it with.
+struct GroupContext<'a, 'o> {
+    analysis: &'a LogAnalysis<'o>,
+    group: &'a LineGroup,
+    run: Option<&'a ProcessRun>,
 }
 
-/// Whether the run of `group` has a group that belongs to one of `entry_ids` and satisfies `predicate`. A rule
-/// that names no entries needs none.
-fn has_required_group(
-    analysis: &LogAnalysis<'_>,
-    group: &LineGroup,
-    entry_ids: &[String],
-    predicate: impl Fn(&LineGroup) -> bool,
-) -> bool {
-    let groups = |id: &String| analysis.groups_of_entry(group.key.process, Some(group.key.run), id);
-    entry_ids.is_empty() || entry_ids.iter().flat_map(groups).any(predicate)
-}
-
-fn satisfies_followed_by(analysis: &LogAnalysis<'_>, group: &LineGroup, condition: &RuleCondition) -> bool {
-    let comes_after = |other: &LineGroup| match (group.last_time, other.first_time, other.last_time) {
-        (Some(last), Some(other_first), Some(other_last)) => {
-            other_last >= last
-                && other_first <= last.plus_secs(condition.within)
-                && (other_last > last || other.last_position >= group.last_position)
-        }
-        _ => other.last_position > group.last_position,
-    };
-    has_required_group(analysis, group, &condition.followed_by, comes_after)
-}
-
-/// Whether all of the group's lines are within `seconds` after `event_time`.
-fn is_just_after(event_time: Option<LogTime>, group: &LineGroup, seconds: i64) -> bool {
-    let times = event_time.zip(group.first_time.zip(group.last_time));
-    times.is_some_and(|(event_time, (first, last))| {
-        first >= event_time.plus_secs(-2) && last <= event_time.plus_secs(seconds)
-    })
-}
-
-/// Whether the run has begun to shut down, or the process has started again after `since`.
-fn has_run_ended(process: &LogProcess, run: Option<&ProcessRun>, since: Option<LogTime>) -> bool {
-    let is_later = |other: &ProcessRun| other.has_start_line && since.is_some() && other.started_at > since;
-    run.is_some_and(|run| run.stopping_at.or(run.stopped_at).is_some()) || process.runs.iter().any(is_later)
-}
-
-fn is_long_after_start(run: Option<&ProcessRun>, first: Option<LogTime>, seconds: i64) -> bool {
-    let start = run.and_then(|run| run.started_at.or(run.up_at));
-    start.zip(first).is_some_and(|(start, first)| first >= start.plus_secs(seconds))
-}
-
-/// Returns all groups of the same catalogue entry in the same run.
-fn same_entry_groups<'a>(
-    analysis: &'a LogAnalysis<'_>,
-    group: &LineGroup,
-) -> impl Iterator<Item = &'a LineGroup> + use<'a> {
-    analysis.groups.for_entry(group.key.process, Some(group.key.run), group.key.entry)
-}
-
-/// Whether the run continues for `seconds` after the group without another group of the same catalogue entry
-/// about the same peer.
-fn is_quiet_after(
-    analysis: &LogAnalysis<'_>,
-    group: &LineGroup,
-    run: Option<&ProcessRun>,
-    seconds: i64,
-) -> bool {
-    let Some(last) = group.last_time else { return false };
-    let keeps_running = run.and_then(|run| run.last_time).is_some_and(|end| end >= last.plus_secs(seconds));
-    let is_repeat = |other: &LineGroup| {
-        other.key.peer == group.key.peer
-            && other
-                .first_time
-                .is_some_and(|other_first| other_first > last && other_first <= last.plus_secs(seconds))
-    };
-    keeps_running && !same_entry_groups(analysis, group).any(is_repeat)
-}
-
-fn is_logged_again(analysis: &LogAnalysis<'_>, group: &LineGroup) -> bool {
-    same_entry_groups(analysis, group)
-        .any(|other| other.last_position > group.last_position && other.last_time >= group.last_time)
-}
-
-/// Whether there are at least `min_count` events about the same peer, and on average that many per `within`
-/// seconds. A burst doesn't call for action: for that, the events must be spread over time.
-fn is_frequent(analysis: &LogAnalysis<'_>, group: &LineGroup, min_count: u64, rule: &RatingRule) -> bool {
-    const MIN_SPREAD_SECS: i64 = 10;
-
-    let same_peer = || same_entry_groups(analysis, group).filter(|other| other.key.peer == group.key.peer);
-    let first = same_peer().filter_map(|group| group.first_time).min();
-    let last = same_peer().filter_map(|group| group.last_time).max();
-    let duration_secs = last.zip(first).map(|(last, first)| last.seconds_since(first));
-    let count = if rule.verdict == Rating::Act {
-        // One event may be both a line's own message and the error in the next line.
-        let events = |is_inner: bool| {
-            same_peer()
-                .filter(|other| other.key.is_inner == is_inner)
-                .map(|other| other.event_count)
-                .sum::<u64>()
+impl GroupContext<'_, '_> {
+    fn satisfies(&self, rule_index: usize, rule: &RatingRule) -> bool {
+        let Self { analysis, group, run } = *self;
+        let when = &rule.when;
+        let first_time = group.first_time;
+        let duration_nanos = first_time.zip(group.last_time).map_or(0, |(first, last)| last.0 - first.0);
+        let comes_before = |other: &LineGroup| match (first_time, other.first_time, other.last_time) {
+            (Some(first), Some(other_first), Some(other_last)) => {
+                other_first <= first && other_last >= first.plus_secs(-when.within)
+            }
+            _ => other.first_position < group.first_position,
         };
-        let is_burst = duration_secs.is_some_and(|seconds| seconds < MIN_SPREAD_SECS);
-        if is_burst { 1 } else { events(false).max(events(true)) }
-    } else {
-        same_peer().map(|group| group.count).sum()
-    };
-    let (duration_secs, window_secs) = (i128::from(duration_secs.unwrap_or(0)), i128::from(rule.when.within));
-    count >= min_count
-        && (window_secs == 0 || duration_secs * i128::from(min_count) <= window_secs * i128::from(count))
-}
-
-fn peer_count(analysis: &LogAnalysis<'_>, group: &LineGroup) -> usize {
-    let peers =
-        same_entry_groups(analysis, group).map(|group| group.key.peer).filter(|peer| *peer != NO_PEER);
-    peers.into_iter().collect::<BTreeSet<_>>().len()
-}
-
-/// Counts the pods in which the group's catalogue entry is logged and `condition.followed_by` is satisfied.
-/// Returns 0 unless every line of that entry matches the rule.
-fn matching_pod_count(
-    analysis: &LogAnalysis<'_>,
-    group: &LineGroup,
-    rule_index: usize,
-    condition: &RuleCondition,
-) -> usize {
-    let groups = analysis.groups.all.iter().filter(|other| other.key.entry == group.key.entry);
-    let pod_name = |other: &LineGroup| analysis.processes[other.key.process as usize].display_name();
-    if groups.clone().all(|other| other.key.rule_bits & (1 << rule_index) != 0) {
-        groups
-            .filter(|other| satisfies_followed_by(analysis, other, condition))
-            .map(pod_name)
-            .collect::<BTreeSet<_>>()
-            .len()
-    } else {
-        0
+        let is_still_seen = |other: &LineGroup| is_at_least_apart(first_time, other.last_time, when.within);
+        let is_later =
+            |it: &LineGroup| it.last_position > group.last_position && it.last_time >= group.last_time;
+        let started_at = run.and_then(|run| run.started_at);
+        let running_since = started_at.or_else(|| run?.up_at);
+        let shutdown_at = run.and_then(ProcessRun::shutdown_at);
+        let failed_queries = (group.key.process, FailureEffect::QueriesFail);
+        group.key.rule_bits & (1 << rule_index) != 0
+            && self.is_followed(group, when)
+            && self.has_required(group, &when.preceded_by, comes_before)
+            && self.has_required(group, &when.still_seen, is_still_seen)
+            && when.at_start.is_none_or(|seconds| self.is_just_after(started_at, seconds))
+            && when.after_start.is_none_or(|seconds| is_at_least_apart(running_since, first_time, seconds))
+            && (!when.timeless || first_time.is_none())
+            && (!when.joined || run.is_some_and(|run| run.facts.reached_seed_count > 1))
+            && (!when.ended || shutdown_at.is_some() || self.has_restarted())
+            && (!when.queries_fail || analysis.observations.failure_windows.contains_key(&failed_queries))
+            && when.at_stop.is_none_or(|seconds| self.is_just_after(shutdown_at, seconds))
+            && when.quiet_after.is_none_or(|seconds| self.is_quiet_after(seconds))
+            && (!when.not_again || !self.same_entry().any(is_later))
+            && when.lasts.is_none_or(|seconds| duration_nanos >= seconds * NANOS_PER_SEC)
+            && when.lasts_at_most.is_none_or(|seconds| duration_nanos <= seconds * NANOS_PER_SEC)
+            && when.repeats.is_none_or(|min_count| self.is_frequent(min_count, rule))
+            && when.peers.is_none_or(|min_peers| self.peer_count() >= min_peers)
+            && when.pods.is_none_or(|min_pods| self.matching_pod_count(rule_index, when) >= min_pods)
+            && when.peer_back.is_none_or(|seconds| self.peer_came_back(seconds))
     }
-}
 
-/// Whether a process with the peer's name starts within `seconds` after the group began.
-fn peer_came_back(analysis: &LogAnalysis<'_>, group: &LineGroup, seconds: i64) -> bool {
-    let Some(first) = group.first_time.filter(|_| group.key.peer != NO_PEER) else { return false };
-    let name = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-    analysis.processes_of_pod(strip_random_suffix(&name)).any(|process| {
-        let starts = process.runs.iter().filter_map(|run| run.started_at);
-        starts.into_iter().any(|start| start >= first.plus_secs(-5) && start <= first.plus_secs(seconds))
-    })
+    /// Whether the run of `group` has a group that belongs to one of the entries `ids` and satisfies `test`. A
+    /// rule that names no entries needs none.
+    fn has_required(&self, group: &LineGroup, ids: &[String], test: impl Fn(&LineGroup) -> bool) -> bool {
+        let groups = |id: &String| self.analysis.groups_of_entry(group.key.process, Some(group.key.run), id);
+        ids.is_empty() || ids.iter().flat_map(groups).any(test)
+    }
+
+    fn is_followed(&self, group: &LineGroup, when: &RuleCondition) -> bool {
+        let comes_after = |other: &LineGroup| match (group.last_time, other.first_time, other.last_time) {
+            (Some(last), Some(other_first), Some(other_last)) => {
+                (other_last, other.last_position) >= (last, group.last_position)
+                    && other_first <= last.plus_secs(when.within)
+            }
+            _ => other.last_position > group.last_position,
+        };
+        self.has_required(group, &when.followed_by, comes_after)
+    }
+
+    /// Whether all of the group's lines are within `seconds` after `event_time`.
+    fn is_just_after(&self, event_time: Option<LogTime>, seconds: i64) -> bool {
+        is_at_least_apart(event_time, self.group.first_time, -2)
+            && self.group.last_time <= event_time.map(|time| time.plus_secs(seconds))
+    }
+
+    /// Whether the process has started again after the group's last line.
+    fn has_restarted(&self) -> bool {
+        let mut runs = self.analysis.process_of(self.group).runs.iter().filter(|run| run.has_start_line);
+        self.group.last_time.is_some() && runs.any(|run| run.started_at > self.group.last_time)
+    }
+
+    /// Returns all groups of the same catalogue entry in the same run.
+    fn same_entry(&self) -> impl Iterator<Item = &LineGroup> {
+        self.analysis.groups.for_entry(self.group.key.process, Some(self.group.key.run), self.group.key.entry)
+    }
+
+    fn same_peer(&self) -> impl Iterator<Item = &LineGroup> {
+        self.same_entry().filter(|other| other.key.peer == self.group.key.peer)
+    }
+
+    /// Whether the run continues for `seconds` after the group without another group of the same catalogue
+    /// entry about the same peer.
+    fn is_quiet_after(&self, seconds: i64) -> bool {
+        let Some(last) = self.group.last_time else { return false };
+        let mut repeats = self.same_peer().filter_map(|other| other.first_time);
+        is_at_least_apart(Some(last), self.run.and_then(|run| run.last_time), seconds)
+            && !repeats.any(|time| time > last && time <= last.plus_secs(seconds))
+    }
+
+    /// Whether there are at least `min_count` events about the same peer, and on average that many per
+    /// `within` seconds. A burst doesn't call for action: for that, the events must be spread over time.
+    fn is_frequent(&self, min_count: u64, rule: &RatingRule) -> bool {
+        const MIN_SPREAD_SECS: i64 = 10;
+        let first = self.same_peer().filter_map(|group| group.first_time).min();
+        let last = self.same_peer().filter_map(|group| group.last_time).max();
+        let duration_secs = last.zip(first).map(|(last, first)| last.seconds_since(first));
+        let events = |is_inner: bool| -> u64 {
+            self.same_peer().filter(|it| it.key.is_inner == is_inner).map(|it| it.event_count).sum()
+        };
+        let count = match (rule.verdict, duration_secs) {
+            (Rating::Act, Some(..MIN_SPREAD_SECS)) => 1,
+            // One event may be both a line's own message and the error in the next line.
+            (Rating::Act, _) => events(false).max(events(true)),
+            _ => self.same_peer().map(|group| group.count).sum(),
+        };
+        let [duration_secs, window_secs] = [duration_secs.unwrap_or(0), rule.when.within].map(i128::from);
+        count >= min_count
+            && (window_secs == 0 || duration_secs * i128::from(min_count) <= window_secs * i128::from(count))
+    }
+
+    fn peer_count(&self) -> usize {
+        let peers = self.same_entry().map(|group| group.key.peer).filter(|peer| *peer != NO_PEER);
+        peers.collect::<BTreeSet<_>>().len()
+    }
+
+    /// Counts the pods in which the group's catalogue entry is logged and `when.followed_by` is satisfied.
+    /// Returns 0 unless every line of that entry matches the rule.
+    fn matching_pod_count(&self, rule_index: usize, when: &RuleCondition) -> usize {
+        let groups = self.analysis.groups.all.iter().filter(|other| other.key.entry == self.group.key.entry);
+        if groups.clone().any(|other| other.key.rule_bits & (1 << rule_index) == 0) {
+            return 0;
+        }
+        let followed = groups.filter(|other| self.is_followed(other, when));
+        followed.map(|other| self.analysis.process_of(other).display_name()).collect::<BTreeSet<_>>().len()
+    }
+
+    /// Whether a process with the peer's name starts within `seconds` after the group began.
+    fn peer_came_back(&self, seconds: i64) -> bool {
+        let Some(first) = self.group.first_time.filter(|_| self.group.key.peer != NO_PEER) else {
+            return false;
+        };
+        let name = self.analysis.pod_of_peer(&self.group.peer);
+        let runs = self.analysis.processes_of_pod(strip_random_suffix(&name)).flat_map(|it| &it.runs);
+        let window = first.plus_secs(-5)..=first.plus_secs(seconds);
+        runs.filter_map(|run| run.started_at).any(|start| window.contains(&start))
+    }
 }

@@ -26,25 +26,19 @@ const MAX_PREFIX_WORDS: usize = 3;
 #[derive(Debug, Default)]
 pub(crate) struct RoutineLines {
     slots: Vec<SenderSlot>,
-    /// The slots that may hold a deferred line.
-    pending_slots: Vec<usize>,
-    /// Incremented on each flush, after which the next line of each sender counts as its first again.
-    generation: u32,
+    /// The slots that have a sender.
+    used_slots: Vec<usize>,
     /// The number and text of the latest line without a date.
     last_undated: (u64, Vec<u8>),
 }
 
 #[derive(Debug, Default, Clone)]
 struct SenderSlot {
-    sender: u64,
-    generation: u32,
+    sender: Option<u64>,
+    /// The line that still has to be parsed; empty if there is none.
     line: Vec<u8>,
     /// The timestamp of the sender's latest line, as ASCII: `2026-11-22T10:15:37`.
     datetime: Option<[u8; 19]>,
-    /// Whether `line` still has to be parsed.
-    is_deferred: bool,
-    /// Whether this slot is in `pending_slots`.
-    is_in_pending_slots: bool,
     line_count: u32,
 }
 
@@ -53,7 +47,7 @@ impl RoutineLines {
     /// `line` must be parsed immediately.
     pub(crate) fn push(&mut self, sender: u64, line: &[u8], line_number: u64) -> (Option<Vec<u8>>, bool) {
         if self.slots.is_empty() {
-            self.slots.resize(SLOT_COUNT, SenderSlot { generation: u32::MAX, ..SenderSlot::default() });
+            self.slots.resize(SLOT_COUNT, SenderSlot::default());
         }
         let datetime = find_datetime(line);
         if datetime.is_none() {
@@ -63,40 +57,33 @@ impl RoutineLines {
         }
         let index = (sender % SLOT_COUNT as u64) as usize;
         let slot = &mut self.slots[index];
-        let is_first = slot.sender != sender || slot.generation != self.generation;
+        if slot.sender.is_none() {
+            self.used_slots.push(index);
+        }
+        let is_first = slot.sender.replace(sender) != Some(sender);
         if !is_first && slot.datetime.is_some() && datetime.is_none() {
             return (None, false);
         }
         // If the time goes backwards, the deferred line was the last of a section of the log, so it must be
         // parsed.
         let deferred =
-            (slot.is_deferred && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
+            (!slot.line.is_empty() && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
         slot.line_count = if is_first { 0 } else { slot.line_count.wrapping_add(1) };
         let must_parse_now =
             slot.line_count.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
-        (slot.sender, slot.generation, slot.datetime, slot.is_deferred) =
-            (sender, self.generation, datetime, !must_parse_now);
+        slot.datetime = datetime;
+        slot.line.clear();
         if !must_parse_now {
-            slot.line.clear();
             slot.line.extend_from_slice(line);
-            if !std::mem::replace(&mut slot.is_in_pending_slots, true) {
-                self.pending_slots.push(index);
-            }
         }
         (deferred, must_parse_now)
     }
 
-    /// Removes and returns all deferred lines.
+    /// Removes and returns all deferred lines. After that, the next line of each sender counts as its first.
     pub(crate) fn flush(&mut self) -> Vec<Vec<u8>> {
-        self.generation = (self.generation + 1) % u32::MAX;
         self.last_undated.0 = 0;
-        let mut lines = Vec::new();
-        for index in self.pending_slots.drain(..) {
-            let slot = &mut self.slots[index];
-            slot.is_in_pending_slots = false;
-            lines.extend(take(&mut slot.is_deferred).then(|| take(&mut slot.line)));
-        }
-        lines
+        let lines = self.used_slots.drain(..).map(|index| take(&mut self.slots[index]).line);
+        lines.filter(|line| !line.is_empty()).collect()
     }
 
     /// Returns the line with this number, if it is the latest line without a date.

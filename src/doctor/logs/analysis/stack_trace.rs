@@ -1,7 +1,7 @@
 //! Finds the first of Loki's functions in the stack trace after a panic. The frames above it belong to Go's
 //! runtime or to a library.
 
-const MAX_TRACE_LINES: u32 = 80;
+pub(super) const MAX_TRACE_LINES: u32 = 80;
 
 /// The import paths of Loki, and of the code that it shares with its sibling projects.
 const LOKI_IMPORT_PREFIXES: [&str; 2] = ["github.com/grafana/", "github.com/cortexproject/cortex/"];
@@ -11,20 +11,9 @@ const MAX_FUNCTION_NAME_BYTES: usize = 160;
 /// A stack trace that is being read.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct StackTrace {
-    pub(crate) process_and_run: (u32, u32),
-    line_count: u32,
-}
-
-impl StackTrace {
-    pub(crate) const fn new(process_and_run: (u32, u32)) -> Self {
-        Self { process_and_run, line_count: 0 }
-    }
-
-    /// Counts another line. Returns whether the trace is still within `MAX_TRACE_LINES`.
-    pub(crate) const fn advance(&mut self) -> bool {
-        self.line_count += 1;
-        self.line_count < MAX_TRACE_LINES
-    }
+    pub(crate) process: u32,
+    pub(crate) run: u32,
+    pub(crate) line_count: u32,
 }
 
 /// Returns the function name in a stack trace line, if the function is one of Loki's:

@@ -23,7 +23,7 @@ pub(crate) struct UnknownLineCounter {
 }
 
 impl UnknownLineCounter {
-    pub(crate) fn record(&mut self, fields: &LogFields<'_>, make_evidence: impl FnOnce() -> EvidenceLine) {
+    pub(crate) fn record(&mut self, fields: &LogFields<'_>, write_evidence: impl FnOnce(&mut EvidenceLine)) {
         self.total_count += 1;
         let error = fields.errors().next().unwrap_or_default();
         let key = format!("{:?} {} {}", fields.level, normalize(&fields.msg), normalize(error));
@@ -33,7 +33,8 @@ impl UnknownLineCounter {
         }
         evict_if_full(&mut self.by_kind, MAX_KINDS, |line| line.count);
         let has_distinct_error = !error.is_empty() && error != fields.msg;
-        let example = make_evidence();
+        let mut example = EvidenceLine::default();
+        write_evidence(&mut example);
         let text = match (&*fields.msg, has_distinct_error) {
             ("", false) => example.text.clone(),
             ("", true) => error.to_owned(),
@@ -83,24 +84,18 @@ pub(crate) fn evict_if_full<K: Ord, V, W: Ord + Copy>(
 
 /// Returns the start of `text`, with every word that has a digit or a quote replaced by `#`.
 pub(crate) fn normalize(text: &str) -> String {
-    let mut out = String::new();
     let text = &text[..text.floor_char_boundary(MAX_TEXT_CHARS)];
-    for word in text.split_inclusive(|c: char| c.is_whitespace() || "()[]{},;=".contains(c)) {
-        if word.contains(|c: char| c.is_ascii_digit() || c == '"' || c == '`') {
-            out.push_str("# ")
-        } else {
-            out.push_str(word)
-        }
-    }
-    out
+    let words = text.split_inclusive(|c: char| c.is_whitespace() || "()[]{},;=".contains(c));
+    let varies = |word: &str| word.contains(|c: char| c.is_ascii_digit() || c == '"' || c == '`');
+    words.map(|word| if varies(word) { "# " } else { word }).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn evidence() -> EvidenceLine {
-        EvidenceLine { file: "f".to_owned(), line: 1, text: String::new() }
+    fn evidence(line: &mut EvidenceLine) {
+        *line = EvidenceLine { file: "f".to_owned(), line: 1, text: String::new() }
     }
 
     #[test]

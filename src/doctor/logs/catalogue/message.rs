@@ -8,6 +8,7 @@ use xxhash_rust::xxh64::xxh64;
 use super::recognise::{CatalogueHit, recognise};
 use super::{Catalogue, LifecycleMark, Rating};
 use crate::base::logfmt::Level;
+use crate::doctor::logs::analysis::groups::GroupKey;
 use crate::doctor::logs::analysis::line_facts::LineFacts;
 use crate::doctor::logs::analysis::process::{host_of, strip_random_suffix};
 use crate::doctor::logs::parse::fields::LogFields;
@@ -15,7 +16,7 @@ use crate::doctor::logs::parse::fields::LogFields;
 const CACHE_SLOTS: usize = 512;
 
 /// Everything that can be derived from a line without its timestamp.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct ClassifiedLine {
     /// The catalogue entry that the line is counted under, followed by the entries that match the errors
     /// nested in it.
@@ -34,14 +35,10 @@ pub(crate) struct ClassifiedLine {
 /// A catalogue entry that a line is counted under.
 #[derive(Debug)]
 pub(crate) struct EntryMatch {
-    /// The index of the entry in the catalogue.
-    pub(crate) entry: u32,
-    /// A bit for each rule whose per-line conditions hold.
-    pub(crate) rule_bits: u32,
+    /// The key of the line's group, without the process, the run and the peer.
+    pub(crate) key: GroupKey,
     /// The member that the line is about.
     pub(crate) peer: String,
-    /// Whether the entry only matched an error nested in a line that is counted under another entry.
-    pub(crate) is_inner: bool,
 }
 
 /// A direct-mapped cache, keyed by a hash of all of a line's fields except the time.
@@ -70,18 +67,16 @@ impl MessageCache {
 
 impl ClassifiedLine {
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
-        let hits = recognise(catalogue, fields);
+        let hits = recognise(fields);
         let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
         let mut classified = Self {
-            matches: Vec::new(),
             mark: hits.iter().find_map(|hit| entry_of(hit).mark),
             may_explain_exit: hits.iter().any(|hit| {
                 entry_of(hit).mark == Some(LifecycleMark::Crashed)
                     || entry_of(hit).verdict == Rating::Secondary
             }),
             facts: LineFacts::from_query_log(fields),
-            declared_dead: None,
-            alias: None,
+            ..Self::default()
         };
         if hits.is_empty() && fields.level < Level::Warn {
             return classified;
@@ -114,11 +109,10 @@ impl ClassifiedLine {
             is_secondary && rating(inner_hit) != Rating::Secondary
                 || is_mild && catalogue.overrides_outer_verdict(inner_hit.entry_index)
         });
-        let inner_matches = inner_hits.iter().enumerate();
-        let inner_matches = inner_matches.map(|(index, hit)| {
-            EntryMatch::from_hit(catalogue, fields, hit, &[], Some(index) != root_cause_index)
-        });
-        classified.matches.extend(inner_matches);
+        for (index, hit) in inner_hits.iter().enumerate() {
+            let is_inner = Some(index) != root_cause_index;
+            classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, &[], is_inner));
+        }
         classified
     }
 }
@@ -132,10 +126,8 @@ impl EntryMatch {
         is_inner: bool,
     ) -> Self {
         let lookup_value = |name: &str| {
-            let captured =
-                hit.captures.iter().find(|(capture_name, _)| *capture_name == name).map(|(_, value)| *value);
             // Each caller has its own name for the error, and a typed line has no fields at all.
-            captured.or_else(|| fields.get(name)).or_else(|| match name {
+            hit.capture(name).or_else(|| fields.get(name)).or_else(|| match name {
                 "err" => fields.errors().next().or_else(|| (!fields.is_structured).then_some(&*fields.msg)),
                 "addr" | "address" => fields.get("ingester").or_else(|| fields.dialled_address()),
                 _ => None,
@@ -146,11 +138,8 @@ impl EntryMatch {
         let rule_bits =
             rules.map(|(index, rule)| u32::from(rule.matches_line(lookup_value, has_inner)) << index);
         let peer = catalogue.entries[hit.entry_index].peer.iter().find_map(|name| lookup_value(name));
-        Self {
-            entry: hit.entry_index as u32,
-            rule_bits: rule_bits.fold(0, |bits, bit| bits | bit),
-            peer: strip_random_suffix(peer.unwrap_or_default()).to_owned(),
-            is_inner,
-        }
+        let entry = hit.entry_index as u32;
+        let key = GroupKey { entry, rule_bits: rule_bits.sum(), is_inner, ..GroupKey::default() };
+        Self { key, peer: strip_random_suffix(peer.unwrap_or_default()).to_owned() }
     }
 }

@@ -9,7 +9,7 @@ pub(crate) mod placeholders;
 pub(super) mod program;
 pub(super) mod recognise;
 #[cfg(test)]
-mod snapshots;
+mod tests;
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -215,17 +215,14 @@ pub struct CatalogueEntry {
     #[serde(default)]
     pub fix: String,
     /// A sentence on what not to do.
-    #[serde(default)]
     pub avoid: Option<String>,
     /// The name of a shared list of rating rules, which apply after the entry's own.
-    #[serde(default)]
     pub judge: Option<String>,
     /// The entry's own rating rules. The first one that matches decides the verdict.
     #[serde(default)]
     pub rules: Vec<RatingRule>,
     /// If this entry is another wording of a message, the ID of the canonical entry. The two are counted
     /// together.
-    #[serde(default)]
     pub same_as: Option<String>,
     /// The IDs of entries that count as the cause of this one if they are logged close in time.
     #[serde(default)]
@@ -246,7 +243,6 @@ pub struct CatalogueEntry {
     #[serde(default)]
     pub as_reason: String,
     /// What the message says about the lifecycle of the process that logs it.
-    #[serde(default)]
     pub mark: Option<LifecycleMark>,
     /// Order among incidents with the same verdict, highest first; 50 by default.
     #[serde(default = "default_weight")]
@@ -255,10 +251,8 @@ pub struct CatalogueEntry {
     #[serde(default)]
     pub links: Vec<String>,
     /// The Loki versions that use this wording.
-    #[serde(default)]
     pub versions: Option<String>,
     /// A built-in scenario that produces the message.
-    #[serde(default)]
     pub scenario: Option<String>,
 }
 
@@ -361,16 +355,13 @@ pub struct RatingRule {
     /// The reason for the verdict, in a sentence.
     pub why: String,
     /// Replaces the entry's title.
-    #[serde(default)]
     pub title: Option<String>,
     /// Replaces the entry's `check`.
-    #[serde(default)]
     pub check: Option<String>,
     /// Whether the question in this rule's `check` can be answered from the state of the rings.
     #[serde(default)]
     pub asks_rings: bool,
     /// Replaces the entry's `fix` and `avoid`.
-    #[serde(default)]
     pub fix: Option<String>,
 }
 
@@ -395,12 +386,9 @@ impl RatingRule {
     ) -> bool {
         let RuleCondition { with, inner: inner_ids, .. } = &self.when;
         let values_match = with.iter().all(|(names, alternatives)| {
-            let is_match = |value: &str, alternative: &str| match (
-                alternative.strip_prefix('~'),
-                alternative.strip_prefix('>'),
-            ) {
-                (Some(substring), _) => value.contains(substring),
-                (_, Some(threshold)) => duration::parse(value).ok() > duration::parse(threshold).ok(),
+            let is_match = |value: &str, alternative: &str| match alternative.split_at_checked(1) {
+                Some(("~", substring)) => value.contains(substring),
+                Some((">", threshold)) => duration::parse(value).ok() > duration::parse(threshold).ok(),
                 _ => alternative.eq_ignore_ascii_case(value),
             };
             names

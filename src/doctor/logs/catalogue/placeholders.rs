@@ -2,9 +2,10 @@
 
 use super::program::UNKNOWN_PROGRAM;
 use crate::base::text::{capitalize, fill_template};
+use crate::doctor::logs::parse::fields::port_of;
 
 /// Loki's gRPC port, for lines that name none.
-const DEFAULT_PORT: &str = "9095";
+const DEFAULT_PORT: u16 = 9095;
 
 /// Whether a problem is going on, or is over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,16 +61,13 @@ pub(crate) struct Placeholders<'i> {
 
 impl Placeholders<'_> {
     pub(crate) fn fill(&self, template: &str) -> String {
-        let port = || {
-            self.address?.rsplit_once(':').map(|(_, port)| port).filter(|port| port.parse::<u16>().is_ok())
-        };
         fill_template(template, |name| {
             Some(match name {
                 "Process" if !matches!(self.subject, Subject::Pod(_)) => capitalize(self.subject.words()),
                 "Process" | "process" => self.subject.words().to_owned(),
                 "address" => self.address.unwrap_or("that address").to_owned(),
                 "peer" => self.address.unwrap_or("another process").to_owned(),
-                "port" => port().unwrap_or(DEFAULT_PORT).to_owned(),
+                "port" => self.address.and_then(port_of).unwrap_or(DEFAULT_PORT).to_string(),
                 "names" => self.names.unwrap_or("a name").to_owned(),
                 "count" => self.count.to_string(),
                 _ => return None,

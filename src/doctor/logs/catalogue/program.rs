@@ -24,15 +24,12 @@ static SIGNATURES: LazyLock<Vec<Signature>> =
 pub(crate) const DOCKER: &str = "Docker";
 pub(crate) const ALLOY: &str = "Alloy";
 
-/// The HTTP ports of programs that don't use the same port as Loki.
-const HTTP_PORTS: [(&str, u16); 1] = [("Mimir", 8080)];
+/// Of the known programs, only Mimir doesn't use Loki's HTTP port.
+const MIMIR_HTTP_PORT: u16 = 8080;
 
 /// Returns the HTTP port if all of `programs` use the same one and it isn't Loki's.
-pub(crate) fn shared_http_port(programs: impl Iterator<Item = &'static str>) -> Option<u16> {
-    let mut ports =
-        programs.map(|name| HTTP_PORTS.iter().find(|(program, _)| *program == name).map(|(_, port)| *port));
-    let first_port = ports.next()?;
-    first_port.filter(|_| ports.all(|port| port == first_port))
+pub(crate) fn shared_http_port(mut programs: impl Iterator<Item = &'static str>) -> Option<u16> {
+    (programs.next()? == "Mimir" && programs.all(|program| program == "Mimir")).then_some(MIMIR_HTTP_PORT)
 }
 
 /// How many lines of a process are searched for a signature.

@@ -22,7 +22,11 @@ pub(crate) struct CatalogueHit<'l> {
 impl<'l> CatalogueHit<'l> {
     /// Returns the `peer` capture.
     pub(crate) fn peer(&self) -> Option<&'l str> {
-        self.captures.iter().find(|(name, _)| *name == "peer").map(|(_, peer)| *peer)
+        self.capture("peer")
+    }
+
+    pub(crate) fn capture(&self, wanted: &str) -> Option<&'l str> {
+        self.captures.iter().find(|(name, _)| *name == wanted).map(|(_, value)| *value)
     }
 }
 
@@ -36,10 +40,8 @@ struct Candidate<'l> {
 }
 
 /// Returns the entry that the line is counted under, and then those that match its errors, each once.
-pub(crate) fn recognise<'l>(
-    catalogue: &'static Catalogue,
-    fields: &'l LogFields<'_>,
-) -> Vec<CatalogueHit<'l>> {
+pub(crate) fn recognise<'l>(fields: &'l LogFields<'_>) -> Vec<CatalogueHit<'l>> {
+    let catalogue = Catalogue::embedded();
     let (mut candidates, mut pattern_indexes) = (Vec::<Candidate<'l>>::new(), Vec::new());
     for (field_index, text) in std::iter::once(&*fields.msg).chain(fields.errors()).enumerate() {
         let in_message = field_index == 0;

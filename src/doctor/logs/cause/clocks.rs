@@ -4,9 +4,8 @@
 use std::collections::BTreeSet;
 
 use super::kind::CauseCase;
-use super::template::{Cause, MAX_LISTED_NAMES, subject_name, time_phrase};
+use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use crate::base::text::format_short_list;
-use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun, host_of};
@@ -27,54 +26,46 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         .or_else(|| processes().find_map(|(process, index)| detect_ignored_writes(analysis, process, index)))
 }
 
+fn is_soon_after_start(run: &ProcessRun, time: Option<LogTime>, seconds: i64) -> bool {
+    run.started_at.zip(time).is_some_and(|(start, time)| time <= start.plus_secs(seconds))
+}
+
 /// Detects a process that sees members as dead although it has just reached them.
 fn detect_clock_ahead(analysis: &LogAnalysis<'_>, process: &LogProcess, process_index: u32) -> Option<Cause> {
     let (run_index, run) = process.runs.iter().enumerate().next_back()?;
     let start = run.started_at?;
-    let is_at_startup =
-        |time: Option<LogTime>| time.is_some_and(|time| time <= start.plus_secs(STARTUP_WINDOW_SECS));
     let is_own = |address: &str| process.addresses.iter().any(|own_address| own_address == address);
     let unhealthy =
         analysis.observations.unhealthy_instances.iter().filter(|((reporter, address), instance)| {
             *reporter == process_index
                 && instance.run as usize == run_index
-                && is_at_startup(instance.first_time)
+                && is_soon_after_start(run, instance.first_time, STARTUP_WINDOW_SECS)
                 && !is_own(address)
         });
     let mut stale_hosts: BTreeSet<_> = unhealthy.map(|((_, address), _)| address.clone()).collect();
     let peers_named = |role: EntryRole, window_secs: i64| {
         let groups = analysis.process_groups_with_role(process_index, Some(run_index as u32), role);
-        let early_groups = groups
-            .filter(move |group| group.first_time.is_some_and(|time| time <= start.plus_secs(window_secs)));
-        let peers = early_groups.map(|group| host_of(analysis.groups.peer_name(group.key.peer)).to_owned());
+        let early_groups =
+            groups.filter(move |group| is_soon_after_start(run, group.first_time, window_secs));
+        let peers = early_groups.map(|group| host_of(&group.peer).to_owned());
         peers.filter(|peer| !peer.is_empty() && !is_own(peer)).collect::<BTreeSet<_>>()
     };
     stale_hosts.extend(peers_named(EntryRole::SeesStale, STARTUP_WINDOW_SECS));
     let forgotten_hosts = peers_named(EntryRole::Forgets, STARTUP_WINDOW_SECS + 60);
-    let is_seed = |address: &String| run.facts.seeds.contains(address);
     let reached_all_seeds =
         run.facts.seeds.len() > 2 && run.facts.reached_seed_count >= run.facts.seeds.len();
-    let stale_but_reached = if reached_all_seeds {
-        stale_hosts.into_iter().filter(is_seed).collect::<Vec<_>>()
-    } else if run.facts.reached_seed_count > 2 && stale_hosts.len() + 1 >= run.facts.reached_seed_count {
-        // A seed that is a DNS name can stand for any number of members.
-        stale_hosts.into_iter().collect::<Vec<_>>()
-    } else {
-        Vec::new()
-    };
-    let (case, members) = match (stale_but_reached.len(), forgotten_hosts.len()) {
-        (2.., _) => (CauseCase::ClockAhead, stale_but_reached),
-        (_, 2..) => (CauseCase::ClockRemoves, forgotten_hosts.into_iter().collect::<Vec<_>>()),
+    // A seed that is a DNS name can stand for any number of members.
+    let reached_as_many = (3..=stale_hosts.len() + 1).contains(&run.facts.reached_seed_count);
+    stale_hosts
+        .retain(|host| if reached_all_seeds { run.facts.seeds.contains(host) } else { reached_as_many });
+    let (case, members) = match (stale_hosts.len(), forgotten_hosts.len()) {
+        (2.., _) => (CauseCase::ClockAhead, stale_hosts),
+        (_, 2..) => (CauseCase::ClockRemoves, forgotten_hosts),
         _ => return None,
     };
     let members: Vec<_> = members.iter().map(|address| analysis.pod_of_peer(address)).collect();
-    let name = subject_name(analysis, process);
-    let args: &TemplateArgs<'_> = &[
-        ("name", &name),
-        ("at", &time_phrase("at", Some(start))),
-        ("members", &format_short_list(&members, MAX_LISTED_NAMES)),
-    ];
-    let cause = Cause::new(case, args).with_pods([name.clone()]);
+    let cause = Cause::new(case, &[("members", &format_short_list(&members, MAX_LISTED_NAMES))])
+        .with_pods([subject_name(analysis, process)]);
     Some(cause.with_times(Some(start), run.last_time).with_evidence(analysis, Some(process_index)))
 }
 
@@ -96,22 +87,8 @@ fn detect_ignored_writes(
         return None;
     }
     let first_time = groups.iter().filter_map(|group| group.first_time).min();
-    let name = subject_name(analysis, process);
-    let case =
-        if failed_during_startup(run, first_time) { CauseCase::ClockBehind } else { CauseCase::ClockFuture };
-    let args: &TemplateArgs<'_> = &[
-        ("name", &name),
-        ("at", &time_phrase("at", first_time)),
-        ("since", &time_phrase("since", first_time)),
-    ];
-    let cause = Cause::new(case, args).with_pods([name.clone()]);
+    let is_at_startup = run.has_crashed || is_soon_after_start(run, first_time, STARTUP_WINDOW_SECS);
+    let case = if is_at_startup { CauseCase::ClockBehind } else { CauseCase::ClockFuture };
+    let cause = Cause::new(case, &[]).with_pods([subject_name(analysis, process)]);
     Some(cause.with_times(first_time, run.last_time).with_evidence(analysis, Some(process_index)))
-}
-
-fn failed_during_startup(run: &ProcessRun, first_time: Option<LogTime>) -> bool {
-    run.has_crashed
-        || run
-            .started_at
-            .zip(first_time)
-            .is_some_and(|(start, first_time)| first_time <= start.plus_secs(STARTUP_WINDOW_SECS))
 }

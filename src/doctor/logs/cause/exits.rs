@@ -42,26 +42,18 @@ fn exit_cause(analysis: &LogAnalysis<'_>, process_index: u32, run_index: usize) 
         process.runs.get(run_index + 1).is_some_and(|next| !next.has_crashed && next.up_at.is_some());
     let crash_count = process.runs.iter().filter(|run| run.has_crashed).count();
     let process_name = subject_name(analysis, process);
-    let ended_at =
-        |case, time| Cause::new(case, &[("name", &process_name), ("at", &time_phrase("at", time))]);
+    let ended_at = |case, time| Cause::new(case, &[("at", &time_phrase("at", time))]);
+    let port_taken = first_group_with_role(EntryRole::PortTaken);
     let cause = if let Some(group) = first_group_with_role(EntryRole::Panic) {
-        panic_cause(&process_name, group, run)
+        panic_cause(group, run)
     } else if first_group_with_role(EntryRole::ConfigRefused).is_some() {
         rejected_config_cause(&process_name, run)
-    } else if let Some(cause) = first_group_with_role(EntryRole::PortTaken)
-        .and_then(|group| duplicate_bind_cause(&process_name, group))
-    {
+    } else if let Some(cause) = port_taken.and_then(duplicate_bind_cause) {
         cause
     } else {
         match run.facts.exit_errors.first() {
             _ if has_specific_entry(analysis, process_index, run_index as u32) => return None,
-            Some(root_error) => error_exit_cause(
-                &process_name,
-                run,
-                root_error,
-                has_recovered,
-                first_group_with_role(EntryRole::PortTaken).is_some(),
-            ),
+            Some(root_error) => error_exit_cause(run, root_error, has_recovered, port_taken.is_some()),
             None if first_group_with_role(EntryRole::Sigterm).is_some() => {
                 let last_time =
                     |role: EntryRole| groups_with_role(role).filter_map(|group| group.last_time).max();
@@ -77,7 +69,7 @@ fn exit_cause(analysis: &LogAnalysis<'_>, process_index: u32, run_index: usize) 
     if crash_count > 1 {
         cause.recurrence = Recurrence::Repeated(crash_count);
     } else if has_recovered {
-        cause.set_verdict(Verdict::CantTell);
+        cause.incident.verdict = Verdict::CantTell.into();
         cause.recurrence = Recurrence::Recovered;
     }
     Some(cause.with_evidence(analysis, Some(process_index)))
@@ -102,18 +94,13 @@ fn has_specific_entry(analysis: &LogAnalysis<'_>, process: u32, run: u32) -> boo
     })
 }
 
-fn panic_cause(process_name: &str, group: &LineGroup, run: &ProcessRun) -> Cause {
+fn panic_cause(group: &LineGroup, run: &ProcessRun) -> Cause {
     let line = group.evidence.first().map_or("", |line| line.text.as_str());
     let message = line.strip_prefix("panic: ").or_else(|| line.strip_prefix("fatal error: ")).unwrap_or("");
     let message = if message.is_empty() { String::new() } else { format!(": {message}") };
-    let location =
-        run.facts.panic_function.as_ref().map_or_else(String::new, |function| format!(", in {function}"));
-    let function_advice = run
-        .facts
-        .panic_function
-        .as_deref()
-        .and_then(advice_for_panic)
-        .filter(|advice| advice.explanation.is_some());
+    let function = run.facts.panic_function.as_deref();
+    let location = function.map_or_else(String::new, |function| format!(", in {function}"));
+    let function_advice = function.and_then(advice_for_panic).filter(|advice| advice.explanation.is_some());
     let (case, advice) = match (function_advice, advice_for_error(&message)) {
         (Some(advice), _) => (CauseCase::CrashConfig, Some(advice)),
         (None, None) if line.contains("out of memory") => (CauseCase::CrashMemory, None),
@@ -121,7 +108,6 @@ fn panic_cause(process_name: &str, group: &LineGroup, run: &ProcessRun) -> Cause
     };
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone()).unwrap_or_default();
     let args: &TemplateArgs<'_> = &[
-        ("name", &process_name),
         ("at", &time_phrase("at", run.crashed_at)),
         ("what", &message),
         ("place", &location),
@@ -132,18 +118,17 @@ fn panic_cause(process_name: &str, group: &LineGroup, run: &ProcessRun) -> Cause
 
 /// Detects a duplicate bind address. If a flag and the configuration both set the same one, Loki tries to
 /// open its gossip port twice and fails.
-fn duplicate_bind_cause(process_name: &str, group: &LineGroup) -> Option<Cause> {
+fn duplicate_bind_cause(group: &LineGroup) -> Option<Cause> {
     let line = group.evidence.first().map(|line| line.text.as_str())?;
     let (_, addresses) = line.split_once("{[")?;
     let addresses: Vec<_> = addresses.split_once(']')?.0.split(' ').collect();
     let duplicate =
         addresses.iter().enumerate().find(|(index, address)| addresses[..*index].contains(address));
     let (_, address) = duplicate.filter(|(_, address)| !address.is_empty())?;
-    Some(Cause::new(CauseCase::ExitPortTwice, &[("name", &process_name), ("address", &address)]))
+    Some(Cause::new(CauseCase::ExitPortTwice, &[("address", &address)]))
 }
 
 fn error_exit_cause(
-    process_name: &str,
     run: &ProcessRun,
     root_error: &RootError,
     has_recovered: bool,
@@ -159,7 +144,6 @@ fn error_exit_cause(
     let error = &root_error.text;
     let meaning = advice.as_ref().and_then(|advice| advice.explanation.clone());
     let args: &TemplateArgs<'_> = &[
-        ("name", &process_name),
         ("does", &verb),
         ("what", &format!(": {}", meaning.as_ref().unwrap_or(error))),
         ("module", &module),

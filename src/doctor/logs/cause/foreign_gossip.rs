@@ -1,13 +1,15 @@
 //! Diagnoses gossip logs from other programs that use memberlist: Docker Swarm and Alloy.
 
+use std::collections::BTreeSet;
+
 use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::format_short_list;
-use crate::doctor::finding::Verdict;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
 use crate::doctor::logs::parse::fields::LogFields;
+use crate::doctor::logs::timestamp::is_at_least_apart;
 
 /// The IDs of catalogue entries about gossip begin with these letters.
 const GOSSIP_ID_PREFIXES: [char; 3] = ['A', 'B', 'C'];
@@ -36,11 +38,7 @@ fn docker_cause(analysis: &LogAnalysis<'_>) -> Cause {
         analysis.groups.all.iter().any(|group| group.effect() == Some(FailureEffect::NoAnswer));
     let consequence =
         if has_unreachable_hosts { "; the Swarm hosts can’t reach each other on port 7946" } else { "" };
-    let mut cause = Cause::new(CauseCase::Swarm, &[("follows", &consequence)]);
-    if has_unreachable_hosts {
-        cause.set_verdict(Verdict::Act);
-    }
-    cause
+    Cause::new(CauseCase::Swarm, &[("follows", &consequence)]).urgent_if(has_unreachable_hosts)
 }
 
 /// Builds the cause for Alloy's logs. Alloy instances gossip among themselves to share work, with
@@ -55,34 +53,25 @@ fn alloy_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     }
     let rejections: Vec<_> = groups.iter().filter(|group| group.has_role(EntryRole::OtherLabel)).collect();
     let lines = rejections.iter().flat_map(|group| &group.evidence);
-    let mut rejected_nodes: Vec<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
-    rejected_nodes.sort();
-    rejected_nodes.dedup();
+    let rejected_nodes: BTreeSet<_> = lines.filter_map(|line| parse_rejection(&line.text)).collect();
     let first_time = rejections.iter().filter_map(|group| group.first_time).min();
     let last_time = rejections.iter().filter_map(|group| group.last_time).max();
-    let is_persistent = first_time
-        .zip(last_time)
-        .is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS)
+    let is_persistent = is_at_least_apart(first_time, last_time, MIN_PERSISTENT_SECS)
         || rejections.iter().map(|group| group.count).sum::<u64>() >= MIN_PERSISTENT_LINES;
     let runs = analysis.processes.iter().flat_map(|process| &process.runs);
     let seeds: Vec<_> = runs.flat_map(|run| &run.facts.seeds).collect();
-    let (known_peers, unknown_peers) =
-        rejected_nodes.into_iter().partition::<Vec<_>, _>(|(address, _)| seeds.contains(&address));
-    let mut cause = match (&known_peers[..], &unknown_peers[..]) {
-        ([(_, label), ..], _) => {
-            let addresses: Vec<_> = known_peers.iter().map(|(address, _)| address).collect();
+    let known_peers = || rejected_nodes.iter().filter(|(address, _)| seeds.contains(&address));
+    let cause = match known_peers().chain(&rejected_nodes).next() {
+        Some((address, label)) => {
+            let case = if seeds.contains(&address) { CauseCase::AlloyPeer } else { CauseCase::AlloyStranger };
+            let addresses: Vec<_> = known_peers().map(|(address, _)| address).collect();
             let peers = format_short_list(&addresses, MAX_LISTED_NAMES);
-            Cause::new(CauseCase::AlloyPeer, &[("peers", &peers), ("label", &describe_cluster_name(label))])
+            let label = describe_cluster_name(label);
+            Cause::new(case, &[("peers", &peers), ("address", address), ("label", &label)])
+                .urgent_if(is_persistent)
         }
-        ([], [(address, label), ..]) => Cause::new(
-            CauseCase::AlloyStranger,
-            &[("address", address), ("label", &describe_cluster_name(label))],
-        ),
-        ([], []) => Cause::new(CauseCase::Alloy, &[]),
+        None => Cause::new(CauseCase::Alloy, &[]),
     };
-    if is_persistent && !(known_peers.is_empty() && unknown_peers.is_empty()) {
-        cause.set_verdict(Verdict::Act);
-    }
     Some(cause.with_times(first_time, last_time).with_evidence(analysis, None))
 }
 

@@ -84,12 +84,9 @@ pub(super) fn rejected_config_cause(process_name: &str, run: &ProcessRun) -> Cau
         None => (String::new(), message.as_str()),
     };
     let summary = format!(": {}", meaning.as_ref().unwrap_or(&message));
-    Cause::new(
-        CauseCase::RejectedConfig,
-        &[("name", &process_name), ("what", &summary), ("error", &error_sentence)],
-    )
-    .with_quote(quote)
-    .with_advice(advice)
+    Cause::new(CauseCase::RejectedConfig, &[("what", &summary), ("error", &error_sentence)])
+        .with_quote(quote)
+        .with_advice(advice)
 }
 
 fn list_keys<'k>(keys: impl Iterator<Item = &'k UnknownKey<'k>>) -> String {

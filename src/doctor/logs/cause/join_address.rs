@@ -20,8 +20,7 @@ const MIN_FAILED_LOOKUPS: u64 = 3;
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     let lookups = analysis.groups_with_role(EntryRole::Unresolved).filter(|group| is_alone(analysis, group));
     let lookups: Vec<_> = lookups.filter(|group| group.key.peer != NO_PEER).collect();
-    let host = |group: &LineGroup| bare_host(analysis.groups.peer_name(group.key.peer));
-    let hosts: BTreeSet<_> = lookups.iter().map(|group| host(group)).collect();
+    let hosts: BTreeSet<_> = lookups.iter().map(|group| bare_host(&group.peer)).collect();
     let working_hosts = working_hosts(analysis);
     let differs = !working_hosts.is_empty()
         && working_hosts.is_disjoint(&hosts)
@@ -31,14 +30,10 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
     if !(differs || impact.is_ongoing() && lookups.iter().any(lacks_ingesters)) {
         return None;
     }
-    let processes = lookups.iter().map(|group| &analysis.processes[group.key.process as usize]);
+    let processes = lookups.iter().map(|group| analysis.process_of(group));
     let pods: BTreeSet<_> = processes.map(|process| subject_name(analysis, process)).collect();
-    let list = |names: Vec<&str>| format_short_list(&names, MAX_LISTED_NAMES);
-    let args: &TemplateArgs<'_> = &[
-        ("name", &list(pods.iter().map(String::as_str).collect())),
-        ("addresses", &list(hosts.into_iter().collect())),
-        ("working", &list(working_hosts.into_iter().collect())),
-    ];
+    let list = |hosts: BTreeSet<&str>| format_short_list(&Vec::from_iter(hosts), MAX_LISTED_NAMES);
+    let args: &TemplateArgs<'_> = &[("addresses", &list(hosts)), ("working", &list(working_hosts))];
     let cause =
         Cause::new(if differs { CauseCase::JoinAddressDiffers } else { CauseCase::JoinAddress }, args);
     let first = lookups.iter().filter_map(|group| group.first_time).min();
@@ -49,7 +44,7 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
 
 /// Whether the lines are from a process that still runs and has never joined.
 fn is_alone(analysis: &LogAnalysis<'_>, group: &LineGroup) -> bool {
-    let runs = &analysis.processes[group.key.process as usize].runs;
+    let runs = &analysis.process_of(group).runs;
     let run = runs.last().filter(|_| group.key.run as usize + 1 == runs.len());
     run.is_some_and(|run| {
         run.joined_at.is_none() && run.facts.reached_seed_count == 0 && !run.has_logged_exit()

@@ -68,8 +68,8 @@ pub(super) fn find_cause(
         CauseCase::LostStopped | CauseCase::LostRestarted => (since, latest(|loss| loss.lost_at)),
         _ => (first_lost_at, None),
     };
-    let consequence = impact.describe_for_cause(if last.is_some() { first } else { since });
-    let cause = new_cause(case, &lost, latest(|loss| loss.back_at).or(last))?.with_consequence(consequence);
+    let mut cause = new_cause(case, &lost, latest(|loss| loss.back_at).or(last))?;
+    cause.incident.consequence = impact.describe_for_cause(if last.is_some() { first } else { since });
     Some(cause.with_times(first, last).with_evidence(analysis, None))
 }
 

@@ -7,7 +7,7 @@ use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
 use crate::doctor::logs::analysis::process::{ProcessRun, host_of};
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, LifecycleMark};
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::doctor::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
 /// A process must be silent for this long to count as ended, because a running process may also be silent
 /// briefly.
@@ -27,7 +27,7 @@ const HEARTBEAT_EXPIRY_SECS: i64 = 65;
 const STARTUP_SECS: i64 = 60;
 
 /// How a member was lost.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum MemberLossKind {
     /// The member's log ends without a shutdown.
     Killed,
@@ -40,11 +40,12 @@ pub(super) enum MemberLossKind {
     /// The others declared the member dead, and its own log is missing.
     DeclaredDead,
     /// The member has no recent heartbeat in a ring, and nothing else is known.
+    #[default]
     Stale,
 }
 
 /// A member that was lost, permanently or for a while.
-#[derive(Debug, Clone)]
+#[derive(Debug, Default)]
 pub(super) struct MemberLoss {
     pub(super) name: String,
     pub(super) kind: MemberLossKind,
@@ -58,20 +59,6 @@ pub(super) struct MemberLoss {
     pub(super) restart_count: usize,
 }
 
-impl MemberLoss {
-    fn new(name: &str, kind: MemberLossKind, lost_at: Option<LogTime>) -> Self {
-        Self {
-            name: name.to_owned(),
-            kind,
-            lost_at,
-            back_at: None,
-            starting_since: None,
-            has_leftover_entry: false,
-            restart_count: 0,
-        }
-    }
-}
-
 /// What the other members logged about one member.
 #[derive(Debug, Default)]
 struct PeerReports {
@@ -80,17 +67,16 @@ struct PeerReports {
     has_untimed_death: bool,
     /// The times of the first and last line of each series of failed connections to the member.
     failed_connections: Vec<(LogTime, LogTime)>,
+    /// The same for the lines in which the member itself refutes that it is suspect or dead.
+    refutations: Vec<(LogTime, LogTime)>,
     /// When the ingesters' ring first reported the member's heartbeat as stale, if it did.
     stale_since: Option<Option<LogTime>>,
 }
 
 impl PeerReports {
     fn first_report_after(&self, since: LogTime) -> Option<LogTime> {
-        let connection_failures = self
-            .failed_connections
-            .iter()
-            .filter(|(_, last)| *last >= since)
-            .map(|(first, _)| (*first).max(since));
+        let recent_series = self.failed_connections.iter().filter(|(_, last)| *last >= since);
+        let connection_failures = recent_series.map(|(first, _)| since.max(*first));
         let first_stale_at = self.stale_since.flatten();
         let times = connection_failures.chain(self.declared_dead_at.iter().copied()).chain(first_stale_at);
         times.filter(|time| *time >= since).min()
@@ -126,20 +112,17 @@ impl PeerReports {
 
 /// Returns all losses of members, in order of time.
 pub(super) fn find_losses(analysis: &LogAnalysis<'_>) -> Vec<MemberLoss> {
-    let reports = collect_peer_reports(analysis);
+    let mut reports = collect_peer_reports(analysis);
     let runs_by_name = runs_by_pod(analysis);
     let shutdown_at = final_shutdown_at(analysis);
     let mut losses = Vec::new();
     for name in reports.keys().filter(|name| !runs_by_name.contains_key(*name)) {
-        let reported_loss = loss_from_reports(analysis, name, &reports[name]);
-        losses.extend(
-            reported_loss
-                .map(|loss| MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss }),
-        );
+        let Some(loss) = loss_from_reports(analysis, name, &reports[name]) else { continue };
+        losses.push(MemberLoss { back_at: reconnected_at(analysis, &reports, &loss), ..loss });
     }
     for (name, runs) in &runs_by_name {
-        let pod_losses = losses_from_own_log(analysis, name, runs, reports.get(name), shutdown_at);
-        losses.extend(pod_losses);
+        let reports = reports.entry(name.clone()).or_default();
+        losses.extend(losses_from_own_log(analysis, name, runs, reports, shutdown_at));
     }
     losses.sort_by_key(|loss| (loss.lost_at.is_none(), loss.lost_at));
     deduplicate(losses)
@@ -175,11 +158,8 @@ fn runs_by_pod<'a>(analysis: &'a LogAnalysis<'_>) -> BTreeMap<String, Vec<&'a Pr
 pub(crate) fn unclean_restarts(analysis: &LogAnalysis<'_>) -> Vec<(String, LogTime)> {
     let mut restarts = Vec::new();
     for (name, runs) in runs_by_pod(analysis) {
-        let ends = runs
-            .windows(2)
-            .filter(|pair| is_unclean_restart(pair[0], pair[1]))
-            .filter_map(|pair| pair[0].last_time);
-        restarts.extend(ends.map(|end| (name.clone(), end)));
+        let unclean = runs.windows(2).filter(|pair| is_unclean_restart(pair[0], pair[1]));
+        restarts.extend(unclean.filter_map(|pair| Some((name.clone(), pair[0].last_time?))));
     }
     restarts
 }
@@ -193,41 +173,40 @@ fn losses_from_own_log(
     analysis: &LogAnalysis<'_>,
     name: &str,
     runs: &[&ProcessRun],
-    reports: Option<&PeerReports>,
+    reports: &PeerReports,
     shutdown_at: Option<LogTime>,
 ) -> Vec<MemberLoss> {
-    let new_loss = |kind, lost_at, back_at| MemberLoss { back_at, ..MemberLoss::new(name, kind, lost_at) };
+    let new_loss = |kind, lost_at, back_at| MemberLoss {
+        name: name.to_owned(),
+        kind,
+        lost_at,
+        back_at,
+        ..MemberLoss::default()
+    };
     let mut losses = Vec::new();
     // A pod's log may end early only because it was saved before the others. If other pods keep logging to
     // the same file, its silence is stronger evidence of a loss.
     let last_logged_at = runs.iter().filter_map(|run| run.last_time).max();
-    let file_continues = analysis
-        .pod_log_end(name)
-        .zip(last_logged_at)
-        .is_some_and(|(end, last)| end > last.plus_secs(SILENCE_SECS));
-    let refuting_groups = reports.map_or_else(Vec::new, |_| refutations(analysis, name).collect());
+    let file_continues = analysis.pod_log_end(name) > last_logged_at.map(|last| last.plus_secs(SILENCE_SECS));
     for (index, run) in runs.iter().enumerate() {
         let next = runs.get(index + 1);
         let replacement = next.filter(|next| !next.has_crashed);
         let back_at = replacement.and_then(|next| next.up_at.or(next.joined_at));
         // Not every component logs that it is up, so a run that keeps logging also counts as up.
-        let stays_up = |next: &&&ProcessRun| {
-            next.started_at.is_some_and(|start| next.last_time >= Some(start.plus_secs(STARTUP_SECS)))
-        };
+        let stays_up = |next: &&&ProcessRun| is_at_least_apart(next.started_at, next.last_time, STARTUP_SECS);
         let back_at = back_at.or_else(|| replacement.filter(stays_up)?.started_at);
         let starting_since = replacement.filter(|_| back_at.is_none()).and_then(|next| next.started_at);
         let Some(end) = run.last_time else { continue };
         // Reports that the member later refuted say nothing about when its run ended.
-        let refutation_times =
-            refuting_groups.iter().filter_map(|group| group.last_time).filter(|time| *time <= end);
+        let refutation_times = reports.refutations.iter().map(|(_, last)| *last).filter(|time| *time <= end);
         let since = refutation_times.map(|time| time.plus_secs(1)).fold(end.plus_secs(-2), LogTime::max);
-        let noticed_at = reports.and_then(|reports| reports.first_report_after(since));
+        let noticed_at = reports.first_report_after(since);
         // A process may log an error during a requested shutdown.
         let was_stopped =
             run.stopping_at.is_some() && run.crashed_at.is_none_or(|crash| Some(crash) >= run.stopping_at);
         if run.has_crashed && !was_stopped {
             losses.push(new_loss(MemberLossKind::Crashed, run.crashed_at.or(run.last_time), back_at));
-        } else if let Some(stop) = run.stopping_at.or(run.stopped_at) {
+        } else if let Some(stop) = run.shutdown_at() {
             if shutdown_at.is_none_or(|shutdown_at| stop < shutdown_at) {
                 let has_leftover_entry =
                     !run.facts.is_unregistered && run.stopped_at.is_some() && run.up_at.is_some();
@@ -246,10 +225,7 @@ fn losses_from_own_log(
         } else if next.is_none()
             && let Some(noticed_at) =
                 noticed_at.filter(|time| file_continues || time.seconds_since(end) < DETECTION_SECS)
-            && analysis.totals.last
-                > Some(end.plus_secs(
-                    reports.map_or(SILENCE_SECS, |reports| reports.required_silence_secs(run, end)),
-                ))
+            && analysis.totals.last > Some(end.plus_secs(reports.required_silence_secs(run, end)))
         {
             // It takes a while until a member is declared dead, so its last line is closer to the real time
             // of the loss.
@@ -259,8 +235,8 @@ fn losses_from_own_log(
             };
             losses.push(new_loss(MemberLossKind::Killed, Some(lost_at), None));
         }
-        if let Some((since, until)) = reports.and_then(|reports| unreachable_period(run, reports)) {
-            let refutation_times = refuting_groups.iter().filter_map(|group| group.first_time);
+        if let Some((since, until)) = unreachable_period(run, reports) {
+            let refutation_times = reports.refutations.iter().map(|(first, _)| *first);
             let refuted_at =
                 refutation_times.filter(|time| *time > since && Some(*time) <= run.last_time).min();
             losses.push(new_loss(MemberLossKind::Unreachable, Some(since), refuted_at.or(until)));
@@ -280,23 +256,15 @@ fn unreachable_period(run: &ProcessRun, reports: &PeerReports) -> Option<(LogTim
     Some((reports.silent_since(*declared_at), until))
 }
 
-/// Returns the groups of lines in which a member refutes that it is suspect or dead.
-fn refutations<'a>(analysis: &'a LogAnalysis<'_>, name: &'a str) -> impl Iterator<Item = &'a LineGroup> {
-    let groups = analysis.groups_with_role(EntryRole::Refutes);
-    groups.filter(move |group| analysis.processes[group.key.process as usize].display_name() == name)
-}
-
 /// Derives the loss of a member whose own log is missing from the reports of the others.
 fn loss_from_reports(analysis: &LogAnalysis<'_>, name: &str, reports: &PeerReports) -> Option<MemberLoss> {
     let restart_count = analysis.observations.dead_name_count(name);
-    let new_loss = |kind, lost_at| MemberLoss { restart_count, ..MemberLoss::new(name, kind, lost_at) };
-    if let Some(declared_at) = reports.declared_dead_at.iter().max() {
-        return Some(new_loss(MemberLossKind::DeclaredDead, Some(reports.silent_since(*declared_at))));
-    }
-    if reports.has_untimed_death {
-        return Some(new_loss(MemberLossKind::DeclaredDead, None));
-    }
-    reports.stale_since.map(|first| new_loss(MemberLossKind::Stale, first))
+    let (kind, lost_at) = match reports.declared_dead_at.iter().max() {
+        Some(declared_at) => (MemberLossKind::DeclaredDead, Some(reports.silent_since(*declared_at))),
+        None if reports.has_untimed_death => (MemberLossKind::DeclaredDead, None),
+        None => (MemberLossKind::Stale, reports.stale_since?),
+    };
+    Some(MemberLoss { name: name.to_owned(), kind, lost_at, restart_count, ..MemberLoss::default() })
 }
 
 /// Returns when the other members reconnected to a member whose own log is missing. Rings identify members by
@@ -314,8 +282,8 @@ fn reconnected_at(
     if reports_by_member.values().filter(is_near).count() > 1 {
         return None;
     }
-    let is_same_member = |peer: u32| {
-        let name = analysis.pod_of_peer(analysis.groups.peer_name(peer));
+    let is_same_member = |group: &&LineGroup| {
+        let name = analysis.pod_of_peer(&group.peer);
         let failed_at_same_time = |reports: &PeerReports| {
             reports
                 .failed_connections
@@ -324,8 +292,7 @@ fn reconnected_at(
         };
         host_of(&name) == loss.name || reports_by_member.get(host_of(&name)).is_some_and(failed_at_same_time)
     };
-    let groups =
-        analysis.groups_with_role(EntryRole::Reconnects).filter(|group| is_same_member(group.key.peer));
+    let groups = analysis.groups_with_role(EntryRole::Reconnects).filter(is_same_member);
     // Until the heartbeat expires, the ring may still list a dead member as ACTIVE.
     groups
         .filter_map(|group| group.last_time)
@@ -342,7 +309,7 @@ fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerRepo
         if !is_declared_dead && !is_connection_failure || analysis.is_stopping(group) {
             continue;
         }
-        let name = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
+        let name = analysis.pod_of_peer(&group.peer);
         let reports = reports_by_member.entry(host_of(&name).to_owned()).or_default();
         match (group.first_time.zip(group.last_time), is_declared_dead) {
             (Some((first, _)), true) => reports.declared_dead_at.push(first),
@@ -350,6 +317,10 @@ fn collect_peer_reports(analysis: &LogAnalysis<'_>) -> BTreeMap<String, PeerRepo
             (Some(span), false) => reports.failed_connections.push(span),
             (None, false) => {}
         }
+    }
+    for group in analysis.groups_with_role(EntryRole::Refutes) {
+        let reports = reports_by_member.entry(analysis.process_of(group).display_name.clone()).or_default();
+        reports.refutations.extend(group.first_time.zip(group.last_time));
     }
     for ((_, address), instance) in
         analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)

@@ -4,16 +4,14 @@
 use std::net::IpAddr;
 
 use super::kind::CauseCase;
-use super::template::{Cause, subject_name, time_phrase};
+use super::template::{Cause, subject_name};
 use super::user_impact::UserImpact;
-use crate::doctor::finding::Verdict;
-use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
 use crate::doctor::logs::analysis::process::{LogProcess, host_of};
 use crate::doctor::logs::catalogue::EntryRole;
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::doctor::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
 /// A process that stood still sees its entry as UNHEALTHY only until its next heartbeat. With a short timeout
 /// it does so for at least this long.
@@ -63,8 +61,7 @@ fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
                 .then(|| (subject_name(analysis, reporter), instance.first_time))
         });
     let (name, since) = stays_unhealthy.or_else(keeps_forgetting_itself)?;
-    let args: &TemplateArgs<'_> = &[("name", &name), ("since", &time_phrase("since", since))];
-    let cause = Cause::new(CauseCase::ShortTimeout, args);
+    let cause = Cause::new(CauseCase::ShortTimeout, &[]);
     Some(cause.with_pods([name]).with_times(since, None).with_evidence(analysis, None))
 }
 
@@ -80,27 +77,15 @@ fn detect_stall(
     };
     let sightings = own_stale_entries(analysis, process, index).filter(is_after_start);
     let (first, last) = sightings.reduce(|a, b| (earliest(a.0, b.0), a.1.max(b.1)))?;
-    let is_older_than_failures = impact
-        .last_failure_at()
-        .zip(last)
-        .is_some_and(|(failure, last)| failure.seconds_since(last) > WINDOW_GAP_SECS);
+    let is_older_than_failures = is_at_least_apart(last, impact.last_failure_at(), WINDOW_GAP_SECS + 1);
     if impact.is_ongoing() && is_older_than_failures {
         return None;
     }
-    let is_repeated =
-        first.zip(last).is_some_and(|(first, last)| last.seconds_since(first) >= MIN_PERSISTENT_SECS);
-    let name = subject_name(analysis, process);
-    let args: &TemplateArgs<'_> = &[
-        ("name", &name),
-        ("at", &time_phrase("at", first)),
-        ("between", &time_phrase("between", first)),
-        ("and", &time_phrase("and", last)),
-    ];
-    let mut cause = Cause::new(if is_repeated { CauseCase::StalledOften } else { CauseCase::Stalled }, args);
-    if impact.is_ongoing() {
-        cause.set_verdict(Verdict::Act);
-    }
-    Some(cause.with_pods([name]).with_times(first, last).with_evidence(analysis, Some(index)))
+    let is_repeated = is_at_least_apart(first, last, MIN_PERSISTENT_SECS);
+    let case = if is_repeated { CauseCase::StalledOften } else { CauseCase::Stalled };
+    let cause =
+        Cause::new(case, &[]).urgent_if(impact.is_ongoing()).with_pods([subject_name(analysis, process)]);
+    Some(cause.with_times(first, last).with_evidence(analysis, Some(index)))
 }
 
 /// Returns the first and last time of each series of lines in which a process calls its own entry stale.
@@ -136,5 +121,5 @@ fn own_forgotten_entries<'a>(
     index: u32,
 ) -> impl Iterator<Item = &'a LineGroup> {
     let forgotten = analysis.process_groups_with_role(index, None, EntryRole::Forgets);
-    forgotten.filter(|group| analysis.groups.peer_name(group.key.peer) == process.display_name())
+    forgotten.filter(|group| group.peer == process.display_name())
 }

@@ -1,9 +1,9 @@
 //! Detects clusters that are split by different cluster labels, and processes that share one ID.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::kind::CauseCase;
-use super::template::{Cause, MAX_LISTED_NAMES, time_phrase};
+use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::{format_list, format_short_list};
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::analysis::LogAnalysis;
@@ -18,24 +18,12 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     detect_label_mismatch(analysis).or_else(|| detect_duplicate_id(analysis))
 }
 
-fn last_runs<'a>(analysis: &'a LogAnalysis<'_>) -> impl Iterator<Item = (&'a LogProcess, &'a ProcessRun)> {
-    analysis.processes.iter().filter_map(|process| Some((process, process.runs.last()?)))
-}
-
 /// Detects nodes with different cluster labels.
 fn detect_label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
-    let mut pods_by_label = BTreeMap::<&str, BTreeSet<&str>>::new();
+    let mut pods_by_label = BTreeMap::<&str, Vec<&str>>::new();
     let mut since = None::<LogTime>;
-    let mut latest_run_by_pod = BTreeMap::<&str, (&ProcessRun, &str)>::new();
-    for (process, run) in last_runs(analysis) {
-        let Some(label) = run.facts.cluster_label.as_deref() else { continue };
-        let newest_run = latest_run_by_pod.entry(process.display_name()).or_insert((run, label));
-        if run.first_time > newest_run.0.first_time {
-            *newest_run = (run, label);
-        }
-    }
-    for (name, (run, label)) in latest_run_by_pod {
-        pods_by_label.entry(label).or_default().insert(name);
+    for (name, run) in analysis.latest_runs(|run| run.facts.cluster_label.is_some()) {
+        pods_by_label.entry(run.facts.cluster_label.as_deref()?).or_default().push(name);
         since = since.max(run.started_at);
     }
     if pods_by_label.len() < 2 || analysis.groups_with_role(EntryRole::OtherLabel).next().is_none() {
@@ -44,24 +32,22 @@ fn detect_label_mismatch(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut partitions: Vec<_> = pods_by_label.into_iter().collect();
     partitions.sort_by_key(|(label, names)| (names.len(), *label));
     let descriptions = partitions.iter().map(|(label, names)| {
-        let names: Vec<_> = names.iter().copied().collect();
         let has_or_have = if names.len() == 1 { "has" } else { "have" };
         let label = if label.is_empty() { "none".to_owned() } else { format!("“{label}”") };
-        format!("{} {has_or_have} {label}", format_short_list(&names, MAX_LISTED_NAMES))
+        format!("{} {has_or_have} {label}", format_short_list(names, MAX_LISTED_NAMES))
     });
     let minority: Vec<_> = partitions[0].1.iter().map(|name| (*name).to_owned()).collect();
     let partition_list = format_list(&descriptions.into_iter().collect::<Vec<_>>());
-    let cause = Cause::new(
-        CauseCase::ClusterLabel,
-        &[("since", &time_phrase("since", since)), ("sides", &partition_list)],
-    );
+    let cause = Cause::new(CauseCase::ClusterLabel, &[("sides", &partition_list)]);
     Some(cause.with_pods(minority).with_times(since, None).with_evidence(analysis, None))
 }
 
 /// Detects two processes with the same ID in the same ring at the same time.
 fn detect_duplicate_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let mut owners = BTreeMap::<(&str, &str), Vec<(&LogProcess, &ProcessRun)>>::new();
-    for (process, run) in last_runs(analysis) {
+    for (process, run) in
+        analysis.processes.iter().filter_map(|process| Some((process, process.runs.last()?)))
+    {
         for (ring, id) in &run.facts.ring_ids {
             owners.entry((ring, id)).or_default().push((process, run));
         }
@@ -80,8 +66,7 @@ fn detect_duplicate_id(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         }
     };
     let names = [distinct_name(pair.0), distinct_name(pair.1)];
-    let args: &TemplateArgs<'_> =
-        &[("id", &id), ("since", &time_phrase("since", Some(since))), ("names", &format_list(&names))];
+    let args: &TemplateArgs<'_> = &[("id", &id), ("names", &format_list(&names))];
     Some(Cause::new(CauseCase::DuplicateId, args).with_pods([id.to_owned()]).with_times(Some(since), None))
 }
 

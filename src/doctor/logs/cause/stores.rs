@@ -38,13 +38,8 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>) -> Option<Cause> {
         Some(_) => format!("hasn’t responded{}", time_phrase("since", outage.first_time)),
         None => "isn’t responding".to_owned(),
     };
-    let args: &TemplateArgs<'_> = &[
-        ("store", &format!("{store_kind}{location}")),
-        ("silent", &outage_text),
-        ("from", &time_phrase("from", outage.first_time)),
-        ("to", &time_phrase("to", outage.last_time)),
-        ("error", &outage.error),
-    ];
+    let args: &TemplateArgs<'_> =
+        &[("store", &format!("{store_kind}{location}")), ("silent", &outage_text), ("error", &outage.error)];
     let mut cause = Cause::new(case, args);
     // The other cases ask Loki, and not the store.
     if let (CauseCase::Store, Some((_, port))) = (case, address.rsplit_once(':')) {

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error_meanings::ErrorAdvice;
 use super::kind::CauseCase;
-use crate::base::text::{capitalize, fill_template};
+use crate::base::text::{capitalize, fill_template, format_short_list};
 use crate::cluster::command::CommandTarget;
 use crate::doctor::finding::templates::{TemplateArgs, parse_table};
 use crate::doctor::finding::{Urgency, Verdict, scenarios};
@@ -103,6 +103,7 @@ pub(crate) struct Cause {
     pub(super) case: CauseCase,
     /// Its title, explanation and advice are empty until `word` writes them.
     pub(crate) incident: Incident,
+    /// Values for placeholders. Those for the incident's pods and times need none.
     args: BTreeMap<String, String>,
     /// Replaces the template's `check` and `fix`.
     advice: Option<ErrorAdvice>,
@@ -141,13 +142,15 @@ impl Cause {
 
     pub(crate) fn word(self) -> DraftIncident {
         let template = self.template();
+        let pods = format_short_list(&self.incident.pods, MAX_LISTED_NAMES);
         let value = |name: &str| match name {
+            _ if let Some(value) = self.args.get(name) => Some(value.clone()),
             // The name of a pod keeps its case at the start of a sentence.
-            "Name" if self.args.get("name")? == program::UNKNOWN_PROGRAM => {
-                Some(capitalize(program::UNKNOWN_PROGRAM))
-            }
-            "Name" => self.args.get("name").cloned(),
-            _ => self.args.get(name).cloned(),
+            "Name" if pods == program::UNKNOWN_PROGRAM => Some(capitalize(&pods)),
+            "Name" | "name" => Some(pods.clone()),
+            "at" | "since" | "from" | "between" => Some(time_phrase(name, self.incident.first)),
+            "to" | "and" => Some(time_phrase(name, self.incident.last)),
+            _ => None,
         };
         let fill = |text: &str| fill_template(text, value);
         let title = match self.recurrence {
@@ -179,20 +182,17 @@ impl Cause {
         Self { advice, ..self }
     }
 
-    /// Overrides the template's verdict.
-    pub(super) fn set_verdict(&mut self, verdict: Verdict) {
-        self.incident.verdict = verdict.into();
+    /// Overrides the template's verdict if action is needed.
+    pub(super) fn urgent_if(mut self, needs_action: bool) -> Self {
+        if needs_action {
+            self.incident.verdict = Verdict::Act.into();
+        }
+        self
     }
 
     /// Records an error that the title quotes verbatim.
     pub(super) fn with_quote(mut self, error: &str) -> Self {
         error.clone_into(&mut self.incident.quote);
-        self
-    }
-
-    /// Sets the description of the requests that fail because of this cause.
-    pub(super) fn with_consequence(mut self, consequence: String) -> Self {
-        self.incident.consequence = consequence;
         self
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::kind::CauseCase;
-use super::template::{Cause, MAX_LISTED_NAMES, subject_name, time_phrase};
+use super::template::{Cause, MAX_LISTED_NAMES, subject_name};
 use super::user_impact::UserImpact;
 use crate::base::text::format_short_list;
 
@@ -18,20 +18,20 @@ use crate::doctor::logs::model::ConfigClue;
 const JOIN_DELAY_SECS: i64 = 60;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
-    detect_too_few_ingesters(analysis, impact).or_else(|| detect_stale_compactor(analysis, impact))
+    let Some(mut cause) = detect_too_few_ingesters(analysis, impact) else {
+        return detect_stale_compactor(analysis, impact);
+    };
+    cause.incident.consequence = impact.describe(None);
+    Some(cause)
 }
 
 fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
-    let missed_quorums = analysis
-        .observations
-        .missed_quorums
-        .iter()
-        .filter(|(_, (quorum, _))| quorum.required_replicas > quorum.found_replicas);
-    // An old quorum error doesn't explain requests that have since failed for another reason.
-    let mut recent_quorums = missed_quorums.filter(|(_, (_, time))| {
-        impact.last_failure_at().zip(*time).is_none_or(|(last, time)| time.plus_secs(JOIN_DELAY_SECS) >= last)
-    });
-    let (process, (quorum, missed_at)) = recent_quorums.next()?;
+    let mut quorums = analysis.observations.missed_quorums.iter();
+    let (process, (quorum, missed_at)) = quorums.find(|(_, (quorum, time))| {
+        // An old quorum error doesn't explain requests that have since failed for another reason.
+        let is_old = time.is_some_and(|it| impact.last_failure_at() > Some(it.plus_secs(JOIN_DELAY_SECS)));
+        quorum.required_replicas > quorum.found_replicas && !is_old
+    })?;
     let pod = subject_name(analysis, analysis.processes.get(*process as usize)?);
     if !impact.is_ongoing() {
         return cause_resolved_by_joins(analysis, *process, &pod, impact);
@@ -55,7 +55,7 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
         ("less", &(2 * required).saturating_sub(2)),
         ("more", &(2 * required).saturating_sub(1)),
     ];
-    let mut cause = Cause::new(case, args).with_consequence(impact.describe(None)).with_pods([pod.clone()]);
+    let mut cause = Cause::new(case, args).with_pods([pod.clone()]);
     cause.incident.clue = (missing == MissingReplicas::EmptyRing).then_some(ConfigClue::EmptyRing);
     Some(cause.with_times(None, *missed_at).with_evidence(analysis, Some(*process)))
 }
@@ -71,9 +71,7 @@ fn cause_resolved_by_joins(
     let others = analysis.processes.iter().zip(0_u32..).filter(|(_, index)| *index != process);
     let mut starts =
         others.flat_map(|(other, _)| &other.runs).filter_map(|run| run.joined_at.or(run.started_at));
-    let own_runs = analysis.processes.get(process as usize)?.runs.iter();
-    let last_joined_at =
-        own_runs.filter(|run| run.facts.reached_seed_count > 1).filter_map(|run| run.joined_at).max();
+    let last_joined_at = analysis.processes[process as usize].last_joined_at();
     if !starts.any(|start| start.plus_secs(JOIN_DELAY_SECS) >= end) && last_joined_at < Some(end) {
         return None;
     }
@@ -85,9 +83,7 @@ fn cause_resolved_by_joins(
         ""
     };
     let cause = Cause::new(CauseCase::FewBefore, &[("ring", &pod), ("because", &reason_clause)]);
-    Some(
-        cause.with_consequence(impact.describe(None)).with_pods([pod.to_owned()]).with_times(Some(end), None),
-    )
+    Some(cause.with_pods([pod.to_owned()]).with_times(Some(end), None))
 }
 
 /// Detects a compactor ring that lists an instance that is gone, so that no other instance may compact.
@@ -101,11 +97,8 @@ fn detect_stale_compactor(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Op
     });
     let hosts: Vec<_> = unhealthy.map(|((_, host), _)| host.as_str()).collect();
     let first_host = hosts.first()?;
-    let args: &TemplateArgs<'_> = &[
-        ("since", &time_phrase("since", since)),
-        ("instances", &format_short_list(&hosts, MAX_LISTED_NAMES)),
-    ];
-    let mut cause = Cause::new(CauseCase::Compactor, args);
+    let instances = format_short_list(&hosts, MAX_LISTED_NAMES);
+    let mut cause = Cause::new(CauseCase::Compactor, &[("instances", &instances)]);
     cause.target.address = Some((*first_host).to_owned());
     Some(cause.with_times(since, None).with_evidence(analysis, None))
 }

@@ -7,7 +7,7 @@ use crate::doctor::logs::analysis::line_facts::FailureWindow;
 use crate::doctor::logs::analysis::process::ProcessRun;
 use crate::doctor::logs::catalogue::placeholders::Tense;
 use crate::doctor::logs::catalogue::{FailureEffect, LifecycleMark};
-use crate::doctor::logs::timestamp::LogTime;
+use crate::doctor::logs::timestamp::{LogTime, earliest};
 use crate::loki::service::describe_failures;
 
 /// Failures count as over once the process has run for this long without another one. If they were frequent,
@@ -41,63 +41,34 @@ pub(crate) struct UserImpact {
 /// Returns when all processes began to shut down together, if they did. Such a shutdown only marks the end of
 /// the logs; it isn't a fault.
 pub(super) fn final_shutdown_at(analysis: &LogAnalysis<'_>) -> Option<LogTime> {
-    // Each restart of a pod may be in a separate file.
-    let mut last_run_by_pod = BTreeMap::<&str, &ProcessRun>::new();
-    for process in &analysis.processes {
-        for run in &process.runs {
-            let latest = last_run_by_pod.entry(process.display_name()).or_insert(run);
-            if run.first_time > latest.first_time {
-                *latest = run;
-            }
-        }
-    }
-    let last_runs = || last_run_by_pod.values().copied();
-    let stops = last_runs().filter_map(|run| run.stopping_at.or(run.stopped_at));
-    let last_stop = stops.max()?;
-    let if_in_final_shutdown =
-        |stop: Option<LogTime>| stop.filter(|stop| *stop >= last_stop.plus_secs(-SHUTDOWN_WINDOW_SECS));
-    let first_stop =
-        last_runs().filter_map(|run| if_in_final_shutdown(run.stopping_at.or(run.stopped_at))).min()?;
-    let has_stopped = |run: &&ProcessRun| if_in_final_shutdown(run.stopping_at.or(run.stopped_at)).is_some();
-    let others_keep_running =
-        last_runs().any(|run| run.last_time > Some(last_stop.plus_secs(5)) && !has_stopped(&run));
+    let runs = analysis.latest_runs(|_| true).into_iter().map(|(_, run)| run);
+    let last_stop = runs.clone().filter_map(ProcessRun::shutdown_at).max()?;
+    let window_start = Some(last_stop.plus_secs(-SHUTDOWN_WINDOW_SECS));
+    let (stopped, others): (Vec<_>, Vec<_>) = runs.partition(|run| run.shutdown_at() >= window_start);
     // If only a few pods stop, the others may still be running without logging anything.
     let others_keep_running =
-        others_keep_running || last_runs().filter(has_stopped).count() * 2 < last_runs().count();
-    (!others_keep_running).then_some(first_stop)
+        stopped.len() < others.len() || others.iter().any(|run| run.last_time > Some(last_stop.plus_secs(5)));
+    stopped.into_iter().filter_map(ProcessRun::shutdown_at).min().filter(|_| !others_keep_running)
 }
 
 impl UserImpact {
     pub(crate) fn from_analysis(analysis: &LogAnalysis<'_>) -> Self {
         let shutdown_at = final_shutdown_at(analysis);
-        let end_of_observation = |process: u32| {
-            let last = analysis.observed_until(process);
-            last.map(|last| shutdown_at.map_or(last, |shutdown_at| last.min(shutdown_at)))
-        };
-        // A process that has joined other members since the failures has a different view of the ring, so
-        // those failures are over.
-        let joined_since = |process: u32, window: &FailureWindow| {
-            let mut runs =
-                analysis.processes.get(process as usize).into_iter().flat_map(|process| &process.runs);
-            runs.any(|run| run.facts.reached_seed_count > 1 && run.joined_at >= Some(window.last_time))
-        };
         let mut failures = Vec::new();
-        for ((process, effect), windows) in &analysis.observations.failure_windows {
-            for window in windows
-                .iter()
-                .filter(|window| shutdown_at.is_none_or(|shutdown_at| window.first_time < shutdown_at))
-            {
-                let is_ongoing = end_of_observation(*process)
-                    .is_none_or(|end| end < window.last_time.plus_secs(quiet_secs(window)))
-                    && !joined_since(*process, window);
-                failures.push(ObservedFailure { effect: *effect, window: *window, is_ongoing });
+        for (&(process, effect), windows) in &analysis.observations.failure_windows {
+            let end = analysis.observed_until(process).and_then(|end| earliest(Some(end), shutdown_at));
+            // A process that has joined other members since the failures has a different view of the ring, so
+            // those failures are over.
+            let joined_at = analysis.processes[process as usize].last_joined_at();
+            for &window in windows.iter().filter(|it| shutdown_at.is_none_or(|time| it.first_time < time)) {
+                let is_ongoing = end < Some(window.last_time.plus_secs(quiet_secs(&window)))
+                    && joined_at < Some(window.last_time);
+                failures.push(ObservedFailure { effect, window, is_ongoing });
             }
         }
-        let untimed_effects = analysis.observations.untimed_failures.iter().copied();
-        Self {
-            failures,
-            untimed_effects: untimed_effects.filter(|effect| !ends_with_join(analysis, *effect)).collect(),
-        }
+        let untimed = analysis.observations.untimed_failures.iter().copied();
+        let untimed_effects = untimed.filter(|effect| !ends_with_join(analysis, *effect)).collect();
+        Self { failures, untimed_effects }
     }
 
     /// Whether failures with this effect were logged, and the logs show that they have ended.
@@ -115,7 +86,7 @@ impl UserImpact {
 
     /// Whether any push or query failed after `since`.
     pub(super) fn failed_since(&self, since: Option<LogTime>) -> bool {
-        self.user_facing_failures().any(|failure| since.is_none_or(|since| failure.window.last_time >= since))
+        self.user_facing_failures().any(|failure| Some(failure.window.last_time) >= since)
     }
 
     /// If failures with this effect are ongoing, returns when they began. The inner value is `None` if no
@@ -155,11 +126,8 @@ impl UserImpact {
     /// if there are none.
     pub(crate) fn describe(&self, since: Option<LogTime>) -> String {
         let summarize = |effect: FailureEffect| {
-            let matching = || {
-                self.failures.iter().filter(move |failure| {
-                    failure.effect == effect && since.is_none_or(|since| failure.window.last_time >= since)
-                })
-            };
+            let recent = self.failures.iter().filter(|failure| Some(failure.window.last_time) >= since);
+            let matching = || recent.clone().filter(|failure| failure.effect == effect);
             let is_ongoing = matching().any(|failure| failure.is_ongoing);
             let windows = || matching().map(|failure| failure.window);
             Some(FailurePeriod {
@@ -222,9 +190,8 @@ pub(crate) fn describe_periods(pushes: Option<FailurePeriod>, queries: Option<Fa
 fn ends_with_join(analysis: &LogAnalysis<'_>, effect: FailureEffect) -> bool {
     let groups = || analysis.groups.all.iter();
     let joins = groups().filter(|group| {
-        let run = analysis.processes[group.key.process as usize].runs.get(group.key.run as usize);
         group.entry().mark == Some(LifecycleMark::Joined)
-            && run.is_some_and(|run| run.facts.reached_seed_count > 1)
+            && analysis.run_of(group).is_some_and(|run| run.facts.reached_seed_count > 1)
     });
     let join_positions: BTreeMap<_, _> =
         joins.map(|group| (group.key.process, group.last_position)).collect();

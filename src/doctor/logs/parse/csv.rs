@@ -33,11 +33,8 @@ impl CsvColumns {
     pub(crate) fn from_header(header: &str) -> Option<Self> {
         DELIMITERS.into_iter().find_map(|delimiter| {
             let names = column_names(header, delimiter);
-            Some(Self::new(
-                delimiter,
-                &names,
-                find_column(&names, &["line", "message", "body", "content", "log"])?,
-            ))
+            let line = find_column(&names, &["line", "message", "body", "content", "log"])?;
+            Some(Self::new(delimiter, &names, line))
         })
     }
 
@@ -119,17 +116,8 @@ fn split_cells(row: &str, delimiter: char) -> Vec<Cow<'_, str>> {
     let (mut cells, mut rest) = (Vec::new(), row);
     while cells.len() < MAX_CELLS {
         if let Some(quoted) = rest.strip_prefix('"') {
-            let mut end = 0;
-            let bytes = quoted.as_bytes();
-            while let Some(distance) = memchr::memchr(b'"', &bytes[end..]) {
-                end += distance;
-                if bytes.get(end + 1) != Some(&b'"') {
-                    break;
-                }
-                end += 2;
-            }
-            let is_closed = bytes.get(end) == Some(&b'"');
-            let end = if is_closed { end } else { quoted.len() };
+            let mut quotes = memchr::memchr_iter(b'"', quoted.as_bytes()).step_by(2);
+            let end = quotes.find(|quote| !quoted[quote + 1..].starts_with('"')).unwrap_or(quoted.len());
             cells.push(quoted[..end].replace("\"\"", "\"").into());
             rest = quoted.get(end + 1..).unwrap_or_default();
         } else {

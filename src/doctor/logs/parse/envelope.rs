@@ -96,10 +96,7 @@ pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
         {
             match unwrap_json(object, &mut unwrapped) {
                 Ok(inner) => text = strip_ansi(&inner).trim().to_owned(),
-                Err(object) => {
-                    unwrapped.body = LineBody::Json(object);
-                    return unwrapped;
-                }
+                Err(object) => return UnwrappedLine { body: LineBody::Json(object), ..unwrapped },
             }
             continue;
         }
@@ -205,9 +202,8 @@ fn prefix_len(text: &str) -> usize {
     if text.starts_with("[pod/") {
         return text.find(']').map_or(0, |end| len_if_text_follows(end + 1));
     }
-    let word_end = text.find([' ', '\t']).unwrap_or(text.len());
-    if LogTime::parse(&text[..word_end]).is_some() && text.starts_with(|c: char| c.is_ascii_digit()) {
-        return len_if_text_follows(word_end + 1);
+    if LogTime::parse(word).is_some() {
+        return len_if_text_follows(word.len() + 1);
     }
     if ["stdout F ", "stderr F ", "stdout P ", "stderr P "].iter().any(|marker| text.starts_with(marker)) {
         return len_if_text_follows(9);
@@ -338,9 +334,7 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
     }
     // `pod container` (stern), `namespace pod container`, `host program[pid]:` (journald), `service` (Docker Compose).
     let pod = match words[..] {
-        [] => None,
-        [name] | [name, _] => Some(name),
-        [_, name, _] => Some(name),
+        [name] | [name, _] | [_, name, _] => Some(name),
         // Four or more words are prose, not a prefix.
         _ => None,
     };
@@ -353,10 +347,8 @@ fn read_prefix(prefix: &str, unwrapped: &mut UnwrappedLine) {
             [namespace, _, _] => unwrapped.platform.namespace = Some(namespace.to_owned()),
             // Only Docker Compose and Swarm end their prefix with `|`.
             _ if prefix.trim_end().ends_with('|') => unwrapped.platform.runtime = Some(Runtime::Compose),
-            [_, process] => {
-                if let Some((program, _pid)) = process.split_once('[') {
-                    unwrapped.platform.set_unit(program);
-                }
+            [_, process] if let Some((unit, _pid)) = process.split_once('[') => {
+                unwrapped.platform.set_unit(unit)
             }
             _ => {}
         }
@@ -389,27 +381,16 @@ pub(crate) fn strip_ansi(text: &str) -> Cow<'_, str> {
     if !text.contains('\u{1b}') {
         return text.into();
     }
-    let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(offset) = rest.find('\u{1b}') {
-        out.push_str(&rest[..offset]);
-        let after = &rest[offset + 1..];
-        rest = match after.chars().next() {
-            // A control sequence ends with its first character in the range from `@` to `~`.
-            Some('[') => {
-                let end = after[1..].find(|c: char| ('@'..='~').contains(&c));
-                end.map_or("", |end| &after[1 + end + 1..])
-            }
-            // An operating system command ends with a bell or an escape.
-            Some(']') => {
-                let end = after.find(['\u{7}', '\u{1b}']);
-                end.map_or("", |end| after[end..].trim_start_matches('\u{7}'))
-            }
-            Some(c) => &after[c.len_utf8()..],
-            None => "",
-        };
-    }
-    out.push_str(rest);
-    out.into()
+    let mut pieces = text.split('\u{1b}');
+    let start = pieces.next();
+    let after_sequences = pieces.filter_map(|piece| match piece.chars().next()? {
+        // A control sequence ends with its first character in the range from `@` to `~`.
+        '[' => Some(piece[1..].split_once(|c| ('@'..='~').contains(&c))?.1),
+        // An operating system command ends with a bell or an escape.
+        ']' => Some(piece.split_once('\u{7}')?.1),
+        c => Some(&piece[c.len_utf8()..]),
+    });
+    start.into_iter().chain(after_sequences).collect()
 }
 
 #[cfg(test)]

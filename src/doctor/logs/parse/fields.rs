@@ -80,17 +80,12 @@ impl<'l> LogFields<'l> {
     }
 
     fn from_pairs(pairs: Vec<FieldPair<'l>>) -> Self {
-        let first_value = |names: &[&str]| {
-            names
-                .iter()
-                .find_map(|name| pairs.iter().find(|(key, _)| key == name))
-                .map(|(_, value)| value.clone())
-        };
-        let msg = first_value(&["msg", "message", "log", "line", "text"]).unwrap_or_default();
-        let level = first_value(&LEVEL_KEYS).map(|word| parse_level(&word));
-        let level = level.unwrap_or_default();
-        let time = first_value(&TIME_KEYS).and_then(|text| LogTime::parse(&text));
-        Self { level, time, msg, is_structured: true, pairs, is_incomplete: false, fragment_of: None }
+        let first_value =
+            |names: &[&str]| names.iter().find_map(|name| Some(&pairs.iter().find(|it| it.0 == *name)?.1));
+        let msg = first_value(&["msg", "message", "log", "line", "text"]).cloned().unwrap_or_default();
+        let level = first_value(&LEVEL_KEYS).map(|word| parse_level(word)).unwrap_or_default();
+        let time = first_value(&TIME_KEYS).and_then(|text| LogTime::parse(text));
+        Self { level, time, msg, is_structured: true, pairs, ..Self::default() }
     }
 
     /// Returns the address in an error such as `dial tcp 10.0.0.2:9095: i/o timeout`.
@@ -98,7 +93,7 @@ impl<'l> LogFields<'l> {
         self.errors().chain([&*self.msg]).find_map(|text| {
             let (_, rest) = text.split_once("dial tcp ").or_else(|| text.split_once("->"))?;
             let address = rest.split([' ', '"']).next()?.trim_end_matches(':');
-            address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok()).then_some(address)
+            port_of(address).map(|_| address)
         })
     }
 
@@ -122,6 +117,10 @@ impl<'l> LogFields<'l> {
     }
 }
 
+pub(crate) fn port_of(address: &str) -> Option<u16> {
+    address.rsplit_once(':')?.1.parse().ok()
+}
+
 /// Returns the value of a line's `cluster_label` field, which is empty for a cluster without a label.
 pub(crate) fn cluster_label(line: &str) -> Option<String> {
     LogFields::parse(line).get("cluster_label").map(str::to_owned)
@@ -133,10 +132,7 @@ fn parse_level(word: &str) -> Level {
         |prefix: &str| word.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
     if starts_with("warn") {
         Level::Warn
-    } else if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"]
-        .iter()
-        .any(|name| starts_with(name))
-    {
+    } else if ["err", "fatal", "crit", "panic", "emerg", "alert", "dpanic"].into_iter().any(starts_with) {
         Level::Error
     } else {
         Level::Info

@@ -1,11 +1,11 @@
 //! Splits a stream into lines and passes them to a sink. Only the start of an incomplete line is buffered.
 //!
-//! Each chunk is searched as a whole. Only lines in which [`Matcher`] finds something, or which the sink
+//! Each chunk is searched as a whole. Only lines in which the matcher finds something, or which the sink
 //! asked for, need to be parsed. The result does not depend on how the stream is split into chunks.
 
-use memchr::{memchr, memchr_iter, memrchr};
+use memchr::{memchr, memchr_iter};
 
-use crate::doctor::logs::catalogue::matcher::Matcher;
+use crate::doctor::logs::catalogue::Catalogue;
 
 /// Lines are truncated to this length.
 pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;
@@ -40,7 +40,7 @@ pub(crate) trait LineSink {
 
 impl LineSplitter {
     /// Reads the next bytes of the file.
-    pub(crate) fn feed(&mut self, matcher: &Matcher, mut bytes: &[u8], sink: &mut impl LineSink) {
+    pub(crate) fn feed(&mut self, mut bytes: &[u8], sink: &mut impl LineSink) {
         if !self.pending.is_empty() {
             let end = memchr(b'\n', bytes);
             let piece = &bytes[..end.unwrap_or(bytes.len())];
@@ -48,30 +48,33 @@ impl LineSplitter {
             self.pending.extend_from_slice(&piece[..piece.len().min(remaining_capacity)]);
             let Some(end) = end else { return };
             bytes = &bytes[end + 1..];
-            self.flush(matcher, sink);
+            self.flush(sink);
         }
-        let complete_len = memrchr(b'\n', bytes).map_or(0, |end| end + 1);
-        self.emit_complete_lines(matcher, &bytes[..complete_len], sink);
-        let rest = &bytes[complete_len..];
+        let (mut start, mut match_end) = (0, 0);
+        for end in memchr_iter(b'\n', bytes) {
+            if match_end <= start {
+                match_end = next_match_end(bytes, start).unwrap_or(usize::MAX);
+            }
+            // A match beyond `MAX_LINE_BYTES` doesn't count.
+            self.emit(&bytes[start..end], match_end <= end.min(start + MAX_LINE_BYTES), sink);
+            start = end + 1;
+        }
+        let rest = &bytes[start..];
         self.pending.extend_from_slice(&rest[..rest.len().min(MAX_LINE_BYTES)]);
     }
 
     /// Emits the incomplete line, which may be the last one of the file.
-    pub(crate) fn flush(&mut self, matcher: &Matcher, sink: &mut impl LineSink) {
-        if self.pending.is_empty() {
-            return;
-        }
+    pub(crate) fn flush(&mut self, sink: &mut impl LineSink) {
         let line = std::mem::take(&mut self.pending);
-        let is_match = matcher.find_from(&line, 0).is_some();
-        self.emit(&line, is_match, sink);
-        self.pending = line;
-        self.pending.clear();
+        if !line.is_empty() {
+            self.emit(&line, next_match_end(&line, 0).is_some(), sink);
+        }
     }
 
     /// Emits a record of a JSON document as a line.
-    pub(crate) fn emit_record(&mut self, matcher: &Matcher, record: &[u8], sink: &mut impl LineSink) {
+    pub(crate) fn emit_record(&mut self, record: &[u8], sink: &mut impl LineSink) {
         self.line_count += 1;
-        match matcher.find_from(record, 0) {
+        match next_match_end(record, 0) {
             Some(_) => _ = sink.line(record, self.line_count, ParseReason::Candidate),
             None => sink.routine(record, self.line_count),
         }
@@ -87,50 +90,15 @@ impl LineSplitter {
             (false, false) => sink.routine(line, self.line_count),
         }
     }
-
-    /// Emits the lines in `bytes`, which must end with a newline.
-    fn emit_complete_lines(&mut self, matcher: &Matcher, bytes: &[u8], sink: &mut impl LineSink) {
-        let mut cursor = 0;
-        while cursor < bytes.len() {
-            if self.wants_next_line {
-                let end = line_end(bytes, cursor);
-                let line = &bytes[cursor..end];
-                self.emit(
-                    line,
-                    matcher.find_from(&line[..line.len().min(MAX_LINE_BYTES)], 0).is_some(),
-                    sink,
-                );
-                cursor = end + 1;
-                continue;
-            }
-            let found = matcher.find_from(bytes, cursor);
-            let match_line_start = found.map_or(bytes.len(), |(_, end)| {
-                memrchr(b'\n', &bytes[cursor..end]).map_or(cursor, |offset| cursor + offset + 1)
-            });
-            let scan_start = cursor;
-            for end in memchr_iter(b'\n', &bytes[scan_start..match_line_start]) {
-                self.emit(&bytes[cursor..scan_start + end], false, sink);
-                cursor = scan_start + end + 1;
-            }
-            if let Some((_, found_end)) = found {
-                let end = line_end(bytes, cursor);
-                // A match beyond `MAX_LINE_BYTES` doesn't count.
-                let is_match = found_end - cursor <= MAX_LINE_BYTES;
-                self.emit(&bytes[cursor..end], is_match, sink);
-                cursor = end + 1;
-            }
-        }
-    }
 }
 
-fn line_end(bytes: &[u8], offset: usize) -> usize {
-    memchr(b'\n', &bytes[offset..]).map_or(bytes.len(), |end| offset + end)
+fn next_match_end(bytes: &[u8], offset: usize) -> Option<usize> {
+    Catalogue::embedded().matcher.find_from(bytes, offset).map(|(_, end)| end)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::logs::catalogue::pattern::Pattern;
 
     #[derive(Default)]
     struct RecordingSink(Vec<(u64, Option<ParseReason>, usize)>);
@@ -147,11 +115,9 @@ mod tests {
     }
 
     fn split_lines(text: &[u8], chunk_size: usize) -> Vec<(u64, Option<ParseReason>, usize)> {
-        let pattern = Pattern::parse("suspect timeout").unwrap();
-        let matcher = Matcher::new(std::iter::once(&pattern));
         let (mut splitter, mut sink) = (LineSplitter::default(), RecordingSink::default());
-        text.chunks(chunk_size).for_each(|piece| splitter.feed(&matcher, piece, &mut sink));
-        splitter.flush(&matcher, &mut sink);
+        text.chunks(chunk_size).for_each(|piece| splitter.feed(piece, &mut sink));
+        splitter.flush(&mut sink);
         assert_eq!(splitter.line_count, sink.0.len() as u64);
         sink.0
     }
@@ -159,9 +125,9 @@ mod tests {
     #[test]
     fn every_line_is_emitted_once_for_any_chunk_size() {
         let mut text = "quiet\n".repeat(200);
-        text.push_str("x SUSPECT timeout more\r\nquiet\nlevel=error\n");
+        text.push_str("x EMPTY ring more\r\nquiet\nlevel=error\n");
         text.push_str(&"y".repeat(MAX_LINE_BYTES));
-        text.push_str(" suspect timeout\nlast suspect timeout\nend\n\nopen");
+        text.push_str(" empty ring\nlast empty ring\nend\n\nopen");
         let expected = split_lines(text.as_bytes(), text.len());
         let parsed = expected.iter().filter_map(|(number, reason, _)| Some((*number, (*reason)?)));
         let expected_parsed = [

@@ -71,11 +71,7 @@ pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
         environment = environment.or(&Runtime::Kubernetes.into());
     }
     let pods = analysis.processes.iter().map(|process| process.display_name());
-    let peers = analysis
-        .groups
-        .all
-        .iter()
-        .map(|group| strip_random_suffix(analysis.groups.peer_name(group.key.peer)));
+    let peers = analysis.groups.all.iter().map(|group| strip_random_suffix(&group.peer));
     // A command that names one pod says nothing about the lines of other processes.
     environment.pod = environment.pod.filter(|_| analysis.processes.len() == 1);
     environment.port = analysis.totals.place.port;

@@ -9,6 +9,7 @@ use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
 use crate::doctor::logs::catalogue::{EntryRole, FailureEffect};
 use crate::doctor::logs::cause::UserImpact;
 use crate::doctor::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
+use crate::doctor::logs::parse::fields::port_of;
 use crate::doctor::logs::timestamp::LogTime;
 
 /// The maximum number of failures in a report. The newest ones are kept.
@@ -22,41 +23,33 @@ type TimeRange = (Option<LogTime>, Option<LogTime>);
 
 pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFailure> {
     let mut ranges_by_failure = BTreeMap::<LoggedFailure, Vec<TimeRange>>::new();
-    let mut record = |failure: Option<LoggedFailure>, time_range| {
-        failure
-            .into_iter()
-            .for_each(|failure| ranges_by_failure.entry(failure).or_default().push(time_range));
-    };
+    let mut record = |failure, time_range| ranges_by_failure.entry(failure).or_default().push(time_range);
     let impact = UserImpact::from_analysis(analysis);
     let failed_requests = analysis.observations.failed_requests.iter();
     for (effect, time_range) in failed_requests.filter(|(effect, _)| !impact.has_ended(analysis, **effect)) {
         let is_push = *effect == FailureEffect::PushesFail;
-        record(Some(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }), *time_range);
+        record(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }, *time_range);
     }
     for ((_, host), instance) in
         analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)
     {
-        record(Some(LoggedFailure::Unhealthy(host.clone())), (instance.first_time, instance.last_time));
+        record(LoggedFailure::Unhealthy(host.clone()), (instance.first_time, instance.last_time));
     }
     for group in &analysis.groups.all {
         let time_range = (group.first_time, group.last_time);
         let is_server_error =
             |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
-        let is_failed_push = group.has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error);
-        record(is_failed_push.then_some(LoggedFailure::Pushes), time_range);
+        if group.has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error) {
+            record(LoggedFailure::Pushes, time_range);
+        }
         let is_connection_failure =
             group.effect() == Some(FailureEffect::NoAnswer) || group.has_role(EntryRole::RefusedConnection);
         if is_connection_failure && !analysis.is_stopping(group) {
-            record(connection_failure(analysis, group), time_range);
+            let Some(failure) = connection_failure(group) else { continue };
+            record(failure, time_range);
         }
     }
-    let mut failures: Vec<_> = ranges_by_failure
-        .into_iter()
-        .map(|(failure, time_ranges)| {
-            let (first, last) = latest_period(time_ranges);
-            RecentFailure { what: failure, first, last }
-        })
-        .collect();
+    let mut failures: Vec<_> = ranges_by_failure.into_iter().map(latest_period).collect();
     failures.sort_by_key(|failure| std::cmp::Reverse(failure.last));
     failures.truncate(MAX_FAILURES);
     failures
@@ -64,13 +57,14 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
 
 /// Returns the failure if the group's lines are about an address that doesn't accept connections. Connections
 /// that break after they were established have other causes, so they are ignored.
-fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<LoggedFailure> {
+fn connection_failure(group: &LineGroup) -> Option<LoggedFailure> {
     let line = group.evidence.last().map_or("", |line| line.text.as_str());
     let contains_any = |markers: &[&str]| markers.iter().any(|marker| line.contains(marker));
+    let has_port = |address: &str| !address.starts_with(':') && port_of(address).is_some();
     let dialled_address = line.split_once("dial tcp ").and_then(|(_, rest)| rest.split(": ").next());
     let Some(address) = dialled_address.filter(|address| has_port(address)) else {
         // The line about a health check that timed out has no dial error, only the peer's address.
-        let peer = analysis.groups.peer_name(group.key.peer);
+        let peer = &group.peer;
         let is_check_timeout =
             contains_any(&["failing healthcheck"]) && contains_any(&["DeadlineExceeded"]) && has_port(peer);
         return is_check_timeout.then(|| LoggedFailure::Unanswered(peer.to_owned()));
@@ -84,26 +78,17 @@ fn connection_failure(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<L
     }
 }
 
-fn has_port(address: &str) -> bool {
-    let parts = address.rsplit_once(':');
-    parts.is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
-}
-
 /// Returns the most recent continuous period of failures. If a line has no timestamp, the failure may be
 /// current, so no times are returned.
-fn latest_period(mut time_ranges: Vec<TimeRange>) -> TimeRange {
-    if time_ranges.iter().any(|(_, last)| last.is_none()) {
-        return (None, None);
-    }
-    time_ranges.sort_by_key(|(_, last)| std::cmp::Reverse(*last));
-    let extend = |(first, last): TimeRange, (other_first, other_last): TimeRange| {
+fn latest_period((what, mut time_ranges): (LoggedFailure, Vec<TimeRange>)) -> RecentFailure {
+    time_ranges.sort_by_key(|(_, last)| (last.is_some(), std::cmp::Reverse(*last)));
+    let (mut first, last) = time_ranges.first().copied().unwrap_or_default();
+    for (other_first, other_last) in time_ranges {
         if other_last >= first.map(|first| first.plus_secs(-WINDOW_GAP_SECS)) {
-            (first.min(other_first), last)
-        } else {
-            (first, last)
+            first = first.min(other_first);
         }
-    };
-    time_ranges.into_iter().reduce(extend).unwrap_or_default()
+    }
+    RecentFailure { what, first, last }
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_grou
 use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark, Rating, program};
 use crate::doctor::logs::cause;
 use crate::doctor::logs::model::{Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines};
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::doctor::logs::timestamp::LogTime;
 
 /// Limits on the size of a report.
 const MAX_PEERS: usize = 20;
@@ -43,7 +43,7 @@ struct Peer {
 
 impl Peer {
     fn of(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<Self> {
-        let name = analysis.groups.peer_name(group.key.peer);
+        let name = &group.peer;
         (!name.is_empty()).then(|| Self { pod: analysis.pod_of_peer(name), logged_name: name.to_owned() })
     }
 
@@ -97,7 +97,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
     for (group, rating) in groups {
-        let verdict = inherited_verdicts.get(&group.id).copied().unwrap_or(rating.verdict());
+        let verdict = inherited_verdicts.get(&group.id).copied().unwrap_or(rating.rating.into());
         let entry = group.canonical_index();
         let verdict =
             symptom_verdicts.get(&entry).map_or(verdict, |cause_verdict| verdict.at_most(*cause_verdict));
@@ -153,28 +153,22 @@ fn collect_messages(
 }
 
 fn split_by_pod<'a>(analysis: &'a LogAnalysis<'_>, groups: &[RatedGroup<'a>]) -> Vec<PodLines<'a>> {
-    let (mut all, mut index_by_key) = (Vec::new(), BTreeMap::new());
+    let mut by_key = BTreeMap::<_, Vec<RatedGroup<'a>>>::new();
     for &(group, rated) in groups.iter().filter(|(group, _)| !group.key.is_inner) {
-        let (entry, rating) = (group.canonical_index(), rated.rating);
-        let pod = analysis.processes[group.key.process as usize].display_name();
-        let index = *index_by_key.entry((entry, rating as u8, pod)).or_insert_with(|| {
-            all.push(PodLines {
-                entry,
-                rating,
-                pod,
-                groups: Vec::new(),
-                peers: BTreeSet::new(),
-                first: None,
-                last: None,
-            });
-            all.len() - 1
-        });
-        let lines = &mut all[index];
-        lines.groups.push((group, rated));
-        lines.peers.extend(Peer::of(analysis, group));
-        lines.first = earliest(lines.first, group.first_time);
-        lines.last = lines.last.max(group.last_time);
+        let key = (group.canonical_index(), rated.rating as u8, analysis.process_of(group).display_name());
+        by_key.entry(key).or_default().push((group, rated));
     }
+    let all = by_key.into_iter().map(|((entry, _, pod), groups)| PodLines {
+        entry,
+        rating: groups[0].1.rating,
+        pod,
+        peers: groups.iter().filter_map(|(group, _)| Peer::of(analysis, group)).collect(),
+        first: groups.iter().filter_map(|(group, _)| group.first_time).min(),
+        last: groups.iter().filter_map(|(group, _)| group.last_time).max(),
+        groups,
+    });
+    let mut all: Vec<_> = all.collect();
+    all.sort_by_key(|lines| lines.groups[0].0.id);
     all
 }
 
@@ -289,16 +283,10 @@ fn candidate(
 /// Drops the oldest events if there are too many, starting with routine ones in the older half. Returns how
 /// many were dropped.
 fn trim_timeline(timeline: &mut Vec<LogEvent>) -> u64 {
-    let (total, mut position) = (timeline.len(), 0);
-    let excess = total.saturating_sub(MAX_TIMELINE_EVENTS);
-    let mut remaining_to_drop = excess;
-    timeline.retain(|event| {
-        position += 1;
-        let keep = remaining_to_drop == 0 || position > total / 2 || !event.kind.is_routine();
-        remaining_to_drop -= usize::from(!keep);
-        keep
-    });
-    timeline.drain(..remaining_to_drop);
+    let excess = timeline.len().saturating_sub(MAX_TIMELINE_EVENTS);
+    let older_half = ..timeline.len() / 2;
+    let routine_count = timeline.extract_if(older_half, |event| event.kind.is_routine()).take(excess).count();
+    timeline.drain(..excess - routine_count);
     excess as u64
 }
 
@@ -331,15 +319,10 @@ fn timeline_events(analysis: &LogAnalysis<'_>, messages: &[Candidate]) -> Vec<Lo
     for group in analysis.groups.all.iter().filter(|group| !group.key.is_inner) {
         let entry = group.entry();
         if entry.mark == Some(LifecycleMark::PeerFailed) {
-            let pod = analysis.processes[group.key.process as usize].display_name();
-            let peer = analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer));
-            add_event(
-                group.first_time,
-                LogEventKind::PeerFailed,
-                pod,
-                format!("{pod} declares {peer} dead"),
-                Some(&entry.id),
-            );
+            let pod = analysis.process_of(group).display_name();
+            let peer = analysis.pod_of_peer(&group.peer);
+            let text = format!("{pod} declares {peer} dead");
+            add_event(group.first_time, LogEventKind::PeerFailed, pod, text, Some(&entry.id));
         }
     }
     for message in messages {

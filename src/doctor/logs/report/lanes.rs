@@ -26,19 +26,13 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
         let instant = elapsed(start, event.at);
         let node = lane_indices.get(event.pod.as_str()).copied();
         if let Some(lane) = node.and_then(|node| history.lanes.get_mut(node as usize)) {
-            match event.kind {
-                LogEventKind::Stopped | LogEventKind::Crashed | LogEventKind::Vanished => {
-                    // A process that stops was running before, even if the log starts later.
-                    if lane.phases().is_empty() {
-                        lane.enter_phase(Instant::START, Phase::Up);
-                    }
-                    lane.enter_phase(instant, Phase::Down);
-                }
-                LogEventKind::Stopping if lane.phases().is_empty() => {
-                    lane.enter_phase(Instant::START, Phase::Up)
-                }
-                _ => lane.enter_phase(instant, Phase::Up),
+            let is_down =
+                matches!(event.kind, LogEventKind::Stopped | LogEventKind::Crashed | LogEventKind::Vanished);
+            // A process that stops was running before, even if the log starts later.
+            if lane.phases().is_empty() && (is_down || event.kind == LogEventKind::Stopping) {
+                lane.enter_phase(Instant::START, Phase::Up);
             }
+            lane.enter_phase(instant, if is_down { Phase::Down } else { Phase::Up });
         }
         let is_fault = !event.kind.is_routine();
         let text = event.text.as_str().into();

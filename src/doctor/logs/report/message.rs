@@ -169,7 +169,10 @@ fn find_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &Catalogu
         }
         Some("silent") if incident.peers.is_empty() => unresponsive_members(analysis, incident),
         _ if !entry.quote.is_empty() && needs_attention => quoted_detail(analysis, incident, entry),
-        _ if entry.from == KUBERNETES_SOURCE => pods_of_events(incident),
+        _ if entry.from == KUBERNETES_SOURCE => {
+            let events = incident.evidence.iter().filter_map(|line| kubernetes_events::parse(&line.text));
+            list_distinct(events.map(|event| event.pod), MAX_NAMED_MEMBERS)
+        }
         _ if entry.mark == Some(LifecycleMark::Crashed) => exit_error(analysis, incident, entry),
         Some(field) if field != "from" && needs_attention && !incident.peers.is_empty() => {
             let names: Vec<_> = incident.peers.iter().map(|peer| peer.name.as_str()).collect();
@@ -219,20 +222,18 @@ fn quoted_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &Catalo
     Some(with_tenant(shorten(text, MAX_QUOTE_CHARS), &fields))
 }
 
+/// `None` if there are no names.
+fn list_distinct<T: AsRef<str> + Ord>(names: impl Iterator<Item = T>, max_names: usize) -> Option<String> {
+    let names = Vec::from_iter(names.collect::<BTreeSet<_>>());
+    (!names.is_empty()).then(|| format_short_list(&names, max_names))
+}
+
 /// Lists the names that the evidence lines start with. A word that ends with a colon is a label, not a name.
 fn leading_names(incident: &Incident) -> Option<String> {
     let lines = incident.evidence.iter().map(|line| LogFields::parse(&line.text));
     let first_word =
         |line: LogFields<'_>| line.msg.split_whitespace().find(|word| *word != "|").map(str::to_owned);
-    let names: BTreeSet<_> = lines.filter_map(first_word).filter(|name| !name.ends_with(':')).collect();
-    (!names.is_empty()).then(|| format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMED_MEMBERS))
-}
-
-/// Lists the pods that the incident's Kubernetes events are about.
-fn pods_of_events(incident: &Incident) -> Option<String> {
-    let events = incident.evidence.iter().filter_map(|line| kubernetes_events::parse(&line.text));
-    let pods: Vec<_> = events.map(|event| event.pod).collect::<BTreeSet<_>>().into_iter().collect();
-    (!pods.is_empty()).then(|| format_short_list(&pods, MAX_NAMED_MEMBERS))
+    list_distinct(lines.filter_map(first_word).filter(|name| !name.ends_with(':')), MAX_NAMED_MEMBERS)
 }
 
 /// Returns the related catalogue entry with an `as_reason` phrase and the highest weight, and its index, if
@@ -257,9 +258,7 @@ fn reason_phrase(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<Stri
             && group.key.peer != NO_PEER
             && analysis.is_logged_by(group, &incident.pods)
     });
-    let names: BTreeSet<_> = groups.map(|group| analysis.groups.peer_name(group.key.peer)).collect();
-    let names: Vec<_> = names.into_iter().collect();
-    let names = (!names.is_empty()).then(|| format_short_list(&names, 2));
+    let names = list_distinct(groups.map(|group| &group.peer), 2);
     Some(Placeholders { names: names.as_deref(), ..Placeholders::default() }.fill(&entry.as_reason))
 }
 
@@ -274,19 +273,14 @@ fn unresponsive_members(analysis: &LogAnalysis<'_>, incident: &Incident) -> Opti
     };
     let mut counts = BTreeMap::<String, u64>::new();
     for group in analysis.groups.all.iter().filter(is_unresponsive) {
-        *counts.entry(analysis.pod_of_peer(analysis.groups.peer_name(group.key.peer))).or_default() +=
-            group.count;
+        *counts.entry(analysis.pod_of_peer(&group.peer)).or_default() += group.count;
     }
     // A pod that can't reach some members occasionally also suspects healthy ones, because it relies on the
     // unreachable members for indirect probes.
     let max_count =
         counts.values().copied().max().filter(|_| counts.len() > MAX_NAMED_MEMBERS).unwrap_or_default();
-    let names: Vec<_> = counts
-        .into_iter()
-        .filter(|(_, count)| count * NOISE_RATIO >= max_count)
-        .map(|(name, _)| name)
-        .collect();
-    (1..=MAX_NAMED_MEMBERS).contains(&names.len()).then(|| format_short_list(&names, MAX_NAMED_MEMBERS))
+    counts.retain(|_, count| *count * NOISE_RATIO >= max_count);
+    list_distinct(counts.keys(), MAX_NAMED_MEMBERS).filter(|_| counts.len() <= MAX_NAMED_MEMBERS)
 }
 
 /// Returns the pod that has taken over compaction since the incident.
@@ -294,6 +288,6 @@ fn find_successor_compactor(analysis: &LogAnalysis<'_>, incident: &Incident) -> 
     let since = incident.first.map(|time| time.plus_secs(-CAUSE_LAG_SECS));
     let groups = analysis.groups_with_role(EntryRole::TakesOver).filter(|group| group.last_time >= since);
     let latest_group = groups.max_by_key(|group| (group.last_time, group.last_position))?;
-    let pod = analysis.processes[latest_group.key.process as usize].display_name();
+    let pod = analysis.process_of(latest_group).display_name();
     (!incident.pods.iter().any(|incident_pod| incident_pod == pod)).then(|| pod.to_owned())
 }
