@@ -748,5 +748,3 @@ fn describe_still_lost(lost: &[LostIngester<'_>], simulation: &Simulation) -> Ph
 
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod truth_tests;

@@ -1,5 +1,7 @@
 //! Tests for the narration, including a snapshot over all built-in scenarios.
 
+mod truth;
+
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 

@@ -4,8 +4,6 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::chips::request_chips;
-use super::{Narrator, narrate};
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::loki::Labels;
@@ -14,6 +12,8 @@ use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 use crate::simulator::health::reasons::ZONE_AWARENESS_NOTE;
 use crate::simulator::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
+use crate::simulator::narration::chips::request_chips;
+use crate::simulator::narration::{Narrator, narrate};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::StreamSelection;
