@@ -4,10 +4,12 @@
 //! This module uses neither the browser nor a real clock. The web UI passes in the elapsed time and the work
 //! budget.
 
+// Much of this only serves the web UI, whose build reports what is really unused.
+#![cfg_attr(not(feature = "web"), allow(dead_code))]
+
 pub mod actions;
 pub(crate) mod clock;
 pub mod health;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod messages;
 pub mod narration;
 pub mod playback;

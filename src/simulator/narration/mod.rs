@@ -5,10 +5,8 @@
 pub mod chips;
 pub mod ending;
 pub mod event_list;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod event_text;
 pub(crate) mod events;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod forecast;
 mod outlook;
 pub mod overview;

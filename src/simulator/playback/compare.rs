@@ -56,7 +56,6 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
 }
 
 /// A distinct label for each run, which says how it differs from the oldest one.
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) fn run_labels(runs: &[Branch]) -> Vec<String> {
     let scenarios: Vec<_> = runs.iter().map(Branch::scenario).collect();
     let Some(oldest) = scenarios.first() else { return Vec::new() };

@@ -3,7 +3,6 @@
 
 pub mod demo;
 pub mod from_ring;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod own_cluster;
 pub mod settings;
 pub mod yaml;

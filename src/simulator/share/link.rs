@@ -25,7 +25,6 @@ impl Permalink {
 
     /// Like [`Self::to_query_string`], but also beyond the length that works everywhere. `None` if the link
     /// would be too long to open.
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
     pub(crate) fn to_long_query_string(&self) -> Option<String> {
         // Random tokens hardly compress, which tells the outcome without packing megabytes.
         let token_count: usize = self.scenario.options.tokens_files.values().map(Vec::len).sum();

@@ -10,14 +10,11 @@ mod file;
 mod fingerprint;
 mod link;
 mod minimal;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 mod outage;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod outage_picture;
 mod packed;
 mod snippets;
 pub(crate) mod standalone;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod stored;
 
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};

@@ -232,7 +232,6 @@ impl ClusterDiagram {
     }
 
     /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
-    #[cfg(feature = "web")]
     pub(crate) fn walk(&self) -> Option<&Walk> {
         self.partitions[0].overlays.walk.as_ref()
     }

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::draw::ring::{RingView, StreamInteraction, Walk};
-#[cfg(any(test, feature = "web"))]
 use crate::loki::{Labels, LabelsError};
 
 /// The longest walk that is animated, in stops. Longer ones are drawn with runs of tokens as one stop.
@@ -43,7 +42,6 @@ pub(crate) fn key_in_adjacent_slice(view: &RingView, step: isize) -> Option<u32>
 }
 
 /// Parses labels as people type them: the braces may be left out.
-#[cfg(any(test, feature = "web"))]
 pub(crate) fn parse_typed_labels(text: &str) -> Result<Labels, LabelsError> {
     let text = text.trim();
     match text {

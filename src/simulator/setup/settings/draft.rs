@@ -59,7 +59,6 @@ impl SettingsDraft {
     }
 
     /// `base` with the pending edits that don't concern its groups of pods.
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
     pub(crate) fn apply_cluster_wide(mut self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         self.0.retain(|edit| matches!(edit, SettingEdit::Set { path, .. } if group_index(path).is_none()));
         self.apply(base)

@@ -6,7 +6,6 @@
 
 mod draft;
 mod groups;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
 mod restart;
 mod table;
 mod text;
