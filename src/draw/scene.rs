@@ -121,7 +121,8 @@ impl Scene {
     /// Adds a new layer above all others.
     pub fn add_layer(&mut self, role: Role, style: Style) -> &mut Layer {
         if self.used_layer_count == self.layers.len() {
-            self.layers.push(Layer::empty());
+            let (points, starts, discs) = Default::default();
+            self.layers.push(Layer { role, style, opacity: 1.0, points, starts, discs });
         }
         let layer = &mut self.layers[self.used_layer_count];
         self.used_layer_count += 1;
@@ -154,6 +155,11 @@ impl Scene {
         first_index
     }
 
+    /// Adds a layer that is filled later, and returns its index.
+    pub(crate) fn reserve_layer(&mut self, role: Role, style: Style) -> usize {
+        self.add_layers([role].into_iter(), style)
+    }
+
     /// The layer at an index from `add_layers`.
     pub fn layer_at(&mut self, index: usize) -> &mut Layer {
         &mut self.layers[index]
@@ -171,7 +177,7 @@ impl Scene {
         // Writing to a String cannot fail.
         let _ = std::fmt::Write::write_fmt(&mut self.text, text);
         let range = (start, self.text.len() as u32);
-        self.labels.push(Label {
+        self.labels.push_mut(Label {
             at: anchor_point,
             role,
             anchor,
@@ -181,9 +187,12 @@ impl Scene {
             halo: false,
             upwards: false,
             text_range: range,
-        });
-        let last_index = self.labels.len() - 1;
-        &mut self.labels[last_index]
+        })
+    }
+
+    /// Like [`Self::add_label`], for a text that needs no formatting.
+    pub(crate) fn add_text(&mut self, at: Point, role: Role, anchor: Anchor, text: &str) -> &mut Label {
+        self.add_label(at, role, anchor, format_args!("{text}"))
     }
 
     /// Adds the background, layers and labels of another scene of this size, moved to `corner`.
@@ -217,17 +226,6 @@ impl Scene {
 }
 
 impl Layer {
-    fn empty() -> Self {
-        Self {
-            role: Role::Ink,
-            style: Style::Fill,
-            opacity: 1.0,
-            points: Vec::new(),
-            starts: Vec::new(),
-            discs: Vec::new(),
-        }
-    }
-
     pub fn is_empty(&self) -> bool {
         self.points.is_empty() && self.discs.is_empty()
     }
