@@ -62,7 +62,7 @@ impl Camera {
     pub fn point_at(&self, key: f64, offset: f64) -> Point {
         let (sin, cos) = angle_of(key).sin_cos();
         let radius = self.radius + offset;
-        Point::new(self.center.x + radius * sin, self.center.y - radius * cos)
+        self.center.offset(radius * sin, -radius * cos)
     }
 
     /// Converts a screen point to the key in that direction and the point's distance outside the ring.
@@ -83,24 +83,21 @@ impl Camera {
         let point_before = self.point_at(key, 0.0);
         self.radius = radius;
         let point_after = self.point_at(key, 0.0);
-        self.center = Point::new(
-            self.center.x + point_before.x - point_after.x,
-            self.center.y + point_before.y - point_after.y,
-        );
+        self.shift(point_after, point_before);
         if factor > 1.0 && radius > self.home.1 * 1.5 {
             // Ease the band towards the middle of the canvas. It moves along the radius through the pointer,
             // so the key stays under the pointer.
             let (_, offset) = self.to_polar(self.size.center());
             let (sin, cos) = angle_of(key).sin_cos();
             let shift = offset * 0.2 * factor.log2().min(1.0);
-            self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
+            self.center = self.center.offset(shift * sin, -shift * cos);
         }
         self.constrain(factor < 1.0);
     }
 
     /// Moves the view by `dx` and `dy` pixels.
     pub fn pan(&mut self, dx: f64, dy: f64) {
-        self.center = Point::new(self.center.x + dx, self.center.y + dy);
+        self.center = self.center.offset(dx, dy);
         self.constrain(false);
     }
 
@@ -116,7 +113,7 @@ impl Camera {
         }
         let (sin, cos) = angle_of(key).sin_cos();
         let middle = self.size.center();
-        self.center = Point::new(middle.x - self.radius * sin, middle.y + self.radius * cos);
+        self.center = middle.offset(-self.radius * sin, self.radius * cos);
     }
 
     /// Moves to a position on the ring without zooming.
@@ -134,11 +131,7 @@ impl Camera {
             *self = home.to_home();
             return;
         }
-        let (old_center, new_center) = (self.size.center(), home.size.center());
-        self.center = Point::new(
-            self.center.x + new_center.x - old_center.x,
-            self.center.y + new_center.y - old_center.y,
-        );
+        self.shift(self.size.center(), home.size.center());
         (self.size, self.home) = (home.size, home.home);
         self.constrain(false);
     }
@@ -156,9 +149,7 @@ impl Camera {
         } else {
             (radius - self.radius) / (target.radius - self.radius)
         };
-        let lerp = |from: f64, to: f64| from + (to - from) * fraction;
-        let center = Point::new(lerp(self.center.x, target.center.x), lerp(self.center.y, target.center.y));
-        Self { center, radius, ..*target }
+        Self { center: self.center.lerp(target.center, fraction), radius, ..*target }
     }
 
     /// The range of keys that may be visible on the canvas, or within `margin` pixels of it.
@@ -186,6 +177,11 @@ impl Camera {
         KeySpan { from: middle_key + min_delta, len: (max_delta - min_delta).min(KEY_COUNT) }
     }
 
+    /// Moves the ring so that what is at `from` ends up at `to`.
+    fn shift(&mut self, from: Point, to: Point) {
+        self.center = Point::new(self.center.x + to.x - from.x, self.center.y + to.y - from.y);
+    }
+
     /// Keeps the band on the canvas, and eases back to the home view when zooming out.
     fn constrain(&mut self, is_zooming_out: bool) {
         let (home_center, home_radius) = self.home;
@@ -200,7 +196,7 @@ impl Camera {
         if clamped_offset != offset {
             let (sin, cos) = angle_of(key).sin_cos();
             let shift = offset - clamped_offset;
-            self.center = Point::new(self.center.x + shift * sin, self.center.y - shift * cos);
+            self.center = self.center.offset(shift * sin, -shift * cos);
         }
     }
 }

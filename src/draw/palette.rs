@@ -88,9 +88,7 @@ impl Role {
             Self::Owner { hue } => CSS_PROPERTIES.len() + (OWNER_HUE_COUNT + hue) as usize,
         }
     }
-}
 
-impl Role {
     /// The owner colour for `index`. The colours repeat after [`OWNER_HUE_COUNT`].
     pub const fn owner(index: u32) -> Self {
         Self::Owner { hue: (index % OWNER_HUE_COUNT as u32) as u8 }

@@ -218,7 +218,7 @@ impl Wheel {
 }
 
 fn movement(from: Point, to: Point) -> Point {
-    Point::new(to.x - from.x, to.y - from.y)
+    to.offset(-from.x, -from.y)
 }
 
 fn midpoint(a: Point, b: Point) -> Point {

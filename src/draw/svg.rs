@@ -36,40 +36,35 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
     );
     // Writing to a String cannot fail.
     if let SvgColours::Table(_) = colours {
-        let _ = write!(
-            svg,
-            "<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>",
-            colours.css(scene.ground)
-        );
+        let ground = colours.css(scene.ground);
+        let _ = write!(svg, r#"<rect width="{width}" height="{height}" fill="{ground}"/>"#);
     }
     svg + &render_shapes(scene, colours) + "</svg>"
 }
 
 /// The elements of `scene`, for use inside an SVG document.
 pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
-    let css_colour = |role: Role| colours.css(role);
     let mut svg = scene.current_image().map(|image| render_image(image, colours)).unwrap_or_default();
     for layer in scene.layers() {
-        let paint_attributes = match layer.style {
-            Style::Fill => format!("fill=\"{}\"", css_colour(layer.role)),
-            Style::Stroke(width) => stroke_attributes(&css_colour(layer.role), width, None),
-            Style::Dashed(width) => stroke_attributes(&css_colour(layer.role), width, Some((3.0, 3.0))),
-            Style::Dotted(width) => {
-                stroke_attributes(&css_colour(layer.role), width, Some((width, width * 2.0)))
-            }
+        let colour = colours.css(layer.role);
+        let paint = match layer.style {
+            Style::Fill => format!("fill=\"{colour}\""),
+            Style::Stroke(width) => stroke_attributes(&colour, width, None),
+            Style::Dashed(width) => stroke_attributes(&colour, width, Some((3.0, 3.0))),
+            Style::Dotted(width) => stroke_attributes(&colour, width, Some((width, width * 2.0))),
         };
-        let opacity_attribute = match layer.opacity {
+        let opacity = match layer.opacity {
             1.0.. => String::new(),
             opacity => format!(" opacity=\"{}\"", format_number(opacity)),
         };
         if !layer.points.is_empty() {
-            let _ = write!(svg, "<path {paint_attributes}{opacity_attribute} d=\"");
+            let _ = write!(svg, "<path {paint}{opacity} d=\"");
             layer.lines().for_each(|line| append_path(line, &mut svg));
             svg.push_str("\"/>");
         }
         if let Some(diameter) = common_diameter(layer) {
-            let stroke = stroke_attributes(&css_colour(layer.role), diameter, None);
-            let _ = write!(svg, "<path {stroke}{opacity_attribute} stroke-linecap=\"round\" d=\"");
+            let stroke = stroke_attributes(&colour, diameter, None);
+            let _ = write!(svg, "<path {stroke}{opacity} stroke-linecap=\"round\" d=\"");
             for (center, _) in &layer.discs {
                 append_path(&[*center], &mut svg);
                 svg.push_str("h.01");
@@ -79,10 +74,7 @@ pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
         }
         for (Point { x, y }, radius) in &layer.discs {
             let (x, y, radius) = (format_number(*x), format_number(*y), format_number(*radius));
-            let _ = write!(
-                svg,
-                "<circle {paint_attributes}{opacity_attribute} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>"
-            );
+            let _ = write!(svg, "<circle {paint}{opacity} cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>");
         }
     }
     for (label, text) in scene.labels() {
@@ -96,7 +88,7 @@ pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
         let halo_attributes = if label.halo {
             format!(
                 " stroke=\"{}\" stroke-width=\"4\" stroke-linejoin=\"round\" paint-order=\"stroke\"",
-                css_colour(scene.ground)
+                colours.css(scene.ground)
             )
         } else {
             String::new()
@@ -112,7 +104,7 @@ pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
             svg,
             "<text x=\"{x}\" y=\"{y}\" font-size=\"{}\" fill=\"{}\"{anchor_attribute}{weight_attribute}{font_attribute}{halo_attributes}{rotation}>{}</text>",
             format_number(label.size),
-            css_colour(label.role),
+            colours.css(label.role),
             escape_xml(text)
         );
     }
@@ -215,7 +207,7 @@ mod tests {
     fn untrusted_names_are_escaped() {
         let mut scene = Scene::default();
         let name = "<script>alert(\"1\")</script>&\u{1b}\u{b}\u{c}\u{0}";
-        scene.add_label(Point::default(), Role::Ink, Anchor::Middle, format_args!("{name}"));
+        scene.add_text(Point::default(), Role::Ink, Anchor::Middle, name);
         let svg = render_svg(&scene, Size { width: 10.0, height: 10.0 }, name, SvgColours::OfPage);
         assert!(!svg.contains("<script") && !svg.contains(char::is_control), "{svg}");
         assert_eq!(svg.matches("&lt;script&gt;alert(&quot;1&quot;)").count(), 2);

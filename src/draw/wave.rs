@@ -66,15 +66,9 @@ pub(crate) fn paint(
     } else {
         (Point::new(0.0, side + 28.0), 220.0)
     };
-    paint_chart(
-        wave,
-        Some(other),
-        heard_count,
-        top_left,
-        Point::new(width, top_left.y + chart_height),
-        scene,
-    );
-    Size { width, height: if is_wide { side + 20.0 } else { top_left.y + chart_height } }
+    let chart_end = Point::new(width, top_left.y + chart_height);
+    paint_chart(wave, Some(other), heard_count, top_left, chart_end, scene);
+    Size { width, height: if is_wide { side + 20.0 } else { chart_end.y } }
 }
 
 /// Fills a canvas with `wave`, which is named after its origin, once its first `heard_count` pods have heard it.
@@ -128,7 +122,7 @@ fn paint_pods(wave: Wave, heard_count: usize, origin: &str, center: Point, radiu
     for (hops, radius) in (1..=max_hops).map(|hops| (hops, radius_of(hops))) {
         scene.add_layer(Role::Line, Style::Stroke(1.0)).disc(center, radius);
         if radius >= labelled_radius + 14.0 {
-            let at = Point::new(center.x, center.y - radius);
+            let at = center.offset(0.0, -radius);
             scene.add_label(at, Role::InkSoft, Anchor::Middle, format_args!("{hops}")).halo = true;
             labelled_radius = radius;
         }
@@ -215,7 +209,7 @@ fn paint_chart(
     scene: &mut Scene,
 ) {
     let [heard, all] = [heard_count, wave.pod_count].map(|count| format_count(count as u64));
-    let title = Point::new(top_left.x + 2.0, top_left.y + 8.0);
+    let title = top_left.offset(2.0, 8.0);
     let title =
         scene.add_label(title, Role::Ink, Anchor::Start, format_args!("{heard} of {all} have heard it"));
     (title.size, title.strong) = (15.0, true);
@@ -259,7 +253,7 @@ fn paint_chart(
         let (anchor, offset) = if is_slower { (Anchor::Start, -6.0) } else { (Anchor::End, -12.0) };
         let seconds = wave.duration().as_secs_f64();
         let x = at(seconds, 1.0).x + offset;
-        scene.add_label(Point::new(x, top - 32.0), role, anchor, format_args!("{}", wave.name)).strong = true;
+        scene.add_text(Point::new(x, top - 32.0), role, anchor, wave.name).strong = true;
         scene.add_label(Point::new(x, top - 16.0), role, anchor, format_args!("all in {seconds:.1} s"));
     }
 }

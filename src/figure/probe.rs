@@ -149,9 +149,7 @@ impl Figure {
         let health = self.diagram.service_status().of(request);
         if health.cause == Some(Cause::Unheard) { by_side.min(health.level.availability()) } else { by_side }
     }
-}
 
-impl Figure {
     /// A pod's log lines, each with the time since the start; `None` if the pod doesn't exist.
     pub fn log_lines(&self, pod: &str) -> Option<impl Iterator<Item = (Duration, String)>> {
         let simulation = self.simulation();

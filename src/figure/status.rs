@@ -3,7 +3,7 @@
 use super::Figure;
 use crate::draw::ring::TracedStream;
 use crate::loki::service::{Availability, RequestPrediction};
-use crate::simulator::health::reasons::describe_cause;
+use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::ClientRequest;
 use crate::simulator::health::verdicts::push_label;
 use crate::simulator::narration;
@@ -36,7 +36,8 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
     let badge = |request: ClientRequest, prediction: &RequestPrediction, count: String| {
         let health = status.of(request);
         let service = health.level.availability();
-        let cause = describe_cause(&status, request, simulation)
+        let cause = cause_sentences(&status, request, simulation)
+            .map(|sentences| sentences.to_string())
             .filter(|_| !health.follows_from_ring() || service != prediction.service);
         let error = prediction.error.as_ref().filter(|_| service == Availability::Fails);
         let why = error.map(|error| format!("Loki answers: {error}.")).or(cause).unwrap_or(count);

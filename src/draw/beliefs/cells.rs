@@ -38,10 +38,9 @@ impl BeliefMatrix {
             scene.layer_at(first_base_layer + index).with_opacity(base_opacity);
             scene.layer_at(first_overlay_layer + index).with_opacity(overlay_opacity);
         }
-        let diagonal_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
-        let hatch_layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Stroke(1.0));
+        let diagonal_layer = scene.reserve_layer(Role::LineStrong, Style::Stroke(1.0));
+        let hatch_layer = scene.reserve_layer(Role::LineStrong, Style::Stroke(1.0));
         scene.layer_at(hatch_layer).with_opacity(0.5);
-        let node_count = self.grid.node_count;
         let rows = std::iter::once((None, Some(beliefs.true_states())))
             .chain((0..self.grid.row_count).map(|node| (Some(node), beliefs.row(node))));
         for (observer, row) in rows {
@@ -50,26 +49,19 @@ impl BeliefMatrix {
                 continue;
             };
             for (subject, (&belief, &true_state)) in
-                (0..node_count).zip(row.iter().zip(beliefs.true_states()))
+                (0..self.grid.node_count).zip(row.iter().zip(beliefs.true_states()))
             {
                 let (origin, size) = self.cell_bounds(BeliefCell { observer, subject });
                 let size = Size { width: size.width - CELL_GAP, height: size.height - CELL_GAP };
                 let tints = cell_tints(belief, true_state);
                 let tint_index = dominant_tint(tints);
-                scene.layer_at(first_base_layer + usize::from(tint_index)).rect(
-                    origin,
-                    size.width,
-                    size.height,
-                );
+                let mut add_cell_to = |layer| scene.layer_at(layer).rect(origin, size.width, size.height);
+                add_cell_to(first_base_layer + usize::from(tint_index));
                 if tint_for_index(tint_index).0[1].1 > 0.0 {
-                    scene.layer_at(first_overlay_layer + usize::from(tint_index)).rect(
-                        origin,
-                        size.width,
-                        size.height,
-                    );
+                    add_cell_to(first_overlay_layer + usize::from(tint_index));
                 }
                 if observer == Some(subject) {
-                    scene.layer_at(diagonal_layer).rect(origin, size.width, size.height);
+                    add_cell_to(diagonal_layer);
                 }
                 label_cell(cell_lines(belief, tints, !beliefs.only_newest), origin, size, scene);
             }
@@ -82,7 +74,7 @@ impl BeliefMatrix {
             return;
         }
         let beliefs = &snapshot.beliefs;
-        let layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.25));
+        let layer = scene.add_layer(Role::Ink, Style::Stroke(1.25));
         let mut outlines_left = MAX_OUTLINED_CELLS;
         for observer in 0..self.grid.row_count {
             let Some(row) = beliefs.row(observer) else { continue };
@@ -91,11 +83,7 @@ impl BeliefMatrix {
             {
                 if outlines_left > 0 && !belief.agrees_with(true_state) {
                     let (origin, size) = self.cell_bounds(BeliefCell { observer: Some(observer), subject });
-                    scene.layer_at(layer).rect(
-                        Point::new(origin.x + 0.5, origin.y + 0.5),
-                        size.width - 2.0,
-                        size.height - 2.0,
-                    );
+                    layer.rect(origin.offset(0.5, 0.5), size.width - 2.0, size.height - 2.0);
                     outlines_left -= 1;
                 }
             }
@@ -106,19 +94,19 @@ impl BeliefMatrix {
     /// because a wrong cell of only a pixel or two is easy to miss.
     pub(super) fn paint_mismatch_markers(&self, scene: &mut Scene) {
         let grid = self.grid;
-        let layer = scene.add_layers([Role::LineStrong].into_iter(), Style::Fill);
+        let layer = scene.add_layer(Role::LineStrong, Style::Fill);
         let length = MARKER_LENGTH.min(grid.gap - 1.0);
         for (node, _) in (0_u32..).zip(&self.mismatches[0]).filter(|(_, has_mismatch)| **has_mismatch) {
             let origin = grid.cell_origin(Some(node), 0);
             let height = grid.cell_height.max(MIN_MARKER_WIDTH);
             let top = origin.y + (grid.cell_height - height) / 2.0;
-            scene.layer_at(layer).rect(Point::new(origin.x + grid.total_width() + 1.0, top), length, height);
+            layer.rect(Point::new(origin.x + grid.total_width() + 1.0, top), length, height);
         }
         for (node, _) in (0_u32..).zip(&self.mismatches[1]).filter(|(_, has_mismatch)| **has_mismatch) {
             let origin = grid.cell_origin(None, node);
             let width = grid.cell_width.max(MIN_MARKER_WIDTH);
             let left = origin.x + (grid.cell_width - width) / 2.0;
-            scene.layer_at(layer).rect(Point::new(left, grid.body_top() - length - 0.5), width, length);
+            layer.rect(Point::new(left, grid.body_top() - length - 0.5), width, length);
         }
     }
 
@@ -137,7 +125,7 @@ impl BeliefMatrix {
             && grid.total_width() > text.len() as f64 * CHAR_WIDTH + 16.0
         {
             let middle = Point::new(origin.x + grid.total_width() / 2.0, origin.y + grid.cell_height / 2.0);
-            scene.add_label(middle, Role::InkSoft, Anchor::Middle, format_args!("{text}")).halo = true;
+            scene.add_text(middle, Role::InkSoft, Anchor::Middle, &text).halo = true;
         }
     }
 }
@@ -178,7 +166,7 @@ fn label_cell(mut lines: [Option<CellLine>; 2], origin: Point, size: Size, scene
     let first_y = origin.y + (size.height - (line_count - 1.0) * LINE_HEIGHT) / 2.0;
     for (index, (text, font_size)) in (0_u8..).zip(fitted.into_iter().flatten()) {
         let position = Point::new(origin.x + size.width / 2.0, first_y + f64::from(index) * LINE_HEIGHT);
-        scene.add_label(position, role, Anchor::Middle, format_args!("{text}")).size = font_size;
+        scene.add_text(position, role, Anchor::Middle, text).size = font_size;
     }
 }
 

@@ -96,7 +96,7 @@ impl BeliefMatrix {
         self.grid.origin.y += top;
         self.grid.names_origin.y += top;
         if node_count == 0 {
-            scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
+            scene.add_text(size.center(), Role::InkSoft, Anchor::Middle, "no nodes");
             return;
         }
         if has_headline && !self.paint_headline(snapshot, size, scene) {
@@ -148,9 +148,7 @@ impl BeliefMatrix {
             let summary = summarize_nodes(snapshot);
             let details = [summary.as_str(), "Kill one to see the news spread."];
             for (text, y) in details.into_iter().zip([y + 36.0, y + 60.0]) {
-                scene
-                    .add_label(Point::new(x, y), Role::InkSoft, Anchor::Middle, format_args!("{text}"))
-                    .size = 14.0;
+                scene.add_text(Point::new(x, y), Role::InkSoft, Anchor::Middle, text).size = 14.0;
             }
         }
         !is_enough
@@ -160,10 +158,10 @@ impl BeliefMatrix {
         let grid = self.grid;
         let above =
             Point::new(grid.origin.x + grid.total_width() / 2.0, grid.names_origin.y - TITLE_SPACE / 2.0);
-        scene.add_label(above, Role::InkSoft, Anchor::Middle, format_args!("About which node"));
+        scene.add_text(above, Role::InkSoft, Anchor::Middle, "About which node");
         let beside =
             Point::new(grid.names_origin.x - TITLE_SPACE / 2.0, grid.origin.y.midpoint(grid.bottom()));
-        scene.add_label(beside, Role::InkSoft, Anchor::Middle, format_args!("Who believes")).upwards = true;
+        scene.add_text(beside, Role::InkSoft, Anchor::Middle, "Who believes").upwards = true;
     }
 
     /// The cell at a point, as last painted.
@@ -181,41 +179,20 @@ impl BeliefMatrix {
     /// Highlights the selected row and column, and the cell under the pointer.
     fn paint_highlights(&self, snapshot: &Snapshot, interaction: &Interaction, scene: &mut Scene) {
         let grid = self.grid;
-        let outline = |scene: &mut Scene,
-                       role: Role,
-                       stroke_width: f64,
-                       origin: Point,
-                       rect_width: f64,
-                       rect_height: f64| {
+        let mut outline = |role: Role, stroke_width: f64, origin: Point, width: f64, height: f64| {
             let layer = scene.add_layer(role, Style::Stroke(stroke_width));
-            layer.rect(Point::new(origin.x - 1.0, origin.y - 1.0), rect_width + 2.0, rect_height + 2.0);
+            layer.rect(origin.offset(-1.0, -1.0), width + 2.0, height + 2.0);
         };
-        let outline_row = |scene: &mut Scene, role: Role, stroke_width: f64, node: u32| {
-            outline(
-                scene,
-                role,
-                stroke_width,
-                grid.cell_origin(Some(node), 0),
-                grid.total_width(),
-                grid.cell_height,
-            );
-        };
+        let row_origin = |node: u32| grid.cell_origin(Some(node), 0);
         if let Some(observer) = snapshot.observer.filter(|&node| node < grid.row_count) {
-            outline_row(scene, Role::Ink, 1.25, observer);
+            outline(Role::Ink, 1.25, row_origin(observer), grid.total_width(), grid.cell_height);
         }
         if let Some(node) = interaction.node.filter(|&node| node < grid.node_count) {
             if node < grid.row_count {
-                outline_row(scene, Role::Accent, 2.0, node);
+                outline(Role::Accent, 2.0, row_origin(node), grid.total_width(), grid.cell_height);
             }
             let column_origin = grid.cell_origin(None, node);
-            outline(
-                scene,
-                Role::Accent,
-                2.0,
-                column_origin,
-                grid.cell_width,
-                grid.bottom() - column_origin.y,
-            );
+            outline(Role::Accent, 2.0, column_origin, grid.cell_width, grid.bottom() - column_origin.y);
         }
         if let Some(Hover::Cell(cell)) = interaction.hover
             && cell.subject < grid.node_count
@@ -223,8 +200,8 @@ impl BeliefMatrix {
             let (origin, size) = self.cell_bounds(cell);
             let min_size = 5.0_f64;
             let (width, height) = (size.width.max(min_size), size.height.max(min_size));
-            outline(scene, Role::Surface, 4.0, origin, width, height);
-            outline(scene, Role::Ink, 2.0, origin, width, height);
+            outline(Role::Surface, 4.0, origin, width, height);
+            outline(Role::Ink, 2.0, origin, width, height);
         }
     }
 
@@ -238,14 +215,8 @@ impl BeliefMatrix {
             (grid.cell_height >= MIN_LABELLED_SIZE, grid.cell_width >= MIN_LABELLED_SIZE);
         let label_right = grid.origin.x - 7.0;
         let top_row_label_pos = Point::new(label_right, grid.origin.y + grid.top_row_height / 2.0);
-        scene
-            .add_label(
-                top_row_label_pos,
-                Role::Ink,
-                Anchor::End,
-                format_args!("{}", snapshot.beliefs.top_row_label()),
-            )
-            .strong = true;
+        scene.add_text(top_row_label_pos, Role::Ink, Anchor::End, snapshot.beliefs.top_row_label()).strong =
+            true;
         for node in 0..grid.node_count {
             let name = self.labels.get(node);
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
@@ -256,17 +227,13 @@ impl BeliefMatrix {
                 let cell_origin = grid.cell_origin(Some(node), 0);
                 let y = (cell_origin.y + grid.cell_height / 2.0)
                     .clamp(MARGIN, (size.height - MARGIN).max(MARGIN));
-                let position = Point::new(label_right, y);
                 let has_view = snapshot.beliefs.row(node).is_some();
                 let role = if has_view || row_hovered { Role::Ink } else { Role::InkSoft };
                 // If there is no room to the left, the name is drawn over the cells.
                 let name_fits = text_width <= label_right;
-                let (position, anchor) = if name_fits {
-                    (position, Anchor::End)
-                } else {
-                    (Point::new(MARGIN, position.y), Anchor::Start)
-                };
-                let label = scene.add_label(position, role, anchor, format_args!("{name}"));
+                let (x, anchor) =
+                    if name_fits { (label_right, Anchor::End) } else { (MARGIN, Anchor::Start) };
+                let label = scene.add_text(Point::new(x, y), role, anchor, name);
                 (label.strong, label.halo) = (row_hovered || is_selected, !name_fits || !has_row_labels);
             }
             if has_column_labels || column_hovered || is_selected {
@@ -282,7 +249,7 @@ impl BeliefMatrix {
                     x.clamp(half_width, (size.width - half_width).max(half_width))
                 };
                 let position = Point::new(x, cell_origin.y - if is_horizontal { 11.0 } else { 6.0 });
-                let label = scene.add_label(position, Role::Ink, anchor, format_args!("{name}"));
+                let label = scene.add_text(position, Role::Ink, anchor, name);
                 (label.strong, label.halo) = (column_hovered || is_selected, !has_column_labels);
                 label.upwards = !is_horizontal;
             }
@@ -425,15 +392,12 @@ pub fn describe_matrix(snapshot: &Snapshot) -> String {
     let nodes_text = plural(snapshot.beliefs.node_count() as u64, "node");
     let running_text = plural(observer_count as u64, "running node");
     if snapshot.beliefs.only_newest {
-        let instances_text = plural(snapshot.beliefs.node_count() as u64, "instance");
-        let copies_text =
-            if observer_count == 1 { "1 copy".to_owned() } else { format!("{observer_count} copies") };
+        let instances = plural(snapshot.beliefs.node_count() as u64, "instance");
+        let copies = if observer_count == 1 { "1 copy".into() } else { format!("{observer_count} copies") };
         return match observer_count - agreeing_count {
-            _ if observer_count == 0 => format!("{instances_text}. No copy of the ring yet."),
-            0 => format!("{instances_text} in {copies_text}, which agree."),
-            wrong_count => {
-                format!("{instances_text}. {wrong_count} of {copies_text} differ from the newest.")
-            }
+            _ if observer_count == 0 => format!("{instances}. No copy of the ring yet."),
+            0 => format!("{instances} in {copies}, which agree."),
+            wrong_count => format!("{instances}. {wrong_count} of {copies} differ from the newest."),
         };
     }
     match observer_count - agreeing_count {

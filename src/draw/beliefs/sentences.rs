@@ -45,36 +45,23 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, max_sentences: usize) -> Vec<
             if sentences.len() == max_sentences {
                 return sentences;
             }
-            let observer_names = format_observers(snapshot, &observers);
-            let verb_suffix = if observers.len() == 1 { "s" } else { "" };
+            let who = format_observers(snapshot, &observers);
+            let [does, shows, sees] =
+                if observers.len() == 1 { ["does", "shows", "sees"] } else { ["do", "show", "see"] };
             let name = &node.name;
+            let in_ring = true_ring_state_label(node.process, true_state);
+            let as_member = true_member_state_label(node.process, true_state);
             sentences.push(match wrong_belief {
                 WrongBelief::Ring(None | Some(DisplayedState::LEFT)) => {
-                    let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
-                    format!(
-                        "{observer_names} {do_or_does} not show {name}; the true state is {}",
-                        true_ring_state_label(node.process, true_state)
-                    )
+                    format!("{who} {does} not show {name}; the true state is {in_ring}")
                 }
                 WrongBelief::Ring(Some(state)) => {
-                    format!(
-                        "{observer_names} show{verb_suffix} {name} as {}; the true state is {}",
-                        state.name(),
-                        true_ring_state_label(node.process, true_state)
-                    )
+                    format!("{who} {shows} {name} as {}; the true state is {in_ring}", state.name())
                 }
-                WrongBelief::Member(None) => {
-                    let do_or_does = if verb_suffix.is_empty() { "do" } else { "does" };
-                    format!(
-                        "{observer_names} {do_or_does} not know {name}; it is {}",
-                        true_member_state_label(node.process, true_state)
-                    )
+                WrongBelief::Member(None) => format!("{who} {does} not know {name}; it is {as_member}"),
+                WrongBelief::Member(Some(state)) => {
+                    format!("{who} {sees} {name} as {}; it is {as_member}", member_state_label(state))
                 }
-                WrongBelief::Member(Some(state)) => format!(
-                    "{observer_names} see{verb_suffix} {name} as {}; it is {}",
-                    member_state_label(state),
-                    true_member_state_label(node.process, true_state)
-                ),
             });
         }
     }
@@ -123,10 +110,7 @@ fn format_observers(snapshot: &Snapshot, observers: &[u32]) -> String {
 
 fn true_ring_state_label(process: ProcessState, true_state: Belief) -> &'static str {
     match process {
-        ProcessState::Up => match true_state.ring {
-            None | Some(DisplayedState::LEFT) => "not in the ring",
-            Some(state) => state.name(),
-        },
+        ProcessState::Up => true_state.visible_ring_state().map_or("not in the ring", DisplayedState::name),
         process => process.name(),
     }
 }

@@ -60,11 +60,8 @@ pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
         Some(MemberState::Suspect) => 3,
         Some(MemberState::Dead) => DEAD_RANK,
     };
-    [
-        ring_tint,
-        member_rank
-            + if belief.member_agrees_with(true_state) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE },
-    ]
+    let base = if belief.member_agrees_with(true_state) { MUTED_MEMBER_BASE } else { HIGHLIGHT_MEMBER_BASE };
+    [ring_tint, base + member_rank]
 }
 
 /// The colour for a tint index.

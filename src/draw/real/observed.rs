@@ -200,9 +200,7 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
     if snapshot.now >= last_response_at {
         snapshot.now = history.explored;
     }
-    for id in &instance_ids {
-        snapshot.nodes.push(Node::from_name(id));
-    }
+    snapshot.nodes.extend(instance_ids.iter().copied().map(Node::from_name));
     let mut milestones: Vec<_> = source
         .history
         .changes()

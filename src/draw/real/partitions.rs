@@ -61,12 +61,8 @@ impl PartitionsView {
 
     /// Describes the diagram in one sentence.
     pub fn summary(&self) -> String {
-        let unreadable_ids = self
-            .segments
-            .iter()
-            .filter(|segment| segment.is_unreadable)
-            .map(|segment| segment.id.to_string());
-        let unreadable_ids: Vec<_> = unreadable_ids.into_iter().collect();
+        let unreadable = self.segments.iter().filter(|segment| segment.is_unreadable);
+        let unreadable_ids: Vec<_> = unreadable.map(|segment| segment.id.to_string()).collect();
         let count_text = plural(self.segments.len() as u64, "partition");
         let mut readers = self.segments.iter().flat_map(|segment| &segment.readers);
         match unreadable_ids.len() {
@@ -75,14 +71,9 @@ impl PartitionsView {
                 format!("{count_text}. Each Active one has an owner.")
             }
             0 => format!("{count_text}. Each one that queries ask for has a healthy owner."),
-            1 => {
-                format!(
-                    "{count_text}. Queries fail: no healthy ingester reads partition {}.",
-                    unreadable_ids[0]
-                )
-            }
-            _ => format!(
-                "{count_text}. Queries fail: no healthy ingester reads partitions {}.",
+            count => format!(
+                "{count_text}. Queries fail: no healthy ingester reads {} {}.",
+                if count == 1 { "partition" } else { "partitions" },
                 format_short_list(&unreadable_ids, 5)
             ),
         }
@@ -151,7 +142,7 @@ impl PartitionsView {
         if font_size >= MIN_FONT_SIZE && text_width(&text, font_size, true) < (to - from) * band_radius {
             let role = if segment.state == PartitionState::Active { role.text_role() } else { Role::Ink };
             let position = polar(layout.center, layout.mid_angle(index), band_radius);
-            let label = scene.add_label(position, role, Anchor::Middle, format_args!("{text}"));
+            let label = scene.add_text(position, role, Anchor::Middle, &text);
             (label.size, label.strong) = (font_size, true);
         }
     }
@@ -184,7 +175,7 @@ impl PartitionsView {
                 };
                 let name = names.next().unwrap_or_default();
                 if let Some(font_size) = font_size_in_disc(name, layout.disc_radius) {
-                    let label = scene.add_label(position, text_role, Anchor::Middle, format_args!("{name}"));
+                    let label = scene.add_text(position, text_role, Anchor::Middle, name);
                     (label.size, label.strong) = (font_size, true);
                 }
             }
@@ -212,7 +203,7 @@ impl PartitionsView {
         let top = layout.center.y - (lines.len() - 1) as f64 * font_size * LINE_HEIGHT / 2.0;
         for (index, (text, role, is_mono)) in lines.iter().enumerate() {
             let position = Point::new(layout.center.x, top + index as f64 * font_size * LINE_HEIGHT);
-            let label = scene.add_label(position, *role, Anchor::Middle, format_args!("{text}"));
+            let label = scene.add_text(position, *role, Anchor::Middle, text);
             (label.size, label.mono, label.strong) = (font_size, *is_mono, index == 0);
         }
     }

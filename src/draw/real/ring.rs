@@ -16,7 +16,7 @@ use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
 use crate::draw::step_around;
 use crate::draw::table::natural_cmp;
-use crate::dskit::ring::{Ring, Topology, token_distance};
+use crate::dskit::ring::{Ring, token_distance};
 use crate::loki::trace::KeyTrace;
 
 /// The keys that a token owns: from the previous token up to, but excluding, the token itself.
@@ -204,7 +204,12 @@ impl RealRingDiagram {
 
     /// The arc of the token at a position.
     pub fn arc_at(&self, position: usize) -> Option<TokenArc> {
-        token_arc(self.ring.topology(), position)
+        let topology = self.ring.topology();
+        let tokens = topology.tokens();
+        let &token = tokens.get(position)?;
+        let from = tokens[(position + tokens.len() - 1) % tokens.len()];
+        let owner = topology.owners()[position];
+        Some(TokenArc { position, token, from, keys: token_distance(from, token), owner })
     }
 
     /// Position of an instance's token; `None` if another instance owns it.
@@ -301,20 +306,6 @@ impl RealRingDiagram {
 
 const fn canvas_rect(size: Size) -> Rect {
     Rect::new(Point::new(0.0, 0.0), size.width, size.height)
-}
-
-/// The arc of the token at `position`.
-fn token_arc(topology: &Topology, position: usize) -> Option<TokenArc> {
-    let tokens = topology.tokens();
-    let &token = tokens.get(position)?;
-    let from = tokens[(position + tokens.len() - 1) % tokens.len()];
-    Some(TokenArc {
-        position,
-        token,
-        from,
-        keys: token_distance(from, token),
-        owner: topology.owners()[position],
-    })
 }
 
 #[cfg(test)]

@@ -49,33 +49,33 @@ impl<'t> TextLine<'t> {
     }
 
     fn draw(&self, position: Point, anchor: Anchor, scene: &mut Scene) {
-        let label = scene.add_label(position, self.role, anchor, format_args!("{}", self.text));
+        let label = scene.add_text(position, self.role, anchor, self.text);
         (label.size, label.strong, label.mono, label.halo) =
             (self.font_size, self.is_bold, self.is_monospace, true);
     }
 }
 
-/// Draws `lines` stacked and vertically centred on `position`, if there is room for all of them. Returns
+/// Draws `lines` stacked and centred on `position`, if there is room for all of them. Returns
 /// whether they were drawn.
 pub(super) fn try_draw_lines(
     lines: &[TextLine<'_>],
     position: Point,
-    anchor: Anchor,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) -> bool {
-    let has_room = try_reserve(lines, position, anchor, occupancy);
+    let has_room = try_reserve(lines, position, occupancy);
     if has_room {
-        draw_lines(lines, position, anchor, scene);
+        draw_lines(lines, position, Anchor::Middle, scene);
     }
     has_room
 }
 
 /// Reserves the space for `lines`, stacked around `position`, if all of it is free. Returns whether it was
 /// reserved.
-fn try_reserve(lines: &[TextLine<'_>], position: Point, anchor: Anchor, occupancy: &mut Occupancy) -> bool {
+fn try_reserve(lines: &[TextLine<'_>], position: Point, occupancy: &mut Occupancy) -> bool {
     let rects = stack_lines(lines, position);
-    let rects = rects.map(|(line, middle)| Rect::from_text(middle, anchor, line.width(), line.font_size));
+    let rects =
+        rects.map(|(line, middle)| Rect::from_text(middle, Anchor::Middle, line.width(), line.font_size));
     let rects: Vec<_> = rects.into_iter().collect();
     let is_free = rects.iter().all(|rect| occupancy.is_free(rect));
     if is_free {
@@ -134,7 +134,7 @@ pub(super) fn explain_hatching(
     let Rect { from: corner, .. } = occupancy.viewport;
     let margin = occupancy.viewport.side_margin();
     let line = TextLine::plain(&text, 13.0, Role::InkSoft);
-    let top_left = Point::new(corner.x + margin, corner.y + margin * 0.75);
+    let top_left = corner.offset(margin, margin * 0.75);
     let bounds = Rect::new(top_left, SWATCH.width + 9.0 + line.width(), SWATCH.height);
     if occupancy.is_free(&bounds) {
         occupancy.text_bounds.push(bounds);
@@ -181,13 +181,7 @@ pub(super) fn label_slices(
         let offset = 20.0 + lines[0].width().max(lines[1].width()) / 2.0 * angle.sin().abs();
         let candidates = [offset, offset + 24.0, -layout.band - offset, -layout.band - offset - 24.0];
         let _ = candidates.into_iter().any(|offset| {
-            try_draw_lines(
-                &lines,
-                polar(layout.center, angle, layout.radius + offset),
-                Anchor::Middle,
-                occupancy,
-                scene,
-            )
+            try_draw_lines(&lines, polar(layout.center, angle, layout.radius + offset), occupancy, scene)
         });
     }
 }
@@ -234,7 +228,7 @@ pub(super) fn label_heartbeat_progress(
     let fitting = captions
         .iter()
         .map(|caption| with_caption(caption))
-        .find(|lines| try_reserve(lines, layout.center, Anchor::Middle, occupancy));
+        .find(|lines| try_reserve(lines, layout.center, occupancy));
     let lines = fitting.unwrap_or_else(|| with_caption(&[]));
     let mut lines = stack_lines(&lines, layout.center);
     if let Some((headline, Point { x, y })) = lines.next() {
@@ -267,6 +261,6 @@ pub(super) fn label_other_processes(
         let mut places = [10.0, 26.0].into_iter().flat_map(|distance| {
             angles.map(|angle| Rect::beside(*position, angle, distance, text_size(&line)))
         });
-        let _ = places.any(|bounds| try_draw_lines(&line, bounds.center(), Anchor::Middle, occupancy, scene));
+        let _ = places.any(|bounds| try_draw_lines(&line, bounds.center(), occupancy, scene));
     }
 }

@@ -22,14 +22,14 @@ impl Rect {
     }
 
     pub(super) fn around(center: Point, Size { width, height }: Size) -> Self {
-        Self::new(Point::new(center.x - width / 2.0, center.y - height / 2.0), width, height)
+        Self::new(center.offset(-width / 2.0, -height / 2.0), width, height)
     }
 
     /// A rectangle that lies in the direction `angle` from `point`, with its near side `distance` away.
     pub(super) fn beside(point: Point, angle: f64, distance: f64, size: Size) -> Self {
         let (x, y) = (angle.sin(), -angle.cos());
         let offset = ((distance + size.width / 2.0) / x.abs()).min((distance + size.height / 2.0) / y.abs());
-        Self::around(Point::new(point.x + x * offset, point.y + y * offset), size)
+        Self::around(point.offset(x * offset, y * offset), size)
     }
 
     pub(super) fn grown(&self, margin: f64) -> Self {
@@ -61,7 +61,7 @@ impl Rect {
             Anchor::Middle => width / 2.0,
             Anchor::End => width,
         };
-        let top_left = Point::new(position.x - left_offset, position.y - font_size * 0.62);
+        let top_left = position.offset(-left_offset, -font_size * 0.62);
         Self { from: top_left, to: Point::new(top_left.x + width, position.y + font_size * 0.62) }
     }
 
@@ -76,15 +76,13 @@ impl Rect {
 
     /// The upper `height` pixels, and the rest.
     pub(super) fn split_at_y(&self, height: f64) -> (Self, Self) {
-        let lower =
-            Self::new(Point::new(self.from.x, self.from.y + height), self.width(), self.height() - height);
+        let lower = Self::new(self.from.offset(0.0, height), self.width(), self.height() - height);
         (Self::new(self.from, self.width(), height), lower)
     }
 
     /// The left `width` pixels, and the rest.
     pub(super) fn split_at_x(&self, width: f64) -> (Self, Self) {
-        let right =
-            Self::new(Point::new(self.from.x + width, self.from.y), self.width() - width, self.height());
+        let right = Self::new(self.from.offset(width, 0.0), self.width() - width, self.height());
         (Self::new(self.from, width, self.height()), right)
     }
 

@@ -86,10 +86,10 @@ impl ButtonPlacer {
         // If the rings are stacked vertically, the free space is to the side.
         let (dx, dy) = if (a.x - b.x).abs() < 1.0 { (1.0, 0.0) } else { (0.0, 1.0) };
         let max_offset = width.max(height) as u32 / 2;
-        let mut candidates =
-            (0..max_offset).step_by(SEARCH_STEP as usize).map(f64::from).flat_map(|offset| {
-                [offset, -offset].map(|offset| Point::new(middle.x + dx * offset, middle.y + dy * offset))
-            });
+        let mut candidates = (0..max_offset)
+            .step_by(SEARCH_STEP as usize)
+            .map(f64::from)
+            .flat_map(|offset| [offset, -offset].map(|offset| middle.offset(dx * offset, dy * offset)));
         candidates.find(|center| self.has_room_for_button(*center, text))
     }
 

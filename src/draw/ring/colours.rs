@@ -37,7 +37,7 @@ impl LayerCache {
     pub(super) fn get<'s>(&mut self, shade: Shade, style: Style, scene: &'s mut Scene) -> &'s mut Layer {
         let known = self.0.iter().find(|(look, _)| *look == (shade, style)).map(|(_, index)| *index);
         let index = known.unwrap_or_else(|| {
-            let index = scene.add_layers([shade.role].into_iter(), style);
+            let index = scene.reserve_layer(shade.role, style);
             self.0.push(((shade, style), index));
             index
         });

@@ -53,7 +53,7 @@ pub(super) fn paint(
             }
         }
         if radius >= MIN_BADGED_RADIUS {
-            let corner = Point::new(center.x + radius * 0.86, center.y - radius * 0.86);
+            let corner = center.offset(radius * 0.86, -radius * 0.86);
             paint_badge(ingester, corner, (radius * 0.36).max(6.0), scene);
         } else if ingester.process == ProcessState::Down && down_count <= MAX_BADGED_DOTS {
             paint_badge(ingester, center, MIN_BADGED_RADIUS, scene);
@@ -138,8 +138,7 @@ fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, 
     scene.add_layer(Role::Ground, Style::Fill).disc(badge_center, badge_radius + 2.0);
     scene.add_layer(role, Style::Fill).disc(badge_center, badge_radius);
     let symbol_radius = badge_radius * 0.42;
-    let symbol_point =
-        |x: f64, y: f64| Point::new(badge_center.x + x * symbol_radius, badge_center.y + y * symbol_radius);
+    let symbol_point = |x: f64, y: f64| badge_center.offset(x * symbol_radius, y * symbol_radius);
     let symbol_layer = scene.add_layer(Role::Ground, Style::Stroke((badge_radius * 0.28).max(1.6)));
     match ingester.process {
         ProcessState::Down => symbol_layer.cross(badge_center, symbol_radius),
@@ -148,12 +147,7 @@ fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, 
             symbol_layer.line(symbol_point(0.7, -1.1), symbol_point(0.7, 1.1));
         }
         _ => {
-            let label = scene.add_label(
-                Point::new(badge_center.x, badge_center.y + 0.5),
-                Role::Ground,
-                Anchor::Middle,
-                format_args!("?"),
-            );
+            let label = scene.add_text(badge_center.offset(0.0, 0.5), Role::Ground, Anchor::Middle, "?");
             (label.size, label.strong) = (badge_radius * 1.5, true);
         }
     }
@@ -168,12 +162,7 @@ fn paint_disc_labels(view: &RingView, layout: &RingLayout, shades: &[Shade], sce
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = if is_filled { shades[index].role.text_role() } else { Role::InkSoft };
         let center = layout.discs[index];
-        let label = scene.add_label(
-            Point::new(center.x, center.y + 1.0),
-            role,
-            Anchor::Middle,
-            format_args!("{name}"),
-        );
+        let label = scene.add_text(center.offset(0.0, 1.0), role, Anchor::Middle, name);
         (label.size, label.strong) = (font_size, true);
     }
 }

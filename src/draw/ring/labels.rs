@@ -10,7 +10,7 @@ use super::layout::{DetailLevel, RingLayout, angle_at};
 use super::occupancy::{Occupancy, sample_line};
 use super::view::{IngesterView, RingView};
 use super::zones;
-use crate::draw::geometry::Point;
+use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 use crate::draw::snapshot::ProcessState;
@@ -52,8 +52,9 @@ pub(super) fn paint(
             (false, _) => &[&full, &full[..1]],
         };
         let placement = wordings.iter().find_map(|lines| {
-            let adjacent = place_adjacent(lines, layout, occupancy, index).map(|bounds| (bounds, Vec::new()));
-            Some((lines, adjacent.or_else(|| place_with_leader(lines, layout, occupancy, index))?))
+            let size = text_size(lines);
+            let adjacent = place_adjacent(size, layout, occupancy, index).map(|bounds| (bounds, Vec::new()));
+            Some((lines, adjacent.or_else(|| place_with_leader(size, layout, occupancy, index))?))
         });
         let Some((lines, (bounds, leader_line))) = placement else { continue };
         if let [from, .., to] = leader_line[..] {
@@ -108,13 +109,8 @@ fn labelled_ingesters(
 }
 
 /// Finds a free position right next to the disc.
-fn place_adjacent(
-    lines: &[TextLine<'_>],
-    layout: &RingLayout,
-    occupancy: &Occupancy,
-    index: usize,
-) -> Option<Rect> {
-    let (disc, rim, size) = (layout.discs[index], layout.rim_radius(), text_size(lines));
+fn place_adjacent(size: Size, layout: &RingLayout, occupancy: &Occupancy, index: usize) -> Option<Rect> {
+    let (disc, rim) = (layout.discs[index], layout.rim_radius());
     let angles = DIRECTIONS.iter().map(|direction| f64::from(*direction) / 16.0 * TAU);
     angles.map(|angle| Rect::beside(disc, angle, rim + LABEL_GAP, size)).find(|bounds| {
         let distance = bounds.distance(disc);
@@ -126,12 +122,12 @@ fn place_adjacent(
 
 /// Finds a free position towards the centre, where most of the room is. Returns it with its leader line.
 fn place_with_leader(
-    lines: &[TextLine<'_>],
+    size: Size,
     layout: &RingLayout,
     occupancy: &Occupancy,
     index: usize,
 ) -> Option<(Rect, Vec<Point>)> {
-    let (disc, rim, size) = (layout.discs[index], layout.rim_radius(), text_size(lines));
+    let (disc, rim) = (layout.discs[index], layout.rim_radius());
     let angles = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn| angle_at(layout.center, disc) + PI + turn);
     let mut candidates = LEADER_DISTANCES
         .iter()

@@ -1,6 +1,7 @@
 //! Positions and sizes of the parts of the ring diagram. Lengths are CSS pixels.
 
 use std::f64::consts::TAU;
+use std::ops::Range;
 
 use super::area::Rect;
 use super::view::RingView;
@@ -84,7 +85,7 @@ const MIN_SINGLE_ROW_SPACING: f64 = 6.0;
 /// Converts polar coordinates around `center` to a point. `angle` is in radians, clockwise from 12 o'clock.
 pub(crate) fn polar(center: Point, angle: f64, distance: f64) -> Point {
     let (sine, cosine) = angle.sin_cos();
-    Point::new(center.x + sine * distance, center.y - cosine * distance)
+    center.offset(sine * distance, -cosine * distance)
 }
 
 /// The angle of `point` as seen from `center`.
@@ -154,7 +155,7 @@ impl RingLayout {
     }
 
     fn place_discs(&mut self, view: &RingView) {
-        let zone_groups = group_by_zone(view);
+        let zone_groups: Vec<_> = view.ingesters.chunk_by(|a, b| a.zone == b.zone).collect();
         let gap_slots = match self.scale {
             _ if zone_groups.len() < 2 => 0.0,
             DetailLevel::Few => 0.5,
@@ -182,26 +183,23 @@ impl RingLayout {
             DetailLevel::Dots => (spacing * 0.36).clamp(3.0, 7.0),
         };
         let mut slot = gap_slots / 2.0;
-        for (zone, indices) in &zone_groups {
+        let mut indices = 0..0;
+        for members in &zone_groups {
+            indices = indices.end..indices.end + members.len();
             let (start_angle, end_angle) =
                 (slot / slot_count * TAU, (slot + indices.len() as f64) / slot_count * TAU);
             let innermost_radius = if self.scale == DetailLevel::Dots && spacing < MIN_SINGLE_ROW_SPACING {
-                self.place_discs_in_rows(indices, start_angle, end_angle, row_radius)
+                self.place_discs_in_rows(indices.clone(), start_angle, end_angle, row_radius)
             } else {
-                for (position, &index) in indices.iter().enumerate() {
+                for (position, index) in indices.clone().enumerate() {
                     let angle = (slot + position as f64 + 0.5) / slot_count * TAU;
                     self.discs[index] = polar(self.center, angle, row_radius);
                 }
                 row_radius
             };
             if zone_groups.len() > 1 {
-                let sector_radius = innermost_radius - self.rim_radius();
-                self.sectors.push(Sector {
-                    zone: *zone,
-                    from: start_angle,
-                    to: end_angle,
-                    inner: sector_radius,
-                });
+                let inner = innermost_radius - self.rim_radius();
+                self.sectors.push(Sector { zone: members[0].zone, from: start_angle, to: end_angle, inner });
             }
             slot += indices.len() as f64 + gap_slots;
         }
@@ -211,7 +209,7 @@ impl RingLayout {
     /// innermost row from the centre.
     fn place_discs_in_rows(
         &mut self,
-        indices: &[usize],
+        indices: Range<usize>,
         start_angle: f64,
         end_angle: f64,
         row_radius: f64,
@@ -238,14 +236,12 @@ impl RingLayout {
         while !remaining.is_empty() {
             let count = (remaining.len() * row_capacity(spacing, row)).div_ceil(capacity);
             capacity -= row_capacity(spacing, row);
-            let (in_row, rest) = remaining.split_at(count);
             let distance = row_radius - row as f64 * spacing;
-            for (position, &index) in in_row.iter().enumerate() {
-                let angle =
-                    start_angle + (position as f64 + 0.5) / in_row.len() as f64 * (end_angle - start_angle);
+            for (position, index) in remaining.by_ref().take(count).enumerate() {
+                let angle = start_angle + (position as f64 + 0.5) / count as f64 * (end_angle - start_angle);
                 self.discs[index] = polar(self.center, angle, distance);
             }
-            (remaining, row) = (rest, row + 1);
+            row += 1;
         }
         row_radius - (row.max(1) - 1) as f64 * spacing
     }
@@ -292,16 +288,4 @@ impl RingLayout {
 
 fn stop_radius(marker_length: f64) -> f64 {
     (marker_length * 0.56).clamp(MIN_STOP_RADIUS, MAX_STOP_RADIUS)
-}
-
-/// The ingester indices of each zone, in display order.
-fn group_by_zone(view: &RingView) -> Vec<(u16, Vec<usize>)> {
-    let mut zones: Vec<(u16, Vec<usize>)> = Vec::new();
-    for (index, ingester) in view.ingesters.iter().enumerate() {
-        match zones.last_mut() {
-            Some((zone, indices)) if *zone == ingester.zone => indices.push(index),
-            _ => zones.push((ingester.zone, vec![index])),
-        }
-    }
-    zones
 }

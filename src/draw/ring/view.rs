@@ -277,10 +277,7 @@ impl RingView {
                 "" => format!("a stream at position {}", format_count(stream.key.into())),
                 labels => labels.to_owned(),
             };
-            sentences.push(format!(
-                "Copies of {subject} go to {}.",
-                replicas.into_iter().collect::<Vec<_>>().join(", ")
-            ));
+            sentences.push(format!("Copies of {subject} go to {}.", replicas.collect::<Vec<_>>().join(", ")));
         }
         sentences
     }

@@ -9,7 +9,7 @@ use super::occupancy::Occupancy;
 use super::view::{IngesterView, RingView};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
+use crate::draw::scene::{Layer, Scene, Style};
 use crate::draw::snapshot::ProcessState;
 
 /// A part of an annulus with rounded ends. Angles are radians from 12 o’clock.
@@ -143,10 +143,7 @@ pub(super) fn label(
         let outside = [0.0, 1.0, -1.0, 2.0, -2.0, 3.0, -3.0].map(|step| {
             polar(layout.center, mid_angle + step * angle_step, layout.radius + half_width + 12.0)
         });
-        if candidates
-            .chain(outside)
-            .any(|position| try_draw_lines(&lines, position, Anchor::Middle, occupancy, scene))
-        {
+        if candidates.chain(outside).any(|position| try_draw_lines(&lines, position, occupancy, scene)) {
             zone_rects.extend(
                 occupancy.text_bounds.iter().rev().take(lines.len()).map(|rect| (*rect, sector.zone)),
             );

@@ -74,7 +74,7 @@ impl Axis {
             let anchor = if x > right - 12.0 { Anchor::End } else { Anchor::Middle };
             let clock = self.shows_clock.then(|| (origin + Duration::from_secs(second)).format_stopwatch(0));
             let text = clock.unwrap_or_else(|| format!("{second}\u{202f}s"));
-            scene.add_label(Point::new(x, y + 18.0), Role::InkSoft, anchor, format_args!("{text}"));
+            scene.add_text(Point::new(x, y + 18.0), Role::InkSoft, anchor, &text);
         }
     }
 }

@@ -42,7 +42,7 @@ pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f
         if size >= 8.0 {
             let padding = ((area.width() - label_width(text) * size / 12.0) / 2.0).min(10.0);
             let at = Point::new(left + padding, area.center().y);
-            let label = scene.add_label(at, segment.role, Anchor::Start, format_args!("{text}"));
+            let label = scene.add_text(at, segment.role, Anchor::Start, text);
             (label.size, label.strong) = (size, true);
         }
     }
@@ -65,7 +65,7 @@ pub(crate) fn paint_pod_disc(center: Point, radius: f64, pod: u32, name: &str, s
     scene.add_layer(role, Style::Fill).disc(center, radius);
     let number = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
     if number.len() <= 3 && radius > 8.0 {
-        let label = scene.add_label(center, role.text_role(), Anchor::Middle, format_args!("{number}"));
+        let label = scene.add_text(center, role.text_role(), Anchor::Middle, number);
         (label.size, label.strong) = (if number.len() == 3 { 10.0 } else { radius.max(11.0) }, true);
     }
 }

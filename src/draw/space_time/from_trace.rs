@@ -1,6 +1,7 @@
 //! Selects from a trace what a space-time diagram shows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::time::Duration;
 
 use ringside_engine::internal::{
@@ -98,10 +99,8 @@ impl SpaceTime {
             let event = &trace.events[index];
             diagram.arrows.extend(to_arrow(index));
             let Some(lane) = lane_of(Peer::Pod(event.pod)) else { continue };
-            match (
-                &event.kind,
-                event.causes.first().filter(|cause| shown.contains(cause)).map(|cause| &trace.events[*cause]),
-            ) {
+            let shown_cause = event.causes.first().filter(|cause| shown.contains(cause));
+            match (&event.kind, shown_cause.map(|cause| &trace.events[*cause])) {
                 // The band shows the observer's countdown.
                 (TraceKind::Timeout, Some(TraceEvent { kind: TraceKind::Countdown { .. }, .. }))
                     if lane == 0 => {}
@@ -111,18 +110,16 @@ impl SpaceTime {
                 }
                 (TraceKind::Log { line, topic }, _) => {
                     let is_main_line = focus.events.contains(&index) && *topic != LogTopic::Join;
-                    diagram.add_pin(
-                        Pin {
-                            event: index,
-                            lane,
-                            at: event.at,
-                            level: line.level,
-                            text: shorten(line),
-                            has_callout: focus.chosen.map_or(is_main_line, |line| line == index),
-                            is_faded: is_faded(index),
-                        },
-                        focus,
-                    );
+                    let pin = Pin {
+                        event: index,
+                        lane,
+                        at: event.at,
+                        level: line.level,
+                        text: shorten(line),
+                        has_callout: focus.chosen.map_or(is_main_line, |line| line == index),
+                        is_faded: is_faded(index),
+                    };
+                    diagram.add_pin(pin, focus);
                 }
                 _ => {}
             }
@@ -264,18 +261,15 @@ fn build_band(trace: &Trace, focus: &Focus) -> Option<Band> {
                     _ => continue,
                 }
                 let count = states.values().filter(|state| **state == InstanceState::Active).count();
-                let (role, texts) = match count {
-                    0 => (Role::InkSoft, vec!["no ACTIVE ingester yet".into(), "empty".into()]),
-                    1 => (Role::Warn, vec!["a ring of 1 ingester".into(), "ring of 1".into(), "1".into()]),
-                    _ => (
-                        Role::Good,
-                        vec![
-                            format!("a ring of {count} ingesters"),
-                            format!("ring of {count}"),
-                            count.to_string(),
-                        ],
-                    ),
-                };
+                if count == 0 {
+                    let texts = vec!["no ACTIVE ingester yet".into(), "empty".into()];
+                    add_segment(event.at, Role::InkSoft, texts);
+                    continue;
+                }
+                let (role, noun) =
+                    if count == 1 { (Role::Warn, "ingester") } else { (Role::Good, "ingesters") };
+                let texts =
+                    vec![format!("a ring of {count} {noun}"), format!("ring of {count}"), count.to_string()];
                 add_segment(event.at, role, texts);
             }
             "the ring".to_owned()
@@ -288,12 +282,10 @@ fn build_band(trace: &Trace, focus: &Focus) -> Option<Band> {
 
 fn member_texts(state: MemberState, incarnation: Option<u32>) -> Vec<String> {
     let label = member_state_label(state);
-    let incarnation = incarnation.filter(|_| state == MemberState::Alive);
-    incarnation
-        .map(|number| format!("{label}, incarnation {number}"))
-        .into_iter()
-        .chain([label.to_owned()])
-        .collect()
+    match incarnation.filter(|_| state == MemberState::Alive) {
+        Some(number) => vec![format!("{label}, incarnation {number}"), label.to_owned()],
+        None => vec![label.to_owned()],
+    }
 }
 
 fn fate_of(message: &TracedMessage, end: Instant) -> Fate {
@@ -354,6 +346,12 @@ fn describe_message(message: &TracedMessage, event: &TraceEvent, focus: &Focus) 
 }
 
 impl Focus {
+    /// These events, without a chosen line and without routine messages.
+    pub(crate) fn new(observer: u32, subject: Subject, events: Vec<usize>, time: Range<Instant>) -> Self {
+        let Range { start, end } = time;
+        Self { observer, subject, events, chosen: None, start, end, shows_routine: false }
+    }
+
     /// The story of one log line: what led to it, and how its subject stood at `end`.
     pub fn on_line(trace: &Trace, line: usize, end: Instant) -> Self {
         /// How long before the line's first cause a kill, pause or start still belongs to its story.

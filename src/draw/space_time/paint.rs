@@ -98,12 +98,7 @@ impl SpaceTime {
             "1 tick is 1\u{202f}s"
         };
         let note: Vec<_> = [scale].into_iter().chain(self.omissions.iter().map(String::as_str)).collect();
-        scene.add_label(
-            Point::new(right, axis_y + 38.0),
-            Role::InkSoft,
-            Anchor::End,
-            format_args!("{}", note.join(" · ")),
-        );
+        scene.add_text(Point::new(right, axis_y + 38.0), Role::InkSoft, Anchor::End, &note.join(" · "));
         (Size { width, height: axis_y + 48.0 }, pins)
     }
 
@@ -128,13 +123,8 @@ impl SpaceTime {
             if at.x + 28.0 + label_width(text) > width {
                 at = Point::new(left, at.y + 20.0);
             }
-            paint_symbol(Point::new(at.x + 12.0, at.y), scene);
-            scene.add_label(
-                Point::new(at.x + 28.0, at.y),
-                Role::InkSoft,
-                Anchor::Start,
-                format_args!("{text}"),
-            );
+            paint_symbol(at.offset(12.0, 0.0), scene);
+            scene.add_text(at.offset(28.0, 0.0), Role::InkSoft, Anchor::Start, text);
             at.x += 40.0 + label_width(text);
         }
         at.y + 10.0
@@ -153,7 +143,7 @@ impl Painter<'_> {
     fn paint_belief(&mut self, band: &Band, top: f64, narrow_title_y: f64) {
         let [who, about] = &band.title;
         let mut add_title = |y: f64, text: &str| {
-            self.scene.add_label(Point::new(0.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
+            self.scene.add_text(Point::new(0.0, y), Role::InkSoft, Anchor::Start, text);
         };
         if self.is_wide {
             add_title(top + 6.0, &ellipsize(who, MAX_NAME_CHARS + 14));
@@ -162,8 +152,7 @@ impl Painter<'_> {
             add_title(narrow_title_y + 8.0, &format!("{who} {about}"));
         }
         paint_band(&band.segments, self.now.min(self.diagram.end), &self.axis, top, self.scene);
-        for suspicion in band.segments.iter().enumerate().filter(|(_, segment)| segment.role == Role::Warn) {
-            let (index, segment) = suspicion;
+        for (index, segment) in band.segments.iter().enumerate().filter(|(_, it)| it.role == Role::Warn) {
             let end = band.segments.get(index + 1).map_or(self.diagram.end, |next| next.from);
             let deadlines = band.countdown.iter().filter(|(set_at, _)| (segment.from..end).contains(set_at));
             self.paint_countdown(&deadlines.copied().collect::<Vec<_>>(), end, top - 2.0);
@@ -196,7 +185,7 @@ impl Painter<'_> {
                 free_x = corner.x + label_width(&text);
                 let at =
                     Point::new((corner.x + 5.0).min(self.width - label_width(&text) * 1.25), corner.y - 9.0);
-                self.scene.add_label(at, Role::Warn, Anchor::Start, format_args!("{text}")).strong = true;
+                self.scene.add_text(at, Role::Warn, Anchor::Start, &text).strong = true;
             }
         }
         let area = self.scene.add_layer(Role::Warn, Style::Fill).with_opacity(0.12);
@@ -219,13 +208,8 @@ impl Painter<'_> {
             }
             let mut name_x = 0.0;
             if let Peer::Pod(pod) = lane.peer {
-                paint_pod_disc(
-                    Point::new(13.0, from.y),
-                    12.0,
-                    lane.hue.unwrap_or(pod),
-                    &lane.name,
-                    self.scene,
-                );
+                let hue = lane.hue.unwrap_or(pod);
+                paint_pod_disc(Point::new(13.0, from.y), 12.0, hue, &lane.name, self.scene);
                 name_x = 34.0;
             }
             let group = |name: &str| name.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
@@ -236,7 +220,7 @@ impl Painter<'_> {
                 Peer::Pod(_) | Peer::Unknown(_) => Point::new(0.0, from.y + 21.0),
             };
             let name = ellipsize(&lane.name, MAX_NAME_CHARS);
-            let label = self.scene.add_label(at, Role::Ink, Anchor::Start, format_args!("{name}"));
+            let label = self.scene.add_text(at, Role::Ink, Anchor::Start, &name);
             (label.size, label.strong, label.halo) =
                 (if self.is_wide { 13.0 } else { 11.0 }, index == 0, true);
             self.taken.push(Rect::from_text(at, Anchor::Start, label_width(&name), 12.0));
@@ -262,8 +246,7 @@ impl Painter<'_> {
                 };
                 let center = self.point(at, index);
                 let places = [(0.0, -17.0), (18.0, -17.0), (40.0, 15.0), (0.0, 17.0)];
-                let places =
-                    places.map(|(dx, dy)| (Point::new(center.x + dx, center.y + dy), Anchor::Middle));
+                let places = places.map(|(dx, dy)| (center.offset(dx, dy), Anchor::Middle));
                 self.place_label(text, role, &places, at);
                 match change {
                     _ if at > self.now => {}
@@ -314,10 +297,7 @@ impl Painter<'_> {
                 for gap in 0..gap_count {
                     for offset in [0.5, 0.28, 0.72] {
                         let share = (gap as f64 + offset) / gap_count as f64;
-                        let at = Point::new(
-                            from.x + (to.x - from.x) * share + dx,
-                            from.y + (to.y - from.y) * share,
-                        );
+                        let at = from.lerp(to, share).offset(dx, 0.0);
                         places.push((at, if dx > 0.0 { Anchor::Start } else { Anchor::End }));
                     }
                 }
@@ -356,7 +336,7 @@ impl Painter<'_> {
         let Some(&(at, anchor)) = places.iter().find(|place| is_free(area_at(**place))) else { return false };
         self.taken.push(area_at((at, anchor)));
         if appears_at <= self.now {
-            let label = self.scene.add_label(at, role, anchor, format_args!("{text}"));
+            let label = self.scene.add_text(at, role, anchor, text);
             (label.strong, label.halo) = (role != Role::InkSoft, true);
         }
         true
@@ -439,7 +419,7 @@ const fn level_role(level: Level) -> Role {
 }
 
 fn key_line(center: Point) -> [Point; 2] {
-    [-10.0, 10.0].map(|dx| Point::new(center.x + dx, center.y))
+    [-10.0, 10.0].map(|dx| center.offset(dx, 0.0))
 }
 
 fn paint_line(path: &[Point], (role, opacity): Colour, is_dashed: bool, has_head: bool, scene: &mut Scene) {
@@ -471,10 +451,6 @@ fn paint_timer([from, to]: [Point; 2], opacity: f64, scene: &mut Scene) {
 }
 
 fn paint_pin(at: Point, (role, opacity): Colour, scene: &mut Scene) {
-    scene.add_layer(Role::Ground, Style::Fill).rect(Point::new(at.x - 6.0, at.y - 6.0), 12.0, 12.0);
-    scene.add_layer(role, Style::Fill).with_opacity(opacity).rect(
-        Point::new(at.x - 4.5, at.y - 4.5),
-        9.0,
-        9.0,
-    );
+    scene.add_layer(Role::Ground, Style::Fill).rect(at.offset(-6.0, -6.0), 12.0, 12.0);
+    scene.add_layer(role, Style::Fill).with_opacity(opacity).rect(at.offset(-4.5, -4.5), 9.0, 9.0);
 }

@@ -6,7 +6,7 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::interaction::{Hover, Interaction};
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::{History, MilestoneTopic};
+use crate::draw::snapshot::{History, Milestone, MilestoneTopic};
 use crate::draw::text_width::CHAR_WIDTH;
 
 /// Flags closer together than this many pixels are merged.
@@ -22,7 +22,7 @@ impl TimelineDiagram {
     pub(super) fn paint_axis(&self, scene: &mut Scene) {
         let area = &self.area;
         let width = area.right - area.left;
-        let grid_layer = scene.add_layers([Role::Line].into_iter(), Style::Stroke(1.0));
+        let grid_layer = scene.reserve_layer(Role::Line, Style::Stroke(1.0));
         // An overview has fewer ticks, below its lanes, and no grid.
         let is_overview = self.overview.is_some();
         let (y, spacing) =
@@ -36,7 +36,7 @@ impl TimelineDiagram {
             // At both ends of the axis, the text is moved inwards so that it stays on the canvas.
             let label_x =
                 x.clamp(area.left.min(x + half_width), (area.right + 4.0 - half_width).max(area.left));
-            scene.add_label(Point::new(label_x, y), Role::InkSoft, Anchor::Middle, format_args!("{text}"));
+            scene.add_text(Point::new(label_x, y), Role::InkSoft, Anchor::Middle, &text);
         }
     }
 
@@ -53,20 +53,15 @@ impl TimelineDiagram {
         (first_pole_layer..first_pole_layer + 2)
             .for_each(|index| _ = scene.layer_at(index).with_opacity(0.55));
         let first_marker_layer = scene.add_layers([Role::InkSoft, Role::Bad].into_iter(), Style::Fill);
-        let circle_layer = scene.add_layers([Role::Ink].into_iter(), Style::Stroke(1.5));
+        let circle_layer = scene.reserve_layer(Role::Ink, Style::Stroke(1.5));
         let mut label_rows = LabelRows { occupied: Default::default(), canvas_width: size.width };
         self.paint_divergence(&mut label_rows, scene);
         let mut flags = self.visible_flags(history, interaction);
         // Faults, failing requests and commands get their labels first.
         flags.sort_by_key(|&(_, index)| {
-            let milestone = &history.milestones[index];
+            let Milestone { is_fault, topic, .. } = history.milestones[index];
             let is_hovered = interaction.hover == Some(Hover::Milestone(index));
-            (
-                !is_hovered,
-                !milestone.is_fault,
-                milestone.topic != MilestoneTopic::Requests,
-                milestone.topic != MilestoneTopic::Command,
-            )
+            (!is_hovered, !is_fault, topic != MilestoneTopic::Requests, topic != MilestoneTopic::Command)
         });
         for &(x, index) in &flags {
             let milestone = &history.milestones[index];
@@ -99,11 +94,7 @@ impl TimelineDiagram {
             }
             if let Some((_, text)) = label_slot {
                 let role = if milestone.is_fault { Role::Bad } else { Role::Ink };
-                let fits_on_right = x + 9.0 + label_width(&text) < size.width;
-                let (label_x, anchor) =
-                    if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-                let label = scene.add_label(Point::new(label_x, y), role, anchor, format_args!("{text}"));
-                (label.size, label.strong, label.halo) = (FONT_SIZE, is_hovered, true);
+                label_rows.paint(Point::new(x, y), &text, role, is_hovered, scene);
             }
         }
         self.flags = flags;
@@ -114,8 +105,7 @@ impl TimelineDiagram {
                 .layer_at(first_pole_layer)
                 .line(Point::new(x, FLAGS_HEIGHT - 2.0), Point::new(x, area.bottom()));
             scene.layer_at(circle_layer).disc(Point::new(x, y), 3.5);
-            let label =
-                scene.add_label(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, format_args!("{text}"));
+            let label = scene.add_text(Point::new(x + 9.0, y), Role::InkSoft, Anchor::Start, &text);
             (label.size, label.halo) = (FONT_SIZE, true);
         }
     }
@@ -156,10 +146,7 @@ impl TimelineDiagram {
         let fork_layer = scene.add_layer(Role::Ink, Style::Stroke(2.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x - 4.0, y - 4.0));
         fork_layer.line(Point::new(x, y + 6.0), Point::new(x + 4.0, y - 4.0));
-        let fits_on_right = x + 9.0 + label_width(LABEL) < label_rows.canvas_width;
-        let (label_x, anchor) = if fits_on_right { (x + 9.0, Anchor::Start) } else { (x - 9.0, Anchor::End) };
-        let label = scene.add_label(Point::new(label_x, y), Role::Ink, anchor, format_args!("{LABEL}"));
-        (label.size, label.strong, label.halo) = (FONT_SIZE, true, true);
+        label_rows.paint(Point::new(x, y), LABEL, Role::Ink, true, scene);
     }
 }
 
@@ -170,6 +157,14 @@ struct LabelRows {
 }
 
 impl LabelRows {
+    /// Draws the label of the flag at `flag`: on its right if it fits there.
+    fn paint(&self, flag: Point, text: &str, role: Role, is_strong: bool, scene: &mut Scene) {
+        let fits_on_right = flag.x + 9.0 + label_width(text) < self.canvas_width;
+        let (dx, anchor) = if fits_on_right { (9.0, Anchor::Start) } else { (-9.0, Anchor::End) };
+        let label = scene.add_text(flag.offset(dx, 0.0), role, anchor, text);
+        (label.size, label.strong, label.halo) = (FONT_SIZE, is_strong, true);
+    }
+
     /// Reserves space for a flag and its label in the first row that has room. Returns the row's y coordinate
     /// and the label, which is shortened only if it doesn't fit otherwise.
     fn reserve(&mut self, x: f64, text: &str) -> Option<(f64, String)> {

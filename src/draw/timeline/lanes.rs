@@ -36,22 +36,16 @@ impl PhaseLayers {
 
     fn new(scene: &mut Scene, bar_height: f64) -> Self {
         let shows_patterns = bar_height >= MIN_PATTERN_HEIGHT;
-        let first_layer =
-            scene.add_layers([Role::LineStrong, Role::LineStrong, Role::Warn].into_iter(), Style::Fill);
-        scene.add_layers([Role::Warn].into_iter(), Style::Stroke(1.5));
-        scene.add_layers([Role::Warn].into_iter(), Style::Stroke(1.5));
-        scene.add_layers([Role::Ink].into_iter(), Style::Fill);
-        scene.add_layers([Role::LineStrong].into_iter(), Style::Dotted(1.5));
-        scene.add_layers([Role::Bad].into_iter(), Style::Stroke(1.5));
-        scene.add_layers([Role::Bad].into_iter(), Style::Fill);
-        scene.layer_at(first_layer + Self::UNHEALTHY).with_opacity(if shows_patterns { 0.35 } else { 0.9 });
-        scene.layer_at(first_layer + Self::ACTIVE).with_opacity(0.8);
-        scene.layer_at(first_layer + Self::TRANSITION_FILL).with_opacity(if shows_patterns {
-            0.25
-        } else {
-            0.9
-        });
-        scene.layer_at(first_layer + Self::UP).with_opacity(0.6);
+        let first_layer = scene.reserve_layer(Role::LineStrong, Style::Fill);
+        scene.layer_at(first_layer).with_opacity(0.6);
+        scene.add_layer(Role::LineStrong, Style::Fill).with_opacity(0.8);
+        scene.add_layer(Role::Warn, Style::Fill).with_opacity(if shows_patterns { 0.25 } else { 0.9 });
+        scene.add_layer(Role::Warn, Style::Stroke(1.5));
+        scene.add_layer(Role::Warn, Style::Stroke(1.5));
+        scene.add_layer(Role::Ink, Style::Fill);
+        scene.add_layer(Role::LineStrong, Style::Dotted(1.5));
+        scene.add_layer(Role::Bad, Style::Stroke(1.5));
+        scene.add_layer(Role::Bad, Style::Fill).with_opacity(if shows_patterns { 0.35 } else { 0.9 });
         Self { first_layer, shows_patterns }
     }
 
@@ -67,8 +61,6 @@ impl PhaseLayers {
         let middle = top + height / 2.0;
         let width = right - left;
         let top_left = Point::new(left, top);
-        let centered_bar =
-            |fraction: f64| (Point::new(left, middle - height * fraction / 2.0), height * fraction);
         match phase {
             Phase::Waiting if self.shows_patterns => {
                 let layer = scene.layer_at(self.first_layer + Self::WAITING);
@@ -76,7 +68,8 @@ impl PhaseLayers {
             }
             Phase::Waiting => {}
             Phase::Up => {
-                let (top_left, height) = centered_bar(if self.shows_patterns { 0.3 } else { 1.0 });
+                let height = height * if self.shows_patterns { 0.3 } else { 1.0 };
+                let top_left = Point::new(left, middle - height / 2.0);
                 scene.layer_at(self.first_layer + Self::UP).rect(top_left, width, height);
             }
             Phase::Active => {
@@ -89,18 +82,15 @@ impl PhaseLayers {
             Phase::Pending | Phase::Joining | Phase::Leaving if !self.shows_patterns => {
                 scene.layer_at(self.first_layer + Self::TRANSITION_FILL).rect(top_left, width, height);
             }
-            Phase::Pending => self.draw_outline(scene, left, right, top, height),
-            Phase::Joining | Phase::Leaving => {
-                scene.layer_at(self.first_layer + Self::TRANSITION_FILL).rect(top_left, width, height);
-                self.draw_outline(scene, left, right, top, height);
-                let bottom_right = Point::new(right, top + height);
-                let is_descending = phase == Phase::Leaving;
-                scene.layer_at(self.first_layer + Self::HATCHED).hatch(
-                    top_left,
-                    bottom_right,
-                    HATCH_SPACING,
-                    is_descending,
-                );
+            Phase::Pending | Phase::Joining | Phase::Leaving => {
+                let outline = scene.layer_at(self.first_layer + Self::OUTLINE);
+                outline.rect(top_left.offset(0.75, 0.75), (width - 1.5).max(0.5), height - 1.5);
+                if phase != Phase::Pending {
+                    scene.layer_at(self.first_layer + Self::TRANSITION_FILL).rect(top_left, width, height);
+                    let is_descending = phase == Phase::Leaving;
+                    let hatching = scene.layer_at(self.first_layer + Self::HATCHED);
+                    hatching.hatch(top_left, Point::new(right, top + height), HATCH_SPACING, is_descending);
+                }
             }
             Phase::Unhealthy => {
                 scene.layer_at(self.first_layer + Self::UNHEALTHY).rect(top_left, width, height);
@@ -134,15 +124,6 @@ impl PhaseLayers {
             }
         }
     }
-
-    fn draw_outline(&self, scene: &mut Scene, left: f64, right: f64, top: f64, height: f64) {
-        let top_left = Point::new(left + 0.75, top + 0.75);
-        scene.layer_at(self.first_layer + Self::OUTLINE).rect(
-            top_left,
-            (right - left - 1.5).max(0.5),
-            height - 1.5,
-        );
-    }
 }
 
 impl TimelineDiagram {
@@ -165,12 +146,8 @@ impl TimelineDiagram {
                 Row::Rest => {
                     let changed_at =
                         |node: &u32| history.lanes[*node as usize].phases().last().map(|phase| phase.0);
-                    (
-                        (0..self.node_count)
-                            .filter(|node| self.own_lane(*node).is_none())
-                            .max_by_key(changed_at),
-                        None,
-                    )
+                    let sharing = (0..self.node_count).filter(|node| self.own_lane(*node).is_none());
+                    (sharing.max_by_key(changed_at), None)
                 }
                 Row::Requests(_) => continue,
             };
@@ -179,23 +156,16 @@ impl TimelineDiagram {
             let phases = lane.phases();
             let started_count = phases.partition_point(|(phase_start, _)| *phase_start <= area.window.from);
             let mut phase_start = area.window.from;
-            let mut phase = started_count.checked_sub(1).map_or(Phase::Waiting, |index| phases[index].1);
-            let clamped_x = |at: Instant| area.x_of(at.min(end_time));
-            for &(at, next_phase) in &phases[started_count..] {
-                if at >= end_time {
-                    break;
-                }
-                layers.draw(scene, colour, phase, (area.x_of(phase_start), clamped_x(at)), (top, height));
+            let mut phase = lane.phase_at(phase_start);
+            let mut draw = |phase: Phase, from: Instant, to: Instant| {
+                layers.draw(scene, colour, phase, (area.x_of(from), area.x_of(to)), (top, height));
+            };
+            for &(at, next_phase) in phases[started_count..].iter().take_while(|(at, _)| *at < end_time) {
+                draw(phase, phase_start, at);
                 (phase_start, phase) = (at, next_phase);
             }
             if end_time > phase_start {
-                layers.draw(
-                    scene,
-                    colour,
-                    phase,
-                    (area.x_of(phase_start), clamped_x(end_time)),
-                    (top, height),
-                );
+                draw(phase, phase_start, end_time);
             }
         }
     }
@@ -213,10 +183,9 @@ impl TimelineDiagram {
         }
         let roles = MessageKind::ALL.map(message_role);
         let first_line_layer = scene.add_layers(roles.into_iter(), Style::Stroke(1.25));
-        let push_pull_layer =
-            scene.add_layers([message_role(MessageKind::PushPull)].into_iter(), Style::Stroke(2.5));
-        let lost_layer = scene.add_layers([Role::Bad].into_iter(), Style::Dashed(1.25));
-        let cross_layer = scene.add_layers([Role::Bad].into_iter(), Style::Stroke(1.75));
+        let push_pull_layer = scene.reserve_layer(message_role(MessageKind::PushPull), Style::Stroke(2.5));
+        let lost_layer = scene.reserve_layer(Role::Bad, Style::Dashed(1.25));
+        let cross_layer = scene.reserve_layer(Role::Bad, Style::Stroke(1.75));
         let first_dot_layer = scene.add_layers(roles.into_iter(), Style::Fill);
         let has_many_messages = snapshot.messages.len() > 600;
         for message in &snapshot.messages {

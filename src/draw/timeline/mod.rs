@@ -132,16 +132,14 @@ impl TimelineDiagram {
         self.area = self.fit_area(window, size);
         self.paint_axis(scene);
         if self.rows.is_empty() {
-            scene.add_label(size.center(), Role::InkSoft, Anchor::Middle, format_args!("no nodes"));
+            scene.add_text(size.center(), Role::InkSoft, Anchor::Middle, "no nodes");
         }
         self.paint_lanes(history, interaction, scene);
         self.paint_messages(snapshot, interaction, scene);
         if let Some(overview) = &self.overview {
-            overview
-                .levels
-                .iter()
-                .zip(0..)
-                .for_each(|(levels, lane)| self.paint_requests(levels, lane, scene));
+            for (levels, lane) in overview.levels.iter().zip(0..) {
+                self.paint_requests(levels, lane, scene);
+            }
             self.flags = self.paint_markers(overview, history, snapshot.now, scene);
         } else {
             self.paint_flags(history, interaction, size, scene);
@@ -286,7 +284,7 @@ impl TimelineDiagram {
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
             let name_fits = text_width <= area.left - 8.0;
             let (x, anchor) = if name_fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
-            let label = scene.add_label(Point::new(x, y), role, anchor, format_args!("{name}"));
+            let label = scene.add_text(Point::new(x, y), role, anchor, &name);
             (label.strong, label.halo) =
                 (is_highlighted, !name_fits || area.lane_height < MIN_LABELLED_HEIGHT);
         }
@@ -301,11 +299,8 @@ impl TimelineDiagram {
         let bottom = area.bottom();
         if end_x > now_x {
             let overlay = scene.add_layer(Role::Surface, Style::Fill);
-            overlay.with_opacity(if self.overview.is_some() { 0.3 } else { 0.62 }).rect(
-                Point::new(now_x, area.top - 1.0),
-                end_x - now_x,
-                bottom - area.top + 2.0,
-            );
+            overlay.opacity = if self.overview.is_some() { 0.3 } else { 0.62 };
+            overlay.rect(Point::new(now_x, area.top - 1.0), end_x - now_x, bottom - area.top + 2.0);
             let edge = scene.add_layer(Role::LineStrong, Style::Dotted(1.0));
             edge.line(Point::new(end_x, area.top), Point::new(end_x, bottom));
         }
@@ -320,11 +315,9 @@ impl TimelineDiagram {
         let top = area.top;
         let (handle_y, width) =
             if self.overview.is_some() { (top - MARKER_OFFSET - 8.0, 1.5) } else { (top - 4.0, 2.0) };
-        scene
-            .add_layer(Role::Surface, Style::Stroke(4.0))
-            .line(Point::new(x, top), Point::new(x, area.bottom().min(size.height)));
-        let cursor_layer = scene.add_layer(Role::Accent, Style::Stroke(width));
-        cursor_layer.line(Point::new(x, handle_y), Point::new(x, area.bottom().min(size.height)));
+        let bottom = Point::new(x, area.bottom().min(size.height));
+        scene.add_layer(Role::Surface, Style::Stroke(4.0)).line(Point::new(x, top), bottom);
+        scene.add_layer(Role::Accent, Style::Stroke(width)).line(Point::new(x, handle_y), bottom);
         let corners = [(x - 5.0, handle_y), (x + 5.0, handle_y), (x, handle_y + 7.0)];
         scene.add_layer(Role::Accent, Style::Fill).outline(corners.map(|(x, y)| Point::new(x, y)));
     }
@@ -369,7 +362,7 @@ fn distance_to_segment(point: Point, from: Point, to: Point) -> f64 {
     } else {
         0.0
     };
-    point.distance(Point::new(from.x + dx * t, from.y + dy * t))
+    point.distance(from.offset(dx * t, dy * t))
 }
 
 /// Describes the timeline in a sentence or two, for screen readers.

@@ -45,7 +45,7 @@ impl TimelineDiagram {
             let fits = |text: &&str| label_width(text) + BAR_PADDING * 1.5 <= width && height >= 12.0;
             if let Some(text) = timed.as_deref().into_iter().chain([word]).find(fits) {
                 let at = Point::new(left + BAR_PADDING, y);
-                scene.add_label(at, text_role, Anchor::Start, format_args!("{text}"));
+                scene.add_text(at, text_role, Anchor::Start, text);
             }
         }
     }

@@ -21,9 +21,7 @@ pub struct TimeWindow {
 impl TimeWindow {
     /// Creates a window that starts at `from`. The length is clamped to between a microsecond and 100 days.
     pub fn new(from: Instant, len: Duration) -> Self {
-        let nanos = u64::try_from(len.as_nanos())
-            .unwrap_or(MAX_LENGTH_NANOS)
-            .clamp(MIN_LENGTH_NANOS, MAX_LENGTH_NANOS);
+        let nanos = len.as_nanos().clamp(MIN_LENGTH_NANOS.into(), MAX_LENGTH_NANOS.into()) as u64;
         Self { from, to: from + Duration::from_nanos(nanos) }
     }
 
@@ -79,22 +77,11 @@ impl TimeWindow {
 /// window.
 fn tick_step(window: TimeWindow, max_ticks: f64) -> u64 {
     let min_step = window.length_nanos() / max_ticks.max(1.0);
-    let mut power_of_ten = 1_u64;
-    while power_of_ten < NANOS_PER_SECOND {
-        for multiple in [1, 2, 5] {
-            if (power_of_ten * multiple) as f64 >= min_step {
-                return power_of_ten * multiple;
-            }
-        }
-        power_of_ten *= 10;
-    }
+    let fractions = (0..9).flat_map(|power| [1, 2, 5].map(|multiple| multiple * 10_u64.pow(power)));
     let step_seconds =
         [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400];
-    let round_step = step_seconds
-        .into_iter()
-        .map(|seconds| seconds * NANOS_PER_SECOND)
-        .find(|&step| step as f64 >= min_step);
-    round_step.unwrap_or_else(|| {
+    let mut round_steps = fractions.chain(step_seconds.map(|seconds| seconds * NANOS_PER_SECOND));
+    round_steps.find(|&step| step as f64 >= min_step).unwrap_or_else(|| {
         (min_step / (86_400 * NANOS_PER_SECOND) as f64).ceil() as u64 * 86_400 * NANOS_PER_SECOND
     })
 }

@@ -215,13 +215,13 @@ fn paint_bars(shares: &[f64], area: Rect, scene: &mut Scene) {
     let line_top = Point::new(even_x, area.from.y + row_height - 4.0);
     scene.add_layer(Role::InkSoft, Style::Dashed(1.0)).line(line_top, Point::new(even_x, area.to.y));
     let title_at = Point::new(even_x, area.from.y + 12.0);
-    scene.add_label(title_at, Role::InkSoft, Anchor::Middle, format_args!("an even share")).size = 13.0;
+    scene.add_text(title_at, Role::InkSoft, Anchor::Middle, "an even share").size = 13.0;
     for (index, share) in shares.iter().enumerate() {
         let y = area.from.y + (index as f64 + 1.5) * row_height;
         let bar = scene.add_layer(Role::owner(index as u32), Style::Fill);
         bar.rect(Point::new(left, y - 7.0), length(*share).max(1.5), 14.0);
         let (name, name_at) = (ingester_name(index), Point::new(left - 8.0, y));
-        scene.add_label(name_at, Role::InkSoft, Anchor::End, format_args!("{name}")).size = 13.0;
+        scene.add_text(name_at, Role::InkSoft, Anchor::End, &name).size = 13.0;
         let value_at = Point::new((left + length(*share)).max(even_x) + 6.0, y);
         let percent = (share * 100.0).round();
         scene.add_label(value_at, Role::Ink, Anchor::Start, format_args!("{percent}\u{202f}%")).size = 13.0;
@@ -252,8 +252,7 @@ fn paint_origin(layout: &RingLayout, scene: &mut Scene) {
     scene
         .add_layer(Role::Ink, Style::Stroke(1.5))
         .line(Point::new(x, outer - 3.0), Point::new(x, inner + 5.0));
-    scene.add_label(Point::new(x, inner + 15.0), Role::InkSoft, Anchor::Middle, format_args!("0")).size =
-        13.0;
+    scene.add_text(Point::new(x, inner + 15.0), Role::InkSoft, Anchor::Middle, "0").size = 13.0;
 }
 
 pub(super) fn zones(settings: &Settings, width: f64) -> Explanation {
@@ -315,7 +314,7 @@ pub(super) fn queries(settings: &Settings, width: f64) -> Explanation {
     }
     let role = if has_failures { Role::Bad } else { Role::Ink };
     diagram.scene.add_layer(role, Style::Stroke(1.5)).disc(layout.center, hub_radius);
-    let label = diagram.scene.add_label(layout.center, role, Anchor::Middle, format_args!("query"));
+    let label = diagram.scene.add_text(layout.center, role, Anchor::Middle, "query");
     (label.size, label.strong) = (hub_radius * 0.52, true);
     let caption = match &prediction.error {
         Some(error) => format!(

@@ -125,8 +125,8 @@ fn paint(entry: Option<Entry>, has_ended: bool, width: f64, scene: &mut Scene) {
         paint_box(bounds, name, is_current.then_some(role), scene);
         if state.is_some() {
             let (below, gap) = (Point::new(marker.x, bounds.to.y), ROW_SPACING - BOX_HEIGHT);
-            paint_arrow(below, Point::new(below.x, below.y + gap), Role::LineStrong, scene);
-            add_text(Point::new(below.x + 12.0, below.y + gap / 2.0), step, scene).anchor = Anchor::Start;
+            paint_arrow(below, below.offset(0.0, gap), Role::LineStrong, scene);
+            add_text(below.offset(12.0, gap / 2.0), step, scene).anchor = Anchor::Start;
             let role = alarm.filter(|_| is_current).unwrap_or(Role::Mute);
             paint_arrow(Point::new(bounds.to.x, marker.y), Point::new(top_left.x, marker.y), role, scene);
         }
@@ -157,7 +157,7 @@ fn paint_arrow(from: Point, tip: Point, role: Role, scene: &mut Scene) {
 }
 
 fn add_text<'s>(center: Point, text: &str, scene: &'s mut Scene) -> &'s mut Label {
-    let label = scene.add_label(center, Role::InkSoft, Anchor::Middle, format_args!("{text}"));
+    let label = scene.add_text(center, Role::InkSoft, Anchor::Middle, text);
     label.size = 13.0;
     label
 }

@@ -39,16 +39,10 @@ impl RingLayout {
         }
         let half_chord = (self.radius * self.radius - center_distance * center_distance).max(0.0).sqrt();
         // The point on the line that is nearest to the centre.
-        let nearest_to_center = Point::new(
-            self.center.x + direction.y * center_distance,
-            self.center.y - direction.x * center_distance,
-        );
-        let point_along = |distance: f64| {
-            Point::new(
-                nearest_to_center.x + direction.x * distance,
-                nearest_to_center.y + direction.y * distance,
-            )
-        };
+        let nearest_to_center =
+            self.center.offset(direction.y * center_distance, -direction.x * center_distance);
+        let point_along =
+            |distance: f64| nearest_to_center.offset(direction.x * distance, direction.y * distance);
         Some(RingCut { ends: (point_along(-half_chord), point_along(half_chord)), near, beyond: far })
     }
 }

@@ -54,12 +54,8 @@ impl Hub {
             HubKind::Store if font_size >= LARGE_FONT_SIZE => {
                 vec![TextLine::bold(&self.title, font_size + 2.0, role)]
             }
-            HubKind::Store => vec![TextLine::bold(&self.title, font_size, role)],
             HubKind::Processes => vec![TextLine::plain(&self.title, font_size, role)],
-            HubKind::Sender(_) if font_size < LARGE_FONT_SIZE => {
-                vec![TextLine::bold(&self.title, font_size, role)]
-            }
-            HubKind::Sender(push) => vec![
+            HubKind::Sender(push) if font_size >= LARGE_FONT_SIZE => vec![
                 TextLine::bold(&self.title, font_size, role),
                 if push.is_acknowledged {
                     TextLine::plain("push acknowledged", 12.0, Role::InkSoft)
@@ -67,6 +63,7 @@ impl Hub {
                     TextLine::plain("push fails", 12.0, Role::Bad)
                 },
             ],
+            HubKind::Store | HubKind::Sender(_) => vec![TextLine::bold(&self.title, font_size, role)],
         }
     }
 }

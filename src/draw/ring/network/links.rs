@@ -40,13 +40,7 @@ pub(in crate::draw::ring) fn paint_other_processes<'v>(
     let center_distance = if marker_count > 1 { layout.radius * 0.2 } else { 0.0 };
     let position_of =
         |index: usize| polar(layout.center, TAU * index as f64 / marker_count as f64, center_distance);
-    let markers: Vec<_> = view
-        .outsiders
-        .iter()
-        .take(marker_count)
-        .enumerate()
-        .map(|(index, process)| (process, position_of(index)))
-        .collect();
+    let markers: Vec<_> = view.outsiders.iter().zip((0..marker_count).map(position_of)).collect();
     for (process, position) in &markers {
         for (index, fault) in &process.links {
             let disc = (layout.discs[*index as usize], layout.rim_radius() + 2.0);

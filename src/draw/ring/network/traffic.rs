@@ -87,17 +87,11 @@ impl TrafficPainter<'_> {
     fn paint_key(&self, scene: &mut Scene) {
         let viewport = self.occupancy.viewport;
         let from = Point::new(viewport.from.x + viewport.side_margin(), viewport.to.y - 24.0);
-        let bounds = Rect::new(Point::new(from.x, from.y - 8.0), 80.0, 16.0);
+        let bounds = Rect::new(from.offset(0.0, -8.0), 80.0, 16.0);
         if self.view.ingesters.len() <= MAX_INGESTERS_FOR_GOSSIP && self.occupancy.is_free(&bounds) {
-            let dart =
-                Dart { id: 0, from, to: Point::new(from.x + 44.0, from.y), progress: 0.5, is_lost: false };
+            let dart = Dart { id: 0, from, to: from.offset(44.0, 0.0), progress: 0.5, is_lost: false };
             self.draw_darts(&[dart], Role::Traffic, 2.0, scene);
-            scene.add_label(
-                Point::new(from.x + 31.0, from.y),
-                Role::InkSoft,
-                Anchor::Start,
-                format_args!("gossip"),
-            );
+            scene.add_text(from.offset(31.0, 0.0), Role::InkSoft, Anchor::Start, "gossip");
         }
     }
 

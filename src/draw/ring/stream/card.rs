@@ -91,20 +91,17 @@ pub(super) fn paint_beside(
     let handle = layout.point_at_key(stream.key, layout.lane_radius());
     if bounds.distance(handle) > MAX_ADJACENT_DISTANCE {
         // A straight line would cut through the band, so this one follows it.
-        let end = bounds.nearest_point(polar(
-            layout.center,
-            angle_at(layout.center, bounds.center()),
-            layout.lane_radius(),
-        ));
-        let (start_angle, lane) = (angle_at(layout.center, handle), layout.lane_radius());
-        let sweep = (angle_at(layout.center, end) - start_angle + PI).rem_euclid(TAU) - PI;
+        let (center, lane) = (layout.center, layout.lane_radius());
+        let end = bounds.nearest_point(polar(center, angle_at(center, bounds.center()), lane));
+        let start_angle = angle_at(center, handle);
+        let sweep = (angle_at(center, end) - start_angle + PI).rem_euclid(TAU) - PI;
         let layer = scene.add_layer(Role::LineStrong, Style::Dotted(1.6));
-        layer.move_to(polar(layout.center, start_angle + sweep.signum() * layout.stop_radius() / lane, lane));
+        layer.move_to(polar(center, start_angle + sweep.signum() * layout.stop_radius() / lane, lane));
         for t in (2..=12).map(|step| f64::from(step) / 12.0) {
             layer.line_to(polar(
-                layout.center,
+                center,
                 start_angle + sweep * t,
-                lane + (end.distance(layout.center) - lane) * t * t,
+                lane + (end.distance(center) - lane) * t * t,
             ));
         }
     }

@@ -161,12 +161,7 @@ impl StreamCloud {
                 scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity).disc(center, radius);
                 let name = &view.ingesters[owner].name[prefix_len..];
                 if let Some(font_size) = font_size_in_disc(name, radius) {
-                    let label = scene.add_label(
-                        center,
-                        shade.role.text_role(),
-                        Anchor::Middle,
-                        format_args!("{name}"),
-                    );
+                    let label = scene.add_text(center, shade.role.text_role(), Anchor::Middle, name);
                     (label.size, label.strong) = (font_size, true);
                 }
             }

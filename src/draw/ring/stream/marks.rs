@@ -50,7 +50,7 @@ impl CopyBadge {
         bounds.grown(1.5).add_rounded_outline(11.5, scene.add_layer(Role::Ground, Style::Fill));
         let role = if self.is_refused { Role::Bad } else { Role::Ink };
         bounds.add_rounded_outline(10.0, scene.add_layer(role, Style::Fill));
-        let position = Point::new(center.x, center.y + 0.5);
-        scene.add_label(position, Role::Ground, Anchor::Middle, format_args!("{}", self.text)).strong = true;
+        let position = center.offset(0.0, 0.5);
+        scene.add_text(position, Role::Ground, Anchor::Middle, &self.text).strong = true;
     }
 }

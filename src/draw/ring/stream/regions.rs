@@ -59,7 +59,7 @@ impl Regions {
         }
         let height = regions.around_ring.height();
         if has_room_at_sides(height.min(width)) {
-            let left = Point::new(viewport.from.x + SIDE_ROOM, viewport.from.y);
+            let left = viewport.from.offset(SIDE_ROOM, 0.0);
             regions.ring = Rect::new(left, width - 2.0 * SIDE_ROOM, height);
             return regions;
         }

@@ -50,7 +50,7 @@ impl StreamPainter<'_> {
         self.paint_ranges(handle.x, &xs, track, shades, scene);
         let tip = Point::new(self.progress.position(handle.x, &xs) - 21.0, handle.y);
         if tip.x > handle.x + 2.0 * ARROWHEAD_LENGTH {
-            let shaft_end = Point::new(tip.x - ARROWHEAD_LENGTH * 0.8, tip.y);
+            let shaft_end = tip.offset(-ARROWHEAD_LENGTH * 0.8, 0.0);
             scene.add_layer(Role::Ink, Style::Stroke(ARROW_WIDTH)).line(handle, shaft_end);
             marks::paint_arrowhead(tip, FRAC_PI_2, scene);
         }
@@ -79,18 +79,10 @@ impl StreamPainter<'_> {
             let is_gone = stop.is_replica() && self.view.ingesters[stop.ingester as usize].is_gone();
             let opacity = if is_gone || !stop.is_replica() { GONE_OPACITY } else { 1.0 };
             scene.add_layer(Role::Ground, Style::Fill).rect(from, x - left, BAND_HEIGHT);
-            scene.add_layer(role_of(stop), Style::Fill).with_opacity(opacity).rect(
-                from,
-                x - left,
-                BAND_HEIGHT,
-            );
+            let role = role_of(stop);
+            scene.add_layer(role, Style::Fill).with_opacity(opacity).rect(from, x - left, BAND_HEIGHT);
             if is_gone {
-                scene.add_layer(role_of(stop), Style::Stroke(HATCH_WIDTH)).hatch(
-                    from,
-                    to,
-                    HATCH_SPACING,
-                    false,
-                );
+                scene.add_layer(role, Style::Stroke(HATCH_WIDTH)).hatch(from, to, HATCH_SPACING, false);
             }
             left = *x;
         }

@@ -97,17 +97,14 @@ impl Walk {
             ),
             (SkipReason::ZoneHasReplica, "a zone that already has a copy", "zones that already have a copy"),
         ];
-        let describe = |(reason, owner, owners): (SkipReason, &str, &str)| match self
-            .stops
-            .iter()
-            .filter(|stop| stop.outcome == StopOutcome::Skipped(reason))
-            .count()
-        {
-            0 => None,
-            1 => Some(format!("1 token of {owner}")),
-            count => Some(format!("{} tokens of {owners}", format_count(count as u64))),
-        };
-        let parts: Vec<_> = reasons.into_iter().filter_map(describe).collect();
+        let mut parts = Vec::new();
+        for (reason, owner, owners) in reasons {
+            match self.stops.iter().filter(|stop| stop.outcome == StopOutcome::Skipped(reason)).count() {
+                0 => {}
+                1 => parts.push(format!("1 token of {owner}")),
+                count => parts.push(format!("{} tokens of {owners}", format_count(count as u64))),
+            }
+        }
         (!parts.is_empty()).then(|| format!("The walk skips {}.", format_list(&parts)))
     }
 }

@@ -132,9 +132,9 @@ fn paint(samples: &[Sample], timeout: u64, now: Instant, width: f64, scene: &mut
             true => [Point::new(0.0, top + 6.0), Point::new(0.0, top + 23.0)],
             false => [Point::new(0.0, top - 11.0), Point::new(label_width(title) + 26.0, top - 11.0)],
         };
-        let label = scene.add_label(title_at, Role::Ink, Anchor::Start, format_args!("{title}"));
+        let label = scene.add_text(title_at, Role::Ink, Anchor::Start, title);
         (label.size, label.strong, label.halo) = (13.0, true, true);
-        scene.add_label(role_at, Role::InkSoft, Anchor::Start, format_args!("{role}")).halo = true;
+        scene.add_text(role_at, Role::InkSoft, Anchor::Start, role).halo = true;
     }
     let member_state = |sample: &Sample| (member_role(sample.member), member_state_label(sample.member));
     paint_band(&segments(samples, member_state), end, &axis, member_top, scene);
@@ -178,18 +178,11 @@ fn paint_victim(samples: &[Sample], axis: &Axis, y: f64, is_wide: bool, scene: &
     heartbeats.iter().for_each(|at| layer.disc(*at, 4.0));
     paint_death(death, scene);
     if is_wide {
-        let label =
-            scene.add_label(Point::new(34.0, y), Role::Ink, Anchor::Start, format_args!("{}", VICTIM.1));
+        let label = scene.add_text(Point::new(34.0, y), Role::Ink, Anchor::Start, VICTIM.1);
         (label.size, label.strong) = (13.0, true);
-        scene.add_label(
-            Point::new(death.x - 8.0, y - 18.0),
-            Role::InkSoft,
-            Anchor::End,
-            format_args!("heartbeats"),
-        );
+        scene.add_text(Point::new(death.x - 8.0, y - 18.0), Role::InkSoft, Anchor::End, "heartbeats");
     }
-    scene.add_label(Point::new(death.x, y - 18.0), Role::Bad, Anchor::Start, format_args!("killed")).strong =
-        true;
+    scene.add_text(Point::new(death.x, y - 18.0), Role::Bad, Anchor::Start, "killed").strong = true;
     heartbeats.last().unwrap_or(&start).x
 }
 
@@ -220,6 +213,6 @@ fn paint_pushes(samples: &[Sample], axis: &Axis, skipped_at: Instant, top: f64, 
     (label.strong, label.halo) = (true, true);
     if axis.x(Instant::NEVER) - skipped_x > 70.0 {
         let at = Point::new(skipped_x + 10.0, top + BAND_HEIGHT / 2.0);
-        scene.add_label(at, Role::InkSoft, Anchor::Start, format_args!("skipped"));
+        scene.add_text(at, Role::InkSoft, Anchor::Start, "skipped");
     }
 }

@@ -48,15 +48,8 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
             event.pod == 0 && matches!(event.kind, TraceKind::RingEntry { state: InstanceState::Active, .. })
         })
     };
-    let focus = Focus {
-        observer: 0,
-        subject: Subject::Ring,
-        events: fast_joins.chain(entries()).chain(last_retry).collect(),
-        chosen: None,
-        start: trace.start,
-        end: trace.end,
-        shows_routine: false,
-    };
+    let events = fast_joins.chain(entries()).chain(last_retry).collect();
+    let focus = Focus::new(0, Subject::Ring, events, trace.start..trace.end);
     let describe = |now: Instant| {
         let has_happened = |pod: u32, change: ProcessChange| {
             let mut events = trace.events.iter().filter(|event| event.pod == pod && event.at <= now);

@@ -44,7 +44,7 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
         (table::disc(sending_pod, pod, 14.0))
         text x=(pod.x + 20.0) y=(pod.y - 3.0) font-weight="600" { (ingester_name(sending_pod)) }
         text x=(pod.x + 20.0) y=(pod.y + 13.0) font-size="12" fill="var(--ink-soft)" { (note) }
-        (left.incoming_row(&merge, &flight, Point::new(right.x, WAITING_Y), Point::new(pod.x - 19.0, pod.y)))
+        (left.incoming_row(&merge, &flight, Point::new(right.x, WAITING_Y), pod.offset(-19.0, 0.0)))
     };
     let outcome = if merge.is_accepted {
         "is still running, and its next heartbeat is newer, so it comes back"

@@ -62,15 +62,9 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let suspicion = suspicion.ok_or_else(|| query.invalid("seed"))?;
     // Other pods whose countdown ends at about the same time would only repeat the story.
     let beliefs = trace.hearsay(VICTIM.0);
-    let focus = Focus {
-        observer: trace.events[suspicion].pod,
-        subject: Subject::Member(VICTIM.0),
-        events: [suspicion].into_iter().chain(first_line(&is_verdict)).chain(beliefs).collect(),
-        chosen: None,
-        start: trace.start,
-        end: trace.end,
-        shows_routine: false,
-    };
+    let events = [suspicion].into_iter().chain(first_line(&is_verdict)).chain(beliefs).collect();
+    let focus =
+        Focus::new(trace.events[suspicion].pod, Subject::Member(VICTIM.0), events, trace.start..trace.end);
     draw_diagram(&trace, focus, query, width, |now| describe(&trace, suspicion, now, is_paused))
 }
 
