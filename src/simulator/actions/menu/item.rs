@@ -45,13 +45,6 @@ pub enum MenuAction {
     Follow(Option<String>),
 }
 
-/// Whether an action is destructive.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Risk {
-    Danger,
-    Harmless,
-}
-
 impl MenuGroup {
     pub const fn heading(self) -> &'static str {
         match self {
@@ -63,26 +56,33 @@ impl MenuGroup {
             Self::Ask => "Ask it",
         }
     }
+
+    /// A harmless item in this section. It does nothing until it is given an action.
+    pub(super) fn item(self, key: char, label: &str, about: impl Into<String>) -> MenuItem {
+        MenuItem {
+            group: self,
+            key,
+            label: label.to_owned(),
+            about: about.into(),
+            act: MenuAction::Do(Vec::new()),
+            danger: false,
+            disabled_reason: None,
+        }
+    }
+
+    /// Like [`Self::item`], for a destructive action.
+    pub(super) fn fault(self, key: char, label: &str, about: impl Into<String>) -> MenuItem {
+        MenuItem { danger: true, ..self.item(key, label, about) }
+    }
 }
 
 impl MenuItem {
-    pub(super) fn new(
-        group: MenuGroup,
-        (key, label): (char, &str),
-        description: impl Into<String>,
-        risk: Risk,
-        action: MenuAction,
-    ) -> Self {
-        let (label, description) = (label.to_owned(), description.into());
-        Self {
-            group,
-            key,
-            label,
-            about: description,
-            act: action,
-            danger: risk == Risk::Danger,
-            disabled_reason: None,
-        }
+    pub(super) fn runs(self, commands: impl Into<Vec<Command>>) -> Self {
+        Self { act: MenuAction::Do(commands.into()), ..self }
+    }
+
+    pub(super) fn asks(self, prompt: MenuPrompt) -> Self {
+        Self { act: MenuAction::Ask(prompt), ..self }
     }
 
     /// Disables the item if `disabled_reason` is `Some`. An item that is already disabled keeps its first

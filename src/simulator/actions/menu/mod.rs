@@ -6,7 +6,7 @@ mod node;
 mod prompt;
 pub(crate) mod zone;
 
-use item::Risk::{Danger, Harmless};
+use item::MenuGroup::{Network, Ring};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
@@ -81,71 +81,45 @@ pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
     ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
 }
 
-fn message_items(message_id: u64, simulation: &Simulation) -> Vec<MenuItem> {
-    let is_in_flight = simulation.check_now(&Command::Drop { message: message_id }).is_ok();
-    let item = |key_and_label, description, action| {
-        let disabled_reason = (!is_in_flight).then(|| "it is no longer in flight".to_owned());
-        MenuItem::new(MenuGroup::Network, key_and_label, description, Danger, action)
-            .disabled_if(disabled_reason)
-    };
-    let delay_by =
-        |seconds| MenuAction::Do(vec![Command::Delay { message: message_id, by: GoDuration::secs(seconds) }]);
-    vec![
-        item(
-            ('x', "Drop it"),
-            "It never arrives.",
-            MenuAction::Do(vec![Command::Drop { message: message_id }]),
-        ),
-        item(('1', "1s later"), "It arrives a second later.", delay_by(1)),
-        item(('5', "5s later"), "It arrives 5 seconds later.", delay_by(5)),
-        item(
-            ('d', "Later…"),
-            "You choose how much later it arrives.",
-            MenuAction::Ask(MenuPrompt::Later { message: message_id }),
-        ),
-    ]
+fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
+    let delay_by = |seconds| Command::Delay { message, by: GoDuration::secs(seconds) };
+    let items = [
+        Network.fault('x', "Drop it", "It never arrives.").runs([Command::Drop { message }]),
+        Network.fault('1', "1s later", "It arrives a second later.").runs([delay_by(1)]),
+        Network.fault('5', "5s later", "It arrives 5 seconds later.").runs([delay_by(5)]),
+        Network
+            .fault('d', "Later…", "You choose how much later it arrives.")
+            .asks(MenuPrompt::Later { message }),
+    ];
+    let is_gone = simulation.check_now(&Command::Drop { message }).is_err();
+    items.map(|item| item.disabled_if(is_gone.then(|| "it is no longer in flight".into()))).into()
 }
 
 fn dns_item(simulation: &Simulation) -> MenuItem {
     let is_down = simulation.world.dns.is_down();
-    let (label, description, risk) = if is_down {
-        ("Bring DNS back", "Names resolve again.", Harmless)
+    let item = if is_down {
+        Network.item('k', "Bring DNS back", "Names resolve again.")
     } else {
-        ("Take DNS down", "No name resolves, so starting pods can’t find the others.", Danger)
+        Network.fault('k', "Take DNS down", "No name resolves, so starting pods can’t find the others.")
     };
-    MenuItem::new(
-        MenuGroup::Network,
-        ('k', label),
-        description,
-        risk,
-        MenuAction::Do(vec![Command::Dns { down: !is_down }]),
-    )
+    item.runs([Command::Dns { down: !is_down }])
 }
 
 fn store_item(simulation: &Simulation) -> MenuItem {
     let is_down = simulation.world.central.is_down();
-    let (store, disabled_reason) = match simulation.world.options.store {
+    let (store, ring_location) = match simulation.world.options.store {
         StoreKind::Consul => ("Consul", None),
         StoreKind::Etcd => ("etcd", None),
-        StoreKind::Memberlist => {
-            ("it", Some("memberlist keeps the rings in every pod, so there’s no store to take down"))
-        }
-        StoreKind::Inmemory => (
-            "it",
-            Some(
-                "each process keeps the rings in its own memory, so there’s no store to take \
-                                            down",
-            ),
-        ),
+        StoreKind::Memberlist => ("it", Some("memberlist keeps the rings in every pod")),
+        StoreKind::Inmemory => ("it", Some("each process keeps the rings in its own memory")),
     };
-    let (label, description, risk) = if is_down {
-        (format!("Bring {store} back"), "Rings can be read and written again.", Harmless)
+    let item = if is_down {
+        Ring.item('k', &format!("Bring {store} back"), "Rings can be read and written again.")
     } else {
-        (format!("Take {store} down"), "No process can read or write a ring.", Danger)
+        Ring.fault('k', &format!("Take {store} down"), "No process can read or write a ring.")
     };
-    let action = MenuAction::Do(vec![Command::Store { down: !is_down }]);
-    MenuItem::new(MenuGroup::Ring, ('k', &label), description, risk, action)
-        .disabled_if(disabled_reason.map(str::to_owned))
+    item.runs([Command::Store { down: !is_down }])
+        .disabled_if(ring_location.map(|location| format!("{location}, so there’s no store to take down")))
 }
 
 #[cfg(test)]

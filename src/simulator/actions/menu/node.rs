@@ -1,8 +1,8 @@
 //! The actions for a pod.
 
-use Risk::{Danger, Harmless};
+use MenuGroup::{Ask, Clock, Disk, Network, Ring, Stop};
 
-use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
+use super::item::{MenuAction, MenuGroup, MenuItem};
 use super::network::heal_network_item;
 use super::prompt::MenuPrompt;
 use crate::dskit::lifecycle::RingKind;
@@ -55,85 +55,63 @@ impl PodMenu<'_> {
         let group = options.groups[pod.group as usize].name.clone();
         let kill = |is_node_lost| Command::Kill { pod: self.pod_name(), dark: is_node_lost };
         let start = || Command::Start { pod: self.pod_name(), rename: None, address: None };
-        let item = |key_and_label, description: String, risk, commands| {
-            MenuItem::new(MenuGroup::Stop, key_and_label, description, risk, MenuAction::Do(commands))
-        };
         let pause_item = if pod.paused {
-            let description = "SIGCONT: it continues where it stopped.";
-            item(
-                ('p', "Resume"),
-                description.into(),
-                Harmless,
-                vec![Command::Resume { pod: self.pod_name() }],
-            )
+            Stop.item('p', "Resume", "SIGCONT: it continues where it stopped.")
+                .runs([Command::Resume { pod: self.pod_name() }])
         } else {
-            let description = "SIGSTOP: like a long garbage collection, or no CPU time.";
-            item(('p', "Pause"), description.into(), Danger, vec![Command::Pause { pod: self.pod_name() }])
+            Stop.fault('p', "Pause", "SIGSTOP: like a long garbage collection, or no CPU time.")
+                .runs([Command::Pause { pod: self.pod_name() }])
         };
+        let about_shutdown = format!(
+            "SIGTERM: it leaves the ring and stays down. If it’s still running after {grace_period}, kill -9."
+        );
+        let about_loss = format!("Its node goes down: the address stops answering, and {restart_note}.");
+        let about_rollout = format!("Rollout: restarts all pods of {group} one by one, with SIGTERM.");
         vec![
-            item(('k', "Kill"), format!("kill -9; {restart_note}."), Danger, vec![kill(false)])
+            Stop.fault('k', "Kill", format!("kill -9; {restart_note}."))
+                .runs([kill(false)])
                 .disabled_if(down_reason.clone()),
-            item(
-                ('t', "Shut down"),
-                format!("SIGTERM: it leaves the ring and stays down. If it’s still running after {grace_period}, kill -9."),
-                Danger,
-                vec![Command::Terminate { pod: self.pod_name() }],
-            )
-            .disabled_if(down_reason.clone())
-            .disabled_if(is_stopping.then(|| format!("{} is already stopping", pod.name))),
-            item(
-                ('g', "Lose the machine"),
-                format!("Its node goes down: the address stops answering, and {restart_note}."),
-                Danger,
-                vec![kill(true)],
-            )
-            .disabled_if(down_reason.clone()),
-            item(('s', "Start"), "A new process, with the same disk.".into(), Harmless, vec![start()])
+            Stop.fault('t', "Shut down", about_shutdown)
+                .runs([Command::Terminate { pod: self.pod_name() }])
+                .disabled_if(down_reason.clone())
+                .disabled_if(is_stopping.then(|| format!("{} is already stopping", pod.name))),
+            Stop.fault('g', "Lose the machine", about_loss)
+                .runs([kill(true)])
+                .disabled_if(down_reason.clone()),
+            Stop.item('s', "Start", "A new process, with the same disk.")
+                .runs([start()])
                 .disabled_if(pod.is_up().then(|| format!("{} is running", pod.name))),
-            item(
-                ('r', "Restart"),
-                "kill -9, then a new process at once.".into(),
-                Danger,
-                vec![kill(false), start()],
-            )
-            .disabled_if(down_reason.clone()),
+            Stop.fault('r', "Restart", "kill -9, then a new process at once.")
+                .runs([kill(false), start()])
+                .disabled_if(down_reason.clone()),
             pause_item.disabled_if(down_reason.clone()),
-            item(
-                ('o', "Restart all"),
-                format!("Rollout: restarts all pods of {group} one by one, with SIGTERM."),
-                Danger,
-                vec![Command::Rollout { group }],
-            ),
+            Stop.fault('o', "Restart all", about_rollout).runs([Command::Rollout { group }]),
         ]
     }
 
     fn network_items(&self) -> Vec<MenuItem> {
         let Self { pod, simulation, .. } = self;
         let network = &simulation.world.network;
-        let item = |key_and_label, description: &str, risk, command| {
-            MenuItem::new(MenuGroup::Network, key_and_label, description, risk, MenuAction::Do(vec![command]))
-        };
         let is_connected = simulation
             .pods
             .iter()
             .any(|other| other.index != pod.index && network.in_same_partition(other.index, pod.index));
         let set_port_blocked = |blocked| Command::BlockPort { pod: self.pod_name(), blocked };
         vec![
-            item(
-                ('x', "Cut it off"),
-                "No traffic reaches it or leaves it.",
-                Danger,
-                partition_command(simulation, &[pod.index]),
-            )
-            .disabled_if((!is_connected).then(|| format!("{} is already cut off from all others", pod.name))),
+            Network
+                .fault('x', "Cut it off", "No traffic reaches it or leaves it.")
+                .runs([partition_command(simulation, &[pod.index])])
+                .disabled_if(
+                    (!is_connected).then(|| format!("{} is already cut off from all others", pod.name)),
+                ),
             if network.hosts_with_blocked_port().any(|blocked| blocked == pod.index) {
                 let description = "Other pods can reach its memberlist port again.";
-                item(('b', "Unblock gossip"), description, Harmless, set_port_blocked(false))
+                Network.item('b', "Unblock gossip", description).runs([set_port_blocked(false)])
             } else {
                 let description = "No pod can reach its memberlist port, as with a wrong network policy.";
-                item(('b', "Block gossip"), description, Danger, set_port_blocked(true))
+                Network.fault('b', "Block gossip", description).runs([set_port_blocked(true)])
             },
-            heal_network_item('m', simulation),
+            heal_network_item(simulation),
         ]
     }
 
@@ -141,77 +119,48 @@ impl PodMenu<'_> {
         const MINUTE_MS: i64 = 60_000;
         const YEAR_MS: i64 = 365 * 24 * 60 * MINUTE_MS;
 
-        let step_item = |key_and_label, description, step_ms| {
-            let command = Command::Clock { pod: self.pod_name(), step_ms };
-            MenuItem::new(MenuGroup::Clock, key_and_label, description, Danger, MenuAction::Do(vec![command]))
-        };
-        let prompt = MenuAction::Ask(MenuPrompt::Clock { pod: self.pod_name() });
+        let step = |step_ms| Command::Clock { pod: self.pod_name(), step_ms };
+        let prompt = MenuPrompt::Clock { pod: self.pod_name() };
         vec![
-            step_item(('+', "1m ahead"), "Its clock jumps ahead by a minute.", MINUTE_MS),
-            step_item(('-', "1m back"), "Its clock jumps back by a minute.", -MINUTE_MS),
-            step_item(
-                ('y', "1 year ahead"),
-                "Its heartbeats come from the future and override all others.",
-                YEAR_MS,
-            ),
-            MenuItem::new(
-                MenuGroup::Clock,
-                ('c', "Change…"),
-                "You choose by how much its clock jumps.",
-                Danger,
-                prompt,
-            ),
+            Clock.fault('+', "1m ahead", "Its clock jumps ahead by a minute.").runs([step(MINUTE_MS)]),
+            Clock.fault('-', "1m back", "Its clock jumps back by a minute.").runs([step(-MINUTE_MS)]),
+            Clock
+                .fault('y', "1 year ahead", "Its heartbeats come from the future and override all others.")
+                .runs([step(YEAR_MS)]),
+            Clock.fault('c', "Change…", "You choose by how much its clock jumps.").asks(prompt),
         ]
     }
 
     fn disk_items(&self) -> Vec<MenuItem> {
         let Self { pod, simulation, .. } = self;
         let has_wal = simulation.world.options.ingester.wal;
-        let command = Command::Disk { pod: self.pod_name(), full: !pod.disk_full };
-        let (key_and_label, description, risk) = if pod.disk_full {
-            (('d', "Free the disk"), "It can write again.", Harmless)
+        let toggle = if pod.disk_full {
+            Disk.item('d', "Free the disk", "It can write again.")
         } else {
-            (('d', "Fill the disk"), "It can’t write its WAL or its tokens.", Danger)
+            Disk.fault('d', "Fill the disk", "It can’t write its WAL or its tokens.")
         };
         vec![
-            MenuItem::new(MenuGroup::Disk, key_and_label, description, risk, MenuAction::Do(vec![command])),
-            MenuItem::new(
-                MenuGroup::Disk,
-                ('w', "Slow WAL replay…"),
-                "Its next start takes longer. You choose how long.",
-                Danger,
-                MenuAction::Ask(MenuPrompt::WalReplay { pod: self.pod_name() }),
-            )
-            .disabled_if((!has_wal).then(|| "the WAL is off (ingester.wal.enabled)".into()))
-            .disabled_if(missing_module_reason(pod, "ingester")),
+            toggle.runs([Command::Disk { pod: self.pod_name(), full: !pod.disk_full }]),
+            Disk.fault('w', "Slow WAL replay…", "Its next start takes longer. You choose how long.")
+                .asks(MenuPrompt::WalReplay { pod: self.pod_name() })
+                .disabled_if((!has_wal).then(|| "the WAL is off (ingester.wal.enabled)".into()))
+                .disabled_if(missing_module_reason(pod, "ingester")),
         ]
     }
 
     fn request_items(&self) -> Vec<MenuItem> {
-        let item = |key_and_label, description, action| {
-            MenuItem::new(MenuGroup::Ask, key_and_label, description, Harmless, action)
-        };
         vec![
-            item(
-                ('h', "Is it ready?"),
-                "GET /ready. The answer is in its log.",
-                MenuAction::Do(vec![Command::Ready { pod: self.pod_name() }]),
-            )
-            .disabled_if(self.unresponsive_reason.clone()),
-            item(
-                ('u', "Push…"),
-                "Sends it a log line of a stream that you choose.",
-                MenuAction::Ask(MenuPrompt::Push { pod: self.pod_name() }),
-            )
-            .disabled_if(self.unresponsive_reason.clone())
-            .disabled_if(missing_module_reason(self.pod, "distributor")),
-            item(
-                ('q', "Query"),
-                "Asks it for recent logs.",
-                MenuAction::Do(vec![Command::Query { via: self.pod_name() }]),
-            )
-            .disabled_if(self.unresponsive_reason.clone())
-            .disabled_if(missing_module_reason(self.pod, "querier")),
+            Ask.item('h', "Is it ready?", "GET /ready. The answer is in its log.")
+                .runs([Command::Ready { pod: self.pod_name() }])
+                .disabled_if(self.unresponsive_reason.clone()),
+            Ask.item('u', "Push…", "Sends it a log line of a stream that you choose.")
+                .asks(MenuPrompt::Push { pod: self.pod_name() })
+                .disabled_if(self.unresponsive_reason.clone())
+                .disabled_if(missing_module_reason(self.pod, "distributor")),
+            Ask.item('q', "Query", "Asks it for recent logs.")
+                .runs([Command::Query { via: self.pod_name() }])
+                .disabled_if(self.unresponsive_reason.clone())
+                .disabled_if(missing_module_reason(self.pod, "querier")),
         ]
     }
 
@@ -219,21 +168,18 @@ impl PodMenu<'_> {
     fn follow_item(&self) -> MenuItem {
         let Self { pod, simulation, .. } = self;
         let followed = simulation.world.followed.as_ref();
-        let (label, description, pod_to_follow) =
-            if followed.is_some_and(|heartbeat| heartbeat.id == pod.name) {
-                ("Stop following", "All messages are shown again.", None)
-            } else {
-                (
-                    "Follow a heartbeat",
-                    "Shows the next heartbeat of this pod in slow motion, until all pods have it.",
-                    Some(self.pod_name()),
-                )
-            };
+        let is_followed = followed.is_some_and(|heartbeat| heartbeat.id == pod.name);
+        let mut item = if is_followed {
+            Ring.item('n', "Stop following", "All messages are shown again.")
+        } else {
+            let description = "Shows the next heartbeat of this pod in slow motion, until all pods have it.";
+            Ring.item('n', "Follow a heartbeat", description)
+        };
+        item.act = MenuAction::Follow((!is_followed).then(|| self.pod_name()));
         let no_gossip_reason = || format!("{} sends no gossip about a ring", pod.name);
         let disabled_reason =
             next_heartbeat(pod).is_none().then(|| self.down_reason.clone().unwrap_or_else(no_gossip_reason));
-        MenuItem::new(MenuGroup::Ring, ('n', label), description, Harmless, MenuAction::Follow(pod_to_follow))
-            .disabled_if(disabled_reason)
+        item.disabled_if(disabled_reason)
     }
 
     /// The item that presses Forget for this pod on a `/ring` endpoint.
@@ -244,19 +190,10 @@ impl PodMenu<'_> {
             Some(observer) => simulation.pods.get(observer as usize),
             None => pod_serving_ring(id, simulation),
         };
-        let item = |description: String, commands| {
-            MenuItem::new(
-                MenuGroup::Ring,
-                ('f', "Forget its entry"),
-                description,
-                Danger,
-                MenuAction::Do(commands),
-            )
-        };
+        let item = |description: &str| Ring.fault('f', "Forget its entry", description);
         let Some(serving_pod) = serving_pod else {
             let reason = "no running process serves a ring page";
-            return item("Presses Forget on a ring page.".into(), Vec::new())
-                .disabled_if(Some(reason.into()));
+            return item("Presses Forget on a ring page.").disabled_if(Some(reason.into()));
         };
         let process: Option<&Process> = serving_pod.process.as_deref();
         let entry =
@@ -282,7 +219,7 @@ impl PodMenu<'_> {
         };
         let description =
             format!("Presses Forget for {id} on the ring page of {}.{reregister_note}", serving_pod.name);
-        item(description, vec![command]).disabled_if(disabled_reason)
+        item(&description).runs([command]).disabled_if(disabled_reason)
     }
 }
 

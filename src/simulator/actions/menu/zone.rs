@@ -1,6 +1,6 @@
 //! The actions for a zone.
 
-use super::item::{MenuAction, MenuGroup, MenuItem, Risk};
+use super::item::{MenuGroup, MenuItem};
 use crate::base::text::plural_without_separators;
 use crate::sim::{Command, Simulation};
 use crate::simulator::actions::partition::partition_command;
@@ -59,37 +59,25 @@ pub(crate) fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulati
 pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
     let location = if zone_name.is_empty() { "without a zone".to_owned() } else { in_zone(zone_name) };
-    let count = |is_up| {
-        let pods = simulation.pods.iter().filter(|pod| pod.zone_number == zone && pod.is_up() == is_up);
-        plural_without_separators(pods.count(), "pod")
-    };
+    let running = simulation.pods.iter().filter(|pod| pod.zone_number == zone && pod.is_up());
+    let running = plural_without_separators(running.count(), "pod");
+    let all_running = format!("all pods {location} are running");
     let all_down = format!("all pods {location} are down");
-    let item = |action: ZoneAction| {
-        let (key, description, disabled_reason) = match action {
-            ZoneAction::Lose => (
-                'g',
-                format!("Takes down {}, and nothing answers at the zone’s addresses.", count(true)),
-                all_down.clone(),
-            ),
-            ZoneAction::CutOff => {
-                ('x', "Its pods can only reach each other.".into(), "there are no other pods".into())
-            }
-            ZoneAction::Restart => (
-                'r',
-                format!("Sends kill -9 to {}, then starts the zone again.", count(true)),
-                all_down.clone(),
-            ),
-            ZoneAction::Start => {
-                ('s', "Starts the pods that are down.".into(), format!("all pods {location} are running"))
-            }
+    let item = |action: ZoneAction, key, description: &str, disabled_reason: &str| {
+        let item = match action {
+            ZoneAction::Lose | ZoneAction::Restart => MenuGroup::Stop.fault(key, action.label(), description),
+            ZoneAction::Start => MenuGroup::Stop.item(key, action.label(), description),
+            ZoneAction::CutOff => MenuGroup::Network.fault(key, action.label(), description),
         };
-        let group = if action == ZoneAction::CutOff { MenuGroup::Network } else { MenuGroup::Stop };
-        let risk = if action == ZoneAction::Start { Risk::Harmless } else { Risk::Danger };
         let commands = zone_commands(action, zone, simulation);
-        let disabled_reason = commands.is_empty().then_some(disabled_reason);
-        MenuItem::new(group, (key, action.label()), description, risk, MenuAction::Do(commands))
-            .disabled_if(disabled_reason)
+        item.disabled_if(commands.is_empty().then(|| disabled_reason.to_owned())).runs(commands)
     };
-    let actions = [ZoneAction::Lose, ZoneAction::Restart, ZoneAction::Start, ZoneAction::CutOff];
-    actions.into_iter().map(item).collect()
+    let about_loss = format!("Takes down {running}, and nothing answers at the zone’s addresses.");
+    let about_restart = format!("Sends kill -9 to {running}, then starts the zone again.");
+    vec![
+        item(ZoneAction::Lose, 'g', &about_loss, &all_down),
+        item(ZoneAction::Restart, 'r', &about_restart, &all_down),
+        item(ZoneAction::Start, 's', "Starts the pods that are down.", &all_running),
+        item(ZoneAction::CutOff, 'x', "Its pods can only reach each other.", "there are no other pods"),
+    ]
 }

@@ -25,44 +25,37 @@ pub struct Remedy {
 }
 
 impl Remedy {
-    fn new(label: String, commands: Vec<Command>, pod: Option<u32>) -> Self {
-        Self { words: label, commands, pod }
-    }
-
     fn heal_network(simulation: &Simulation) -> Self {
         let network = &simulation.world.network;
         // Unlike a partition, a few cut links or a blocked port can be attributed to a pod.
         let pod = network.cuts().map(|(_, to)| to).chain(network.hosts_with_blocked_port()).next();
         let pod = pod.filter(|_| !network.is_partitioned());
-        Self::new("Heal the network".into(), vec![Command::Heal {}], pod)
+        Self { words: "Heal the network".into(), commands: vec![Command::Heal {}], pod }
     }
 
     fn resume(pod: &Pod) -> Self {
         let command = Command::Resume { pod: pod.name.to_string() };
-        Self::new(format!("Resume {}", pod.name), vec![command], Some(pod.index))
+        Self { words: format!("Resume {}", pod.name), commands: vec![command], pod: Some(pod.index) }
     }
 
     fn start(target_name: &str, pods: &[&Pod]) -> Self {
         let start = |pod: &&Pod| Command::Start { pod: pod.name.to_string(), rename: None, address: None };
-        Self::new(
-            format!("Start {target_name}"),
-            pods.iter().map(start).collect(),
-            pods.first().map(|pod| pod.index),
-        )
+        let pod = pods.first().map(|pod| pod.index);
+        Self { words: format!("Start {target_name}"), commands: pods.iter().map(start).collect(), pod }
     }
 
     fn forget(id: &str, simulation: &Simulation) -> Option<Self> {
         let serving_pod = pod_serving_ring(id, simulation)?.name.to_string();
         let command = Command::Forget { via: serving_pod, ring: "ingester".into(), id: id.to_owned() };
         let pod = simulation.pod(id).map(|pod| pod.index);
-        Some(Self::new(format!("Forget the entry of {id}"), vec![command], pod))
+        Some(Self { words: format!("Forget the entry of {id}"), commands: vec![command], pod })
     }
 
     fn restart(pod: &Pod) -> Self {
         let name = pod.name.to_string();
         let kill = Command::Kill { pod: name.clone(), dark: false };
         let start = Command::Start { pod: name, rename: None, address: None };
-        Self::new(format!("Restart {}", pod.name), vec![kill, start], Some(pod.index))
+        Self { words: format!("Restart {}", pod.name), commands: vec![kill, start], pod: Some(pod.index) }
     }
 
     /// Every possible remedy for the current faults, in the order in which to try them. A remedy without
@@ -78,7 +71,7 @@ impl Remedy {
         }
         if world.is_store_down() {
             let label = format!("Bring {} back", store_name(simulation));
-            remedies.push(Self::new(label, vec![Command::Store { down: false }], None));
+            remedies.push(Self { words: label, commands: vec![Command::Store { down: false }], pod: None });
         }
         // No pod needs a remedy during a rollout, because the rollout itself restarts the pods that it stops.
         if simulation.is_rollout_in_progress() {
@@ -109,7 +102,8 @@ impl Remedy {
             if let Some(pod) = pod {
                 // The empty remedy (waiting) comes first, because pods that have just started find each other
                 // without help.
-                remedies.extend([Self::new(String::new(), Vec::new(), None), Self::restart(pod)]);
+                let wait = Self { words: String::new(), commands: Vec::new(), pod: None };
+                remedies.extend([wait, Self::restart(pod)]);
             }
         }
         remedies
