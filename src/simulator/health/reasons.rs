@@ -33,15 +33,6 @@ pub(crate) const fn name_requests(affected: [AffectedStreams; 2]) -> Option<&'st
     })
 }
 
-/// [`cause_sentences`] as plain text.
-pub(crate) fn describe_cause(
-    status: &ServiceStatus,
-    request: ClientRequest,
-    simulation: &Simulation,
-) -> Option<String> {
-    cause_sentences(status, request, simulation).map(|sentences| sentences.to_string())
-}
-
 /// One or two sentences that say why these requests fail, may soon fail, or just did.
 pub(crate) fn cause_sentences(
     status: &ServiceStatus,

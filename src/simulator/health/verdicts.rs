@@ -187,11 +187,11 @@ fn stream_verdict(ring: &Ring, now: WallTime, key: u32, responds: &dyn Fn(u32) -
     let push = &service::predict_push(ring, key, now, responds);
     let candidates = &trace.candidates;
     let is_unhealthy = |candidate: &&Candidate| candidate.health.is_err();
-    let unhealthy: Vec<_> =
+    let culprits: Vec<_> =
         candidates.iter().filter(is_unhealthy).map(|candidate| candidate.instance).collect();
     let candidate_count = candidates.len();
-    let mut details = vec![format!("The stream is at {key} on the ring."), trace.arithmetic.clone()];
-    details.extend(candidates.iter().map(|candidate| {
+    let mut arithmetic = vec![format!("The stream is at {key} on the ring."), trace.arithmetic.clone()];
+    arithmetic.extend(candidates.iter().map(|candidate| {
         let status = match &candidate.health {
             // `reason` already includes the heartbeat's age, so `describe_instance` would repeat it.
             Err(reason @ UnhealthyReason::Heartbeat { .. }) => {
@@ -205,7 +205,7 @@ fn stream_verdict(ring: &Ring, now: WallTime, key: u32, responds: &dyn Fn(u32) -
         };
         format!("{}: {status}.", describe_instance(ring, candidate.instance, now))
     }));
-    let summary = match &trace.outcome {
+    let sentence = match &trace.outcome {
         Ok(Replicas { instances, max_errors, .. }) => {
             let intro = format!(
                 "A push goes to {}, and tolerates {}",
@@ -217,13 +217,7 @@ fn stream_verdict(ring: &Ring, now: WallTime, key: u32, responds: &dyn Fn(u32) -
         Err(error) if candidate_count == 0 => format!("Pushes fail: {error}"),
         Err(error) => format!("Pushes to this stream fail: {error}"),
     };
-    RequestVerdict {
-        service: push.service,
-        word: push_label(push),
-        sentence: summary,
-        arithmetic: details,
-        culprits: unhealthy,
-    }
+    RequestVerdict { service: push.service, word: push_label(push), sentence, arithmetic, culprits }
 }
 
 /// Explains what becomes of pushes: those of the stream with this key, and those of all others, which may fail
@@ -273,14 +267,14 @@ pub(crate) fn query_verdict(
     let health = ring.health_at(now);
     let instance_count = ring.instances().len() as u32;
     let is_unhealthy = |index: &u32| !ring.instance(*index).is_healthy(Operation::READ, health);
-    let unhealthy: Vec<_> = (0..instance_count).filter(is_unhealthy).collect();
+    let culprits: Vec<_> = (0..instance_count).filter(is_unhealthy).collect();
     let trace = trace_read(ring, now);
-    let mut details = vec![trace.arithmetic.clone()];
-    append_instance_details(ring, &unhealthy, now, &mut details);
+    let mut arithmetic = vec![trace.arithmetic.clone()];
+    append_instance_details(ring, &culprits, now, &mut arithmetic);
     if query.service == Availability::Fails && !ring.topology().tokens().is_empty() {
-        details.insert(0, recovery_hint(ring, now).to_owned());
+        arithmetic.insert(0, recovery_hint(ring, now).to_owned());
     }
-    let summary = match &trace.outcome {
+    let sentence = match &trace.outcome {
         Ok(Replicas { instances, max_errors, max_unavailable_zones }) => {
             let tolerance = match max_unavailable_zones {
                 Some(0) => "no failure".to_owned(),
@@ -294,13 +288,7 @@ pub(crate) fn query_verdict(
         Err(error) if ring.topology().tokens().is_empty() => format!("Queries fail: {error}"),
         Err(error) => format!("All queries fail: {error}"),
     };
-    RequestVerdict {
-        service: query.service,
-        word: query_label(query).into(),
-        sentence: summary,
-        arithmetic: details,
-        culprits: unhealthy,
-    }
+    RequestVerdict { service: query.service, word: query_label(query).into(), sentence, arithmetic, culprits }
 }
 
 pub(crate) fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {

@@ -89,15 +89,9 @@ impl MessageStory {
                 && event.message().is_some_and(|message| message.content == MessageContent::Ack)
         });
         let events: Vec<_> = acks.rev().take(3).collect();
-        let focus = Focus {
-            observer: events.iter().map(|ack| trace.events[*ack].pod).find(|pod| *pod != exit.pod)?,
-            subject: Subject::Member(exit.pod),
-            events,
-            chosen: None,
-            start,
-            end: whole_second(at) + SPREAD_TIME,
-            shows_routine: false,
-        };
+        let observer = events.iter().map(|ack| trace.events[*ack].pod).find(|pod| *pod != exit.pod)?;
+        let focus =
+            Focus::new(observer, Subject::Member(exit.pod), events, start..whole_second(at) + SPREAD_TIME);
         let name = &trace.pod_names[exit.pod as usize];
         Some(Self::of(
             trace,
@@ -179,15 +173,7 @@ impl MessageStory {
         let shown = trace.with_causes(events.iter().copied());
         let start = trace.events[*shown.first()?].at;
         let end = whole_second(trace.events[*shown.last()?].at) + Duration::from_secs(1);
-        let focus = Focus {
-            observer: origin,
-            subject: Subject::Ring,
-            events,
-            chosen: None,
-            start,
-            end,
-            shows_routine: false,
-        };
+        let focus = Focus::new(origin, Subject::Ring, events, start..end);
         Some(Self::of(trace, focus, end, caption))
     }
 }

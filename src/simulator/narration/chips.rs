@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::loki::service::{Availability, ServiceLevel};
-use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, describe_cause};
+use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences};
 use crate::simulator::health::status::{Cause, ClientRequest};
 use crate::simulator::health::verdicts::{
     RequestVerdict, push_verdict, query_verdict, ready_verdict, verdicts_without_ring,
@@ -46,12 +46,12 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
             }
         };
         let ring_level = worst.map_or(ServiceLevel::Fails, |(_, (_, outcome), _)| outcome.level(request));
-        let cause = describe_cause(&status, request, simulation);
+        let cause = cause_sentences(&status, request, simulation);
         // The ring's own label is more specific: it counts this stream's copies, or the streams that fail.
         if !health.follows_from_ring() || ring_level != health.level {
             (verdict.service, verdict.word) = (health.level.availability(), health.label(request));
             if let Some(cause) = cause {
-                verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, cause));
+                verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, cause.to_string()));
             }
         } else if matches!(health.cause, Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. }))
         {

@@ -389,14 +389,12 @@ impl<'r> Narrator<'r> {
         });
         let risk_clause =
             next_loss_warning(&self.status).map_or(String::new(), |risk| format!(", so {risk}"));
-        let still_down_note = if losses.is_empty() {
-            String::new()
-        } else {
+        let mut text = Sentences::new(format!("{subject} work again.")).then(fix_note.unwrap_or_default());
+        if !losses.is_empty() {
             let still_down = describe_still_lost(&losses, self.simulation());
-            format!("{}{risk_clause}.", still_down.at_start())
-        };
-        let text = Sentences::new(format!("{subject} work again.")).then(fix_note.unwrap_or_default());
-        Some(text.then(still_down_note).then(self.describe_failing_requests()))
+            text = text.then(format!("{}{risk_clause}.", still_down.at_start()));
+        }
+        Some(text.then(self.describe_failing_requests()))
     }
 
     /// The most recent fix within `FIX_WINDOW` before `recovered_at`: its time, and a clause such as

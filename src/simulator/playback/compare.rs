@@ -20,8 +20,7 @@ impl Simulator {
     pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
         let (previous_name, at) = (Arc::clone(&self.current().name), self.now());
         self.restart(changed)?;
-        let previous_index = self.branches().iter().position(|branch| branch.name == previous_name);
-        self.compare(previous_index);
+        self.compare(self.index_of(&previous_name));
         self.seek(at);
         Ok(())
     }

@@ -467,6 +467,10 @@ impl Simulator {
         }
     }
 
+    fn index_of(&self, name: &str) -> Option<usize> {
+        self.branches.iter().position(|branch| *branch.name == *name)
+    }
+
     /// Whether the last action can be undone.
     pub fn can_undo(&self) -> bool {
         !self.undo_stack.is_empty()
@@ -474,22 +478,17 @@ impl Simulator {
 
     /// Undoes the last action.
     pub fn undo(&mut self) {
-        let index_of = |name: &Arc<str>, simulator: &Self| {
-            simulator.branches.iter().position(|branch| branch.name == *name)
-        };
         match self.undo_stack.pop() {
             None => return,
-            Some(UndoEntry::BranchCreated { created_name, previous_name: current, at }) => {
-                if let (Some(created_index), Some(_)) =
-                    (index_of(&created_name, self), index_of(&current, self))
-                {
+            Some(UndoEntry::BranchCreated { created_name, previous_name, at }) => {
+                if let Some(created_index) = self.index_of(&previous_name).and(self.index_of(&created_name)) {
                     self.drop_branch(created_index);
-                    self.current = index_of(&current, self).unwrap_or(0);
+                    self.current = self.index_of(&previous_name).unwrap_or(0);
                     self.seek(at);
                 }
             }
             Some(UndoEntry::StepsChanged { branch_name: branch, previous_steps: steps, at }) => {
-                if let Some(index) = index_of(&branch, self)
+                if let Some(index) = self.index_of(&branch)
                     && let Ok(mut restored) = self.branches[index].with_steps(&branch, steps)
                 {
                     restored.left = self.branches[index].left.clone();

@@ -225,15 +225,8 @@ impl Branch {
         let steps_differ = first_difference_time(self.steps(), &steps).is_some();
         let timeline = self.timeline.with_steps(steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
-        let (record, visited_until) = (self.record.clone(), self.visited_until);
-        let mut branch = Self {
-            name: name.into(),
-            left: forked_from,
-            timeline,
-            record,
-            visited_until,
-            requested_journal_size: self.requested_journal_size,
-        };
+        let record = self.record.clone();
+        let mut branch = Self { name: name.into(), left: forked_from, timeline, record, ..*self };
         branch.record.on_rewind(branch.timeline.simulation());
         if steps_differ {
             branch.truncate_at_cursor();

@@ -19,7 +19,7 @@ use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::ServiceLevel;
 use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand};
-use crate::simulator::health::reasons::describe_cause;
+use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::is_main_event;
@@ -204,7 +204,7 @@ impl RunRecord {
             JournalEvent::Fault { text, .. } => {
                 match entry.pod {
                     // A pod's response to a command.
-                    Some(_) => self.add_milestone(entry, MilestoneTopic::Detail, text.clone()),
+                    Some(_) => _ = self.add_milestone(entry, MilestoneTopic::Detail, text.clone()),
                     None => self.record_command(entry, text, simulation),
                 }
                 self.record_pauses(at, simulation);
@@ -281,15 +281,12 @@ impl RunRecord {
                 MemberState::Suspect => format!("{observer_name} suspects {member_name}"),
                 _ => format!("{observer_name} declares {member_name} dead"),
             };
-            self.add_milestone(entry, MilestoneTopic::Detail, text);
-            let pod = simulation.world.owner_of_member_name(member).map(|(pod, _)| pod);
-            if let Some(milestone) = self.history.milestones.last_mut() {
-                milestone.others.extend(pod);
-            }
+            let milestone = self.add_milestone(entry, MilestoneTopic::Detail, text);
+            let Some((pod, epoch)) = simulation.world.owner_of_member_name(member) else { return };
+            milestone.others.push(pod);
             // What gossip thinks of a pod's previous process would read as if it were about the running one.
-            let pod = pod.map(|pod| &simulation.pods[pod as usize]);
-            let epoch = simulation.world.owner_of_member_name(member).map_or(0, |(_, epoch)| epoch);
-            if let Some(pod) = pod.filter(|pod| !pod.is_up() || pod.epoch <= epoch) {
+            let pod = &simulation.pods[pod as usize];
+            if !pod.is_up() || pod.epoch <= epoch {
                 let change =
                     if state == MemberState::Suspect { PodChange::Suspected } else { PodChange::Dead };
                 // Dials to lost hosts hold up memberlist's few writers, so running pods miss pings too. They refute
@@ -343,18 +340,14 @@ impl RunRecord {
         let failing = ClientRequest::ALL.into_iter().find(|request| status.of(*request).level.has_failures());
         let is_noted = self.failures_after_heal.last().is_some_and(|at| *at >= unheard.healed_at);
         let Some(reason) =
-            failing.filter(|_| !is_noted).and_then(|request| describe_cause(status, request, simulation))
+            failing.filter(|_| !is_noted).and_then(|request| cause_sentences(status, request, simulation))
         else {
             return;
         };
         let (at, text) = (simulation.now(), "requests still fail".into());
         self.failures_after_heal.push(at);
-        self.history.milestones.push(Milestone {
-            at,
-            text,
-            why: Some(MilestoneCause::Reason(reason.into())),
-            ..Milestone::default()
-        });
+        let why = Some(MilestoneCause::Reason(reason.to_string().into()));
+        self.history.milestones.push(Milestone { at, text, why, ..Milestone::default() });
     }
 
     fn enter_phase(&mut self, pod: Option<u32>, at: Instant, phase: Phase) {
@@ -363,9 +356,9 @@ impl RunRecord {
         }
     }
 
-    fn add_milestone(&mut self, entry: &JournalEntry, topic: MilestoneTopic, text: String) {
+    fn add_milestone(&mut self, entry: &JournalEntry, topic: MilestoneTopic, text: String) -> &mut Milestone {
         let (at, node, text) = (entry.at, entry.pod, text.into());
-        self.history.milestones.push(Milestone { at, node, topic, text, ..Milestone::default() });
+        self.history.milestones.push_mut(Milestone { at, node, topic, text, ..Milestone::default() })
     }
 
     fn add_process_event(

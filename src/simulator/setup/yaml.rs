@@ -120,17 +120,10 @@ fn add_store_and_heartbeats(options: &Options, include_defaults: bool, configura
         options.store == StoreKind::Memberlist && !options.memberlist.join_members.is_empty();
     if is_store_implied && period == DEFAULT_PERIOD {
         for (ring, key, ring_default) in rings {
-            configuration.add_with_default(
-                include_defaults,
-                &key,
-                to_value(ring_default),
-                &to_value(ring_default),
-            );
-            configuration.add_setting(
-                include_defaults,
-                &ring.key_path("heartbeat_timeout"),
-                to_value(timeout),
-            );
+            let period = to_value(ring_default);
+            configuration.add_with_default(include_defaults, &key, period.clone(), &period);
+            let timeout_key = ring.key_path("heartbeat_timeout");
+            configuration.add_setting(include_defaults, &timeout_key, to_value(timeout));
         }
         return;
     }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::link::{format_instant, parse_fingerprint, parse_instant};
-use super::{FILE_FORMAT_VERSION, LinkError, Permalink};
+use super::{FILE_FORMAT_VERSION, LinkError, Permalink, check_length};
 use crate::base::json;
 use crate::sim::{Scenario, ScenarioError};
 
@@ -55,9 +55,7 @@ impl Permalink {
 
     /// Parses a file. A file with only a scenario opens at the scenario's start.
     pub fn from_file(text: &str) -> Result<Self, LinkError> {
-        if text.len() > MAX_FILE_BYTES {
-            return Err(LinkError::TooLong { what: "the file", length: text.len(), most: MAX_FILE_BYTES });
-        }
+        check_length("the file", text.len(), MAX_FILE_BYTES)?;
         let value: Value =
             serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
         match value.get("ringside") {

@@ -1,7 +1,7 @@
 //! Encodes a `Permalink` as a URL query string, and parses it back.
 
 use super::packed::{UnpackedText, pack, unpack};
-use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, Permalink, minimal_json};
+use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, Permalink, check_length, minimal_json};
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
@@ -63,13 +63,7 @@ impl Permalink {
 
     /// Parses a link's query string; `None` if it has no scenario. Ignores unknown parameters.
     pub fn from_query_string(link: &str) -> Result<Option<Self>, LinkError> {
-        if link.len() > MAX_PARSED_LINK_BYTES {
-            return Err(LinkError::TooLong {
-                what: "the link",
-                length: link.len(),
-                most: MAX_PARSED_LINK_BYTES,
-            });
-        }
+        check_length("the link", link.len(), MAX_PARSED_LINK_BYTES)?;
         let short_param = |name| text_param(link, name, MAX_NAME_BYTES);
         let scenario = match (text_param(link, "s", MAX_PARSED_LINK_BYTES)?, short_param("scenario")?) {
             (Some(packed), _) => unpack_scenario(&packed)?,
@@ -173,9 +167,7 @@ fn text_param(link: &str, name: &'static str, max_len: usize) -> Result<Option<S
         return Ok(None);
     };
     let value = value.ok_or(LinkError::Escape { name })?;
-    if value.len() > max_len {
-        return Err(LinkError::TooLong { what: name, length: value.len(), most: max_len });
-    }
+    check_length(name, value.len(), max_len)?;
     Ok(Some(value))
 }
 

@@ -123,6 +123,10 @@ pub enum LinkError {
     Scenario(#[from] ScenarioError),
 }
 
+fn check_length(what: &'static str, length: usize, most: usize) -> Result<(), LinkError> {
+    if length > most { Err(LinkError::TooLong { what, length, most }) } else { Ok(()) }
+}
+
 const FILE_FORMAT_VERSION: u64 = 1;
 
 #[cfg(test)]

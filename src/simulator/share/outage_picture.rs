@@ -164,7 +164,7 @@ fn add_text<'s>(
     size: f64,
     text: &str,
 ) -> &'s mut Label {
-    let label = scene.add_label(Point::new(x, y), role, Anchor::Start, format_args!("{text}"));
+    let label = scene.add_text(Point::new(x, y), role, Anchor::Start, text);
     label.size = size;
     label
 }

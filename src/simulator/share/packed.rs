@@ -9,7 +9,7 @@ use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUT
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 use xxhash_rust::xxh64::xxh64;
 
-use super::LinkError;
+use super::{LinkError, check_length};
 
 pub(super) const MAX_UNPACKED_BYTES: usize = 2_000_000;
 
@@ -43,11 +43,8 @@ pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
             decompress(&mut decoder, remaining_input, &mut bytes, decoded_len, NON_WRAPPING_OUTPUT);
         bytes.truncate(decoded_len + bytes_written);
         remaining_input = remaining_input.get(bytes_read..).unwrap_or_default();
+        check_length("the link's scenario", bytes.len(), MAX_UNPACKED_BYTES)?;
         match status {
-            _ if bytes.len() > MAX_UNPACKED_BYTES => {
-                let (subject, length) = ("the link's scenario", bytes.len());
-                return Err(LinkError::TooLong { what: subject, length, most: MAX_UNPACKED_BYTES });
-            }
             TINFLStatus::HasMoreOutput => {}
             TINFLStatus::Done => break,
             TINFLStatus::FailedCannotMakeProgress => return Err(damaged("its end is missing".to_owned())),

@@ -482,8 +482,7 @@ impl PartitionView {
             if hidden_count > 0 { format!(", and {hidden_count} more like it") } else { String::new() };
         let caption = format_args!("{}{hidden_note}", self.caption);
         let font_size = if width < 240.0 { 12.0 } else { 14.0 };
-        scene.add_label(Point::new(top.x, top.y + 10.0), Role::InkSoft, Anchor::Middle, caption).size =
-            font_size;
+        scene.add_label(top.offset(0.0, 10.0), Role::InkSoft, Anchor::Middle, caption).size = font_size;
         let Some(status) = &self.status else { return };
         let failures = match (status.failing, status.query.service == Availability::Fails) {
             (AffectedStreams::Some | AffectedStreams::All, true) if width < 260.0 => "requests fail",
@@ -491,12 +490,7 @@ impl PartitionView {
             (AffectedStreams::Some, false) => "some pushes fail",
             (pushes, queries_fail) => describe_failures(pushes == AffectedStreams::All, queries_fail),
         };
-        let label = scene.add_label(
-            Point::new(top.x, top.y + 28.0),
-            Role::Bad,
-            Anchor::Middle,
-            format_args!("{failures}"),
-        );
+        let label = scene.add_text(top.offset(0.0, 28.0), Role::Bad, Anchor::Middle, failures);
         (label.size, label.strong) = (font_size, width >= 240.0);
     }
 }

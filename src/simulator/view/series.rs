@@ -77,13 +77,11 @@ impl Series {
     /// All samples as CSV with a header.
     pub fn to_csv(&self) -> String {
         let names: Vec<_> = Sample::default().fields().into_iter().map(|(name, _)| name).collect();
-        let mut out = names.join(",");
+        let mut out = names.join(",") + "\n";
         for sample in &self.samples {
             let values: Vec<_> = sample.fields().into_iter().map(|(_, value)| value.to_string()).collect();
-            out.push('\n');
-            out.push_str(&values.join(","));
+            out += &(values.join(",") + "\n");
         }
-        out.push('\n');
         out
     }
 
@@ -97,29 +95,23 @@ impl Series {
 impl Sample {
     /// Names and values of everything that is exported.
     fn fields(&self) -> Vec<(String, Value)> {
-        let mut fields: Vec<(String, Value)> = vec![
-            ("seconds".into(), (self.at_nanos as f64 / 1e9).into()),
-            ("agreeing".into(), self.agreeing.into()),
-            ("observers".into(), self.observers.into()),
-        ];
-        for (prefix, counts) in [("messages", &self.messages), ("bytes", &self.bytes)] {
-            fields.extend(
-                MessageKind::ALL
-                    .iter()
-                    .zip(counts)
-                    .map(|(kind, &count)| (format!("{prefix}_{}", column_name(*kind)), count.into())),
-            );
+        let mut fields = Vec::new();
+        let mut add = |name: &str, value: Value| fields.push((name.to_owned(), value));
+        add("seconds", (self.at_nanos as f64 / 1e9).into());
+        add("agreeing", self.agreeing.into());
+        add("observers", self.observers.into());
+        for (prefix, counts) in [("messages", self.messages), ("bytes", self.bytes)] {
+            for (kind, count) in MessageKind::ALL.into_iter().zip(counts) {
+                add(&format!("{prefix}_{}", column_name(kind)), count.into());
+            }
         }
-        let counts = [
-            ("pushes_ok", self.pushes_ok),
-            ("pushes_failed", self.pushes_failed),
-            ("queries_ok", self.queries_ok),
-            ("queries_failed", self.queries_failed),
-        ];
-        fields.extend(counts.map(|(name, count)| (name.to_owned(), count.into())));
-        let shares = [("least_owned_percent", self.least_owned), ("most_owned_percent", self.most_owned)];
-        fields
-            .extend(shares.map(|(name, share)| (name.to_owned(), ((share * 100.0).round() / 100.0).into())));
+        add("pushes_ok", self.pushes_ok.into());
+        add("pushes_failed", self.pushes_failed.into());
+        add("queries_ok", self.queries_ok.into());
+        add("queries_failed", self.queries_failed.into());
+        let rounded = |share: f64| (share * 100.0).round() / 100.0;
+        add("least_owned_percent", rounded(self.least_owned).into());
+        add("most_owned_percent", rounded(self.most_owned).into());
         fields
     }
 }

@@ -209,13 +209,7 @@ pub fn collect_messages(simulation: &Simulation, window: Duration, messages: &mu
         is_sampled && now.since(message.sent) <= flight_time
     };
     let entries = simulation.world.journal.entries().rev().take_while(|entry| entry.at >= since);
-    for entry in entries {
-        let Some(message) = message_from_entry(entry).filter(is_shown) else { continue };
-        messages.push(message);
-        if messages.len() == MAX_MESSAGES {
-            break;
-        }
-    }
+    messages.extend(entries.filter_map(message_from_entry).filter(is_shown).take(MAX_MESSAGES));
     messages.reverse();
 }
 
@@ -416,7 +410,7 @@ pub(crate) fn process_state(pod: &Pod) -> ProcessState {
     }
 }
 
-fn message_from_entry(entry: &JournalEntry) -> Option<Message> {
+pub(super) fn message_from_entry(entry: &JournalEntry) -> Option<Message> {
     let from = entry.pod?;
     let (id, to, kind, arrives, bytes) = match entry.what {
         JournalEvent::Packet { id, to, kind, arrives, bytes, .. } => (id, to, kind, arrives, bytes),

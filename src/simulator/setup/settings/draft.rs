@@ -159,28 +159,25 @@ pub(crate) fn settled_if_possible(scenario: Scenario) -> Scenario {
 /// The scenario with the settings that are in effect at `at`, including the changes made by the commands that
 /// have run by then.
 pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
-    let mut scenario = scenario.clone();
     let mut executed: Vec<&TimedCommand> =
         scenario.steps.iter().filter(|step| Instant::START + step.at.0 <= at).collect();
     executed.sort_by_key(|step| step.at);
     let initial_loss = scenario.options.network.loss;
-    let mut options = scenario.options.clone();
+    let mut effective = scenario.clone();
+    let options = &mut effective.options;
     for TimedCommand { command, .. } in executed {
         match command {
             Command::Loss { millionths } => options.network.loss = *millionths,
             Command::Heal {} => options.network.loss = initial_loss,
             Command::Scale { group, count } => {
-                options
-                    .groups
-                    .iter_mut()
-                    .filter(|candidate| candidate.name == *group)
-                    .for_each(|group| group.count = *count);
+                for scaled in options.groups.iter_mut().filter(|candidate| candidate.name == *group) {
+                    scaled.count = *count;
+                }
             }
-            other => other.update_options(&mut options),
+            other => other.update_options(options),
         }
     }
-    scenario.options = options;
-    scenario
+    effective
 }
 
 #[cfg(test)]

@@ -27,16 +27,6 @@ const fn row(
     Setting { path, section, loki: None, label, kind, default, help }
 }
 
-const fn group_row(
-    path: &'static str,
-    label: &'static str,
-    kind: SettingKind,
-    default: &'static str,
-    help: &'static str,
-) -> Setting {
-    row(Cluster, path, label, kind, default, help)
-}
-
 /// A setting that corresponds to `key` in Loki's configuration.
 const fn loki_row(
     section: SettingSection,
@@ -212,28 +202,28 @@ pub(super) const ENVIRONMENT: &[Setting] = &[
 /// The settings that are set separately for each group of pods.
 #[rustfmt::skip]
 pub(super) const GROUP: &[Setting] = &[
-    group_row("name", "Name", Text, "loki",
+    row(Cluster, "name", "Name", Text, "loki",
         "The pods are named NAME-0, NAME-1 and so on."),
-    group_row("count", "Pods", count_range(0, 10_000), "3",
+    row(Cluster, "count", "Pods", count_range(0, 10_000), "3",
         "How many pods there are."),
-    group_row("target", "Target", Choice(&Target::NAMES), "all",
+    row(Cluster, "target", "Target", Choice(&Target::NAMES), "all",
         "Which components a process runs. read, write and backend exist up to Loki 3.7.").with_loki_key("target"),
-    group_row("zones", "Zones", List, "",
+    row(Cluster, "zones", "Zones", List, "",
         "Pods are spread over these zones in turn. Leave empty for no zones.").with_loki_key("ingester.lifecycler.availability_zone"),
-    group_row("first", "First number", ANY_COUNT, "0",
+    row(Cluster, "first", "First number", ANY_COUNT, "0",
         "The number of the first pod."),
-    group_row("started", "Started pods", count_range(0, 10_000), "",
+    row(Cluster, "started", "Started pods", count_range(0, 10_000), "",
         "How many pods start with the group; the others wait for a command. Empty: all."),
-    group_row("start_at", "Starts at", ANY_DURATION, "0s",
+    row(Cluster, "start_at", "Starts at", ANY_DURATION, "0s",
         "When the group's pods start, counted from the start of the run."),
-    group_row("address", "First address", Text, "",
+    row(Cluster, "address", "First address", Text, "",
         "IPv4 address of the first pod; the others follow. Empty: chosen for you."),
-    group_row("join_members", "Join members", List, "",
+    row(Cluster, "join_members", "Join members", List, "",
         "join_members for these pods only, if it differs from the cluster's.").with_loki_key("memberlist.join_members"),
-    group_row("cluster_label", "Cluster label", Text, "",
+    row(Cluster, "cluster_label", "Cluster label", Text, "",
         "cluster_label for these pods only, if it differs from the cluster's.").with_loki_key("memberlist.cluster_label"),
-    group_row("heartbeat_timeout", "Heartbeat timeout", SettingKind::Duration { min: GoDuration::millis(1) }, "",
+    row(Cluster, "heartbeat_timeout", "Heartbeat timeout", SettingKind::Duration { min: GoDuration::millis(1) }, "",
         "heartbeat_timeout for these pods only, if it differs from the cluster's.").with_loki_key("ingester.lifecycler.ring.heartbeat_timeout"),
-    group_row("foreign", "Another cluster", Bool, "false",
+    row(Cluster, "foreign", "Another cluster", Bool, "false",
         "These pods belong to another Loki cluster on the same network. This cluster's DNS names and clients do not reach them."),
 ];

@@ -24,7 +24,7 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
     let is_cut = network.cuts().any(|cut| cut == (from, to));
     let delay = network.link_delays().find(|(source, target, _)| (*source, *target) == (from, to));
     let loss = network.link_losses().find(|(source, target, _)| (*source, *target) == (from, to));
-    let (state, tone) = if is_cut {
+    let (mut state, tone) = if is_cut {
         ("cut: nothing gets through".to_owned(), RowTone::Bad)
     } else if !network.in_same_partition(from, to) {
         ("cut: the network is partitioned".to_owned(), RowTone::Bad)
@@ -33,15 +33,13 @@ fn direction_section(simulation: &Simulation, from: u32, to: u32) -> InspectorSe
     } else {
         ("open".to_owned(), if delay.is_none() && loss.is_none() { RowTone::Good } else { RowTone::Warn })
     };
-    let mut state_phrases = vec![state];
     if let Some((_, _, delay)) = delay {
-        state_phrases.push(format!("{} slower", GoDuration(delay)));
+        state += &format!("; {} slower", GoDuration(delay));
     }
     if let Some((_, _, loss)) = loss {
-        state_phrases
-            .push(format!("{}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths())));
+        state += &format!("; {}\u{202f}% of all packets are lost", millionths_as_percent(loss.millionths()));
     }
-    section.add_row("State", state_phrases.join("; ")).set_tone(tone);
+    section.add_row("State", state).set_tone(tone);
     let in_flight = messages_between(simulation, from, to);
     let count = plural_without_separators(in_flight.len(), "message");
     section.add_row("In flight", if in_flight.is_empty() { "nothing" } else { &count });

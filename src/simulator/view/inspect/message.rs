@@ -7,6 +7,7 @@ use super::gossip::{describe_update, node_name, ring_name};
 use super::{InspectorSection, RowTone, count_members, pod_name};
 use crate::base::text::{format_bytes, plural_without_separators};
 use crate::base::time::{Instant, WallTime, format_age};
+use crate::draw::snapshot::Message;
 use crate::dskit::kv::{KvMessage, KvSnapshot};
 use crate::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
 use crate::dskit::ring::{InstanceDesc, InstanceState};
@@ -14,6 +15,7 @@ use crate::sim::{
     Event, EventKind, GoDuration, JournalEvent, MessageKind, PacketArrival, Process, Simulation,
     member_state_label,
 };
+use crate::simulator::view::snapshot::message_from_entry;
 
 /// The maximum number of rows in each list.
 const MAX_ROWS: usize = 12;
@@ -37,7 +39,7 @@ pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFl
             EventKind::StreamIn(request) => (request.id, Some(request.sender), MessageKind::PushPull.name()),
             EventKind::StreamBack(response) => (
                 response.id,
-                find_sent_message(simulation, response.id).map(|sent| sent.from),
+                find_sent_message(simulation, response.id).map(|(sent, _)| sent.from),
                 "push/pull, response",
             ),
             _ => return None,
@@ -56,7 +58,7 @@ pub fn inspect_message(simulation: &Simulation, id: u64) -> Vec<InspectorSection
     match scheduled.find(|(_, event)| event.what.message_id() == Some(id)) {
         Some((arrives, event)) => in_flight_sections(simulation, id, arrives, event),
         None => find_sent_message(simulation, id)
-            .map(|sent| past_message_section(simulation, &sent))
+            .map(|(sent, kind)| past_message_section(simulation, sent, kind))
             .into_iter()
             .collect(),
     }
@@ -69,7 +71,7 @@ fn in_flight_sections(
     event: &Event,
 ) -> Vec<InspectorSection> {
     let to = event.pod;
-    let sent = find_sent_message(simulation, id);
+    let sent = find_sent_message(simulation, id).map(|(message, _)| message);
     let mut section = InspectorSection::new("Message");
     let (sender, content_sections) = match &event.what {
         EventKind::Packet(arrival) => {
@@ -91,7 +93,7 @@ fn in_flight_sections(
         section.add_row("Size", format_bytes(sent.bytes as usize));
     }
     let sender = sender.or(sent.as_ref().map(|sent| sent.from));
-    add_route_rows(&mut section, sender, to, sent.map(|sent| sent.at), simulation);
+    add_route_rows(&mut section, sender, to, sent.map(|message| message.sent), simulation);
     let remaining = format_age(arrives.since(simulation.now()));
     section.add_row("Arrives", format!("in {remaining}, at {}", arrives.format_compact()));
     let on_arrival = arrival_section(&event.what, to, simulation);
@@ -117,43 +119,29 @@ fn add_route_rows(
     }
 }
 
-/// The journal's record of a sent message.
-struct SentMessage {
-    at: Instant,
-    from: u32,
-    to: u32,
-    /// `None` if the message is lost.
-    arrives: Option<Instant>,
-    kind: &'static str,
-    bytes: u32,
-}
-
-fn find_sent_message(simulation: &Simulation, message_id: u64) -> Option<SentMessage> {
+/// The journal's record of a sent message, with a label for its kind.
+fn find_sent_message(simulation: &Simulation, id: u64) -> Option<(Message, &'static str)> {
     simulation.world.journal.entries().rev().find_map(|entry| {
-        let from = entry.pod?;
-        let (to, arrives, kind, bytes) = match entry.what {
-            JournalEvent::Packet { id, to, arrives, kind, bytes, .. } if id == message_id => {
-                (to, arrives, kind.name(), bytes)
-            }
-            JournalEvent::PushPull { id, to, arrives, answer, bytes, .. } if id == message_id => {
-                (to, arrives, if answer { "push/pull: response" } else { "push/pull: request" }, bytes)
-            }
-            _ => return None,
+        let message = message_from_entry(entry).filter(|message| message.id == id)?;
+        let kind = match entry.what {
+            JournalEvent::PushPull { answer: true, .. } => "push/pull: response",
+            JournalEvent::PushPull { answer: false, .. } => "push/pull: request",
+            _ => message.kind.name(),
         };
-        Some(SentMessage { at: entry.at, from, to, arrives, kind, bytes })
+        Some((message, kind))
     })
 }
 
 /// The section for a message that has arrived or was lost.
-fn past_message_section(simulation: &Simulation, sent: &SentMessage) -> InspectorSection {
+fn past_message_section(simulation: &Simulation, message: Message, kind: &str) -> InspectorSection {
     let mut section = InspectorSection::new("Message");
-    section.add_row("Kind", sent.kind);
-    section.add_row("Size", format_bytes(sent.bytes as usize));
-    add_route_rows(&mut section, Some(sent.from), sent.to, Some(sent.at), simulation);
-    match sent.arrives {
+    section.add_row("Kind", kind);
+    section.add_row("Size", format_bytes(message.bytes as usize));
+    add_route_rows(&mut section, Some(message.from), message.to, Some(message.sent), simulation);
+    match message.arrives {
         Some(at) if at <= simulation.now() => {
             let ago = format_age(simulation.now().since(at));
-            section.add_row("Arrived", format!("{ago} ago, after {}", GoDuration(at.since(sent.at))));
+            section.add_row("Arrived", format!("{ago} ago, after {}", GoDuration(at.since(message.sent))));
             section.add_text_row("Its receiver has merged it.", RowTone::Plain);
         }
         Some(_) => section.add_text_row("It was dropped, or its arrival time was changed.", RowTone::Plain),

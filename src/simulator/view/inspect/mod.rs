@@ -67,9 +67,7 @@ impl InspectorSection {
         value: impl Into<String>,
     ) -> &mut InspectorRow {
         let row = InspectorRow { label: label.into(), value: value.into(), tone: RowTone::Plain, help: None };
-        self.rows.push(row);
-        let last = self.rows.len() - 1;
-        &mut self.rows[last]
+        self.rows.push_mut(row)
     }
 
     /// Adds a row that has no label.
