@@ -96,12 +96,10 @@ impl IncidentBuilder {
     /// the number of remaining pods.
     fn scale_down(&mut self, removed_count: usize) -> usize {
         let remaining_count = self.random_pod_count();
-        self.set_pod_count(remaining_count + removed_count);
+        let initial_count = remaining_count + removed_count;
+        self.set_pod_count(initial_count);
         self.options.lifecycler.unregister_on_shutdown = false;
-        let note = format!(
-            "The cluster was scaled from {} pods to {remaining_count}.",
-            remaining_count + removed_count
-        );
+        let note = format!("The cluster was scaled from {initial_count} pods to {remaining_count}.");
         self.scale(START_SECS, remaining_count, &note);
         remaining_count
     }
@@ -127,11 +125,8 @@ fn rollout(builder: &mut IncidentBuilder) {
     builder.create_pods();
     builder.options.ingester.wal_replay = GoDuration::secs(builder.random_between(40, 70));
     builder.options.deployment.replacement = GoDuration::secs(5);
-    builder.schedule(
-        START_SECS,
-        Command::Rollout { group: "loki".into() },
-        "A rollout began: one pod after the other.",
-    );
+    let note = "A rollout began: one pod after the other.";
+    builder.schedule(START_SECS, Command::Rollout { group: "loki".into() }, note);
     builder.alert_secs = START_SECS + builder.random_between(35, 150);
     builder.lesson = LessonLink::ROLLOUT;
     builder.title = "A rollout was under way".into();
@@ -166,11 +161,8 @@ fn hung_pods(builder: &mut IncidentBuilder) {
     builder.set_pod_count(3);
     let hung_pod_names = builder.random_pods(2, 3);
     for pod in &hung_pod_names {
-        builder.schedule(
-            START_SECS,
-            Command::Pause { pod: pod.clone() },
-            &format!("{pod} hung, and never ran again."),
-        );
+        let note = format!("{pod} hung, and never ran again.");
+        builder.schedule(START_SECS, Command::Pause { pod: pod.clone() }, &note);
     }
     builder.alert_secs = START_SECS + builder.random_between(75, 120);
     builder.lesson = LessonLink::FROZEN_POD;
@@ -254,11 +246,8 @@ fn failed_join(builder: &mut IncidentBuilder) {
     builder.options.memberlist.max_join_retries = 1;
     let pod = builder.random_pods(1, count).remove(0);
     builder.schedule(START_SECS, Command::Dns { down: true }, "DNS failed.");
-    builder.schedule(
-        START_SECS + 3,
-        Command::Terminate { pod: pod.clone() },
-        &format!("{pod} was moved to another node."),
-    );
+    let note = format!("{pod} was moved to another node.");
+    builder.schedule(START_SECS + 3, Command::Terminate { pod: pod.clone() }, &note);
     builder.schedule(START_SECS + 40, Command::Start { pod: pod.clone(), rename: None, address: None }, "");
     builder.schedule(START_SECS + 200, Command::Dns { down: false }, "DNS worked again.");
     builder.alert_secs = START_SECS + 205 + builder.random_between(0, 40);

@@ -96,15 +96,9 @@ impl DrillSet {
         let mut seeds = Vec::new();
         for part in text.split(',') {
             let (from, to) = part.split_once('-').unwrap_or((part, part));
-            let (Ok(from), Ok(to)) = (from.parse::<u64>(), to.parse::<u64>()) else {
-                return Err(DrillLinkError::Seed(truncate_for_error(&text)));
-            };
-            if from > to {
-                return Err(DrillLinkError::Seed(truncate_for_error(&text)));
-            }
-            if to - from >= MAX_DRILLS_PER_LINK as u64
-                || seeds.len() + (to - from) as usize >= MAX_DRILLS_PER_LINK
-            {
+            let range = from.parse::<u64>().ok().zip(to.parse::<u64>().ok()).filter(|(from, to)| from <= to);
+            let (from, to) = range.ok_or_else(|| DrillLinkError::Seed(truncate_for_error(&text)))?;
+            if to - from >= (MAX_DRILLS_PER_LINK - seeds.len()) as u64 {
                 return Err(DrillLinkError::TooMany);
             }
             seeds.extend((from..=to).filter(|seed| !seeds.contains(seed)).collect::<Vec<_>>());
@@ -114,16 +108,12 @@ impl DrillSet {
 
     /// The query string of a link to these drills, such as `v=1&level=3&seed=4-6,1`.
     pub fn to_query_string(&self) -> String {
-        let mut ranges: Vec<(u64, u64)> = Vec::new();
-        for seed in &self.seeds {
-            match ranges.last_mut().filter(|(_, to)| to.checked_add(1) == Some(*seed)) {
-                Some((_, to)) => *to = *seed,
-                None => ranges.push((*seed, *seed)),
-            }
-        }
-        let format_range =
-            |(from, to): (u64, u64)| if from == to { from.to_string() } else { format!("{from}-{to}") };
-        let seeds = ranges.into_iter().map(format_range).collect::<Vec<_>>().join(",");
+        let ranges = self.seeds.chunk_by(|seed, next| seed.checked_add(1) == Some(*next));
+        let format_range = |range: &[u64]| match range {
+            [from, .., to] => format!("{from}-{to}"),
+            _ => range[0].to_string(),
+        };
+        let seeds = ranges.map(format_range).collect::<Vec<_>>().join(",");
         query::encode([("v", LINK_VERSION), ("level", &self.level.to_string()), ("seed", &seeds)])
     }
 }

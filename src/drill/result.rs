@@ -51,12 +51,8 @@ impl<'r> DrillResult<'r> {
         if needs_action && !is_right {
             detail = format!("{detail} {}", review.advice(assessment, action));
         }
-        Some(Self {
-            is_right,
-            headline: headline.into(),
-            detail,
-            alternatives: alternatives(review, [chosen, best, baseline]),
-        })
+        let alternatives = alternatives(review, [chosen, best, baseline]);
+        Some(Self { is_right, headline: headline.into(), detail, alternatives })
     }
 
     /// The result as plain text for a chat. It leaves out the cause and the steps, so that those who read it

@@ -45,15 +45,10 @@ impl DrillProgress {
 
     /// The score for a set of drills; `None` until all are completed, or if the set has only one drill.
     pub fn score(&self, drills: &DrillSet) -> Option<DrillScore> {
-        let results = drills
-            .seeds
-            .iter()
-            .map(|seed| self.was_handled_well(drills.level, *seed))
-            .collect::<Option<Vec<bool>>>()?;
-        let score = DrillScore {
-            well: results.iter().filter(|handled_well| **handled_well).count(),
-            of: results.len(),
-        };
+        let mut score = DrillScore { well: 0, of: drills.seeds.len() };
+        for seed in &drills.seeds {
+            score.well += usize::from(self.was_handled_well(drills.level, *seed)?);
+        }
         (score.of > 1).then_some(score)
     }
 

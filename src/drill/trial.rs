@@ -61,11 +61,8 @@ impl Trial {
     pub fn new(drill: &Drill, action: Action) -> Result<Self, CommandError> {
         let mut simulation = drill.simulation.clone();
         let deleted_pods = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
-        Ok(Self {
-            simulation,
-            deleted_pods,
-            outcome: TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() },
-        })
+        let outcome = TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() };
+        Ok(Self { simulation, deleted_pods, outcome })
     }
 
     /// Simulates one second. Returns the outcome once the trial is over.

@@ -300,9 +300,13 @@ impl WhatIfQuery {
         self.question.knobs.iter().zip(self.values.iter().map(String::as_str))
     }
 
+    fn setting(&self, name: &str) -> Option<(&'static Parameter, &str)> {
+        self.settings().find(|(parameter, _)| parameter.name == name)
+    }
+
     /// The value of the parameter called `name`; empty if the question doesn't have it.
     fn text_value(&self, name: &str) -> &str {
-        self.settings().find(|(parameter, _)| parameter.name == name).map_or("", |(_, value)| value)
+        self.setting(name).map_or("", |(_, value)| value)
     }
 
     /// The value of the parameter called `name` as a number; 0 if it is missing or isn't a number.
@@ -313,10 +317,7 @@ impl WhatIfQuery {
     /// Returns the values for an axis, and the index of the chosen value among them. The values are the
     /// parameter's suggestions plus the chosen value, sorted.
     fn axis_values(&self, name: &str) -> (Vec<String>, usize) {
-        let suggestions = self
-            .settings()
-            .find(|(parameter, _)| parameter.name == name)
-            .map_or(&[][..], |(parameter, _)| parameter.offered);
+        let suggestions = self.setting(name).map_or(&[][..], |(parameter, _)| parameter.offered);
         let chosen = self.number_value(name);
         let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
         let axis: BTreeSet<usize> = numbers.into_iter().collect();
@@ -329,7 +330,7 @@ impl WhatIfQuery {
             AllowedValues::OneOf(values) => values.iter().position(|allowed| *allowed == value),
             AllowedValues::Number(..) | AllowedValues::Text { .. } => None,
         };
-        self.settings().find(|(parameter, _)| parameter.name == name).and_then(index_of).unwrap_or_default()
+        self.setting(name).and_then(index_of).unwrap_or_default()
     }
 
     /// The simulations to run, one for each point; empty if the answer is computed exactly.

@@ -64,6 +64,16 @@ impl Parameter {
         Self { name, label, choice: allowed, offered: &[], default }
     }
 
+    /// A parameter that takes any text.
+    pub(super) const fn text(
+        name: &'static str,
+        label: &'static str,
+        offers: fn() -> Vec<SuggestedValue>,
+        default: &'static str,
+    ) -> Self {
+        Self::new(name, label, AllowedValues::Text { offers }, default)
+    }
+
     /// Limits the values that the web UI suggests.
     pub(super) const fn with_suggestions(self, suggestions: &'static [&'static str]) -> Self {
         Self { offered: suggestions, ..self }

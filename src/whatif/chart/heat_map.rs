@@ -36,20 +36,15 @@ impl HeatMap<'_> {
             let (column, row) = (index % column_count, index / column_count);
             let top_left =
                 Point::new(LEFT_MARGIN + column as f64 * cell_size.0, TOP_MARGIN + row as f64 * cell_size.1);
-            let centre = Point::new(top_left.x + cell_size.0 / 2.0, top_left.y + cell_size.1 / 2.0);
+            let centre = top_left.offset(cell_size.0 / 2.0, cell_size.1 / 2.0);
             let value = mean(point);
             scene
                 .add_layer(super::metric_colour(answer, 0), Style::Fill)
                 .with_opacity(0.06 + 0.44 * value / max_value)
                 .rect(top_left, cell_size.0 - CELL_GAP, cell_size.1 - CELL_GAP);
             if index == answer.marked {
-                let corners = [
-                    top_left,
-                    Point::new(top_left.x + cell_size.0 - CELL_GAP, top_left.y),
-                    Point::new(top_left.x + cell_size.0 - CELL_GAP, top_left.y + cell_size.1 - CELL_GAP),
-                    Point::new(top_left.x, top_left.y + cell_size.1 - CELL_GAP),
-                ];
-                scene.add_layer(Role::Ink, Style::Stroke(2.0)).outline(corners);
+                let frame = scene.add_layer(Role::Ink, Style::Stroke(2.0));
+                frame.rect(top_left, cell_size.0 - CELL_GAP, cell_size.1 - CELL_GAP);
             }
             let label = add_text(scene, centre, Role::Ink, Anchor::Middle, &answer.unit.format(value));
             (label.size, label.strong) = (14.0, index == answer.marked);

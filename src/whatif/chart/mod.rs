@@ -72,7 +72,7 @@ pub(super) fn text_width(text: &str, font_size: f64) -> f64 {
 
 /// Adds a label in the charts' usual font size, and returns it for further styling.
 fn add_text<'s>(scene: &'s mut Scene, at: Point, role: Role, anchor: Anchor, text: &str) -> &'s mut Label {
-    let label = scene.add_label(at, role, anchor, format_args!("{text}"));
+    let label = scene.add_text(at, role, anchor, text);
     label.size = 13.0;
     label
 }

@@ -29,13 +29,8 @@ impl Estimate {
         let count = samples.len().max(1) as f64;
         let value = samples.iter().sum::<f64>() / count;
         let sum_of_squares: f64 = samples.iter().map(|sample| (sample - value) * (sample - value)).sum();
-        let margin_of_error = Z_95 * (sum_of_squares / (count - 1.0).max(1.0) / count).sqrt();
-        Self {
-            value,
-            low: value - margin_of_error,
-            high: value + margin_of_error,
-            runs: samples.len() as u32,
-        }
+        let margin = Z_95 * (sum_of_squares / (count - 1.0).max(1.0) / count).sqrt();
+        Self { value, low: value - margin, high: value + margin, runs: samples.len() as u32 }
     }
 
     /// The median of `samples`, with the range from the 5th to the 95th percentile.

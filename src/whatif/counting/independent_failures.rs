@@ -54,35 +54,23 @@ impl DowntimeModel<'_> {
     /// The probability that a push with `stream_count` streams fails.
     pub(crate) fn push_failure_rate(&self, stream_count: usize) -> f64 {
         let Some(tolerated) = self.push_tolerance() else { return 1.0 };
+        let Self { ingester_count, replication_factor, down_probability, .. } = *self;
+        let replicas = self.replicas_per_stream();
         if stream_count == 1 {
-            return probability_of_more_than(
-                &vec![self.down_probability; self.replicas_per_stream()],
-                tolerated,
-            );
+            return probability_of_more_than(&vec![down_probability; replicas], tolerated);
         }
         if self.zone_sizes.is_empty() {
-            let unwritable_share = |lost_count| {
-                failed_fraction_with_replicas(
-                    self.ingester_count,
-                    lost_count,
-                    self.replicas_per_stream(),
-                    self.replication_factor,
-                )
+            let failure_rate_with = |(lost, probability): (usize, f64)| {
+                let unwritable =
+                    failed_fraction_with_replicas(ingester_count, lost, replicas, replication_factor);
+                probability * probability_of_any(stream_count, unwritable)
             };
-            let probabilities =
-                down_count_distribution(self.ingester_count, self.down_probability).into_iter().enumerate();
-            return probabilities
-                .map(|(lost_count, probability)| {
-                    probability * probability_of_any(stream_count, unwritable_share(lost_count))
-                })
-                .sum();
+            let probabilities = down_count_distribution(ingester_count, down_probability);
+            return probabilities.into_iter().enumerate().map(failure_rate_with).sum();
         }
-        let zone_sets = replica_zone_sets(self.zone_sizes, self.replicas_per_stream());
-        let distributions: Vec<_> = self
-            .zone_sizes
-            .iter()
-            .map(|size| down_count_distribution(*size, self.down_probability))
-            .collect();
+        let zone_sets = replica_zone_sets(self.zone_sizes, replicas);
+        let distributions: Vec<_> =
+            self.zone_sizes.iter().map(|size| down_count_distribution(*size, down_probability)).collect();
         let mut failure_rate = 0.0;
         for_each_combination(&distributions, 1.0, &mut Vec::new(), &mut |probability, lost_per_zone| {
             let lost_share = |zone: usize| lost_per_zone[zone] as f64 / self.zone_sizes[zone] as f64;

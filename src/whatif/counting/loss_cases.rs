@@ -155,11 +155,8 @@ pub(crate) fn describe_push_failures(share: Estimate, stream_count: usize) -> St
     let (singular, plural) = if stream_count == 1 { ("stream", "streams") } else { ("push", "pushes") };
     let is_wide_range = share.high > share.low * 1.5;
     let portion = if is_wide_range {
-        format!(
-            "{} to {} of all {plural}",
-            ChartUnit::Share.format(share.low),
-            ChartUnit::Share.format(share.high)
-        )
+        let [low, high] = [share.low, share.high].map(|bound| ChartUnit::Share.format(bound));
+        format!("{low} to {high} of all {plural}")
     } else {
         describe_share(share.value, singular, plural)
     };

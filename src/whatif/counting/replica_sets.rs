@@ -42,14 +42,13 @@ impl ReplicaMap {
         ingester_count: usize,
         replication_factor: usize,
         zone_sizes: &[usize],
-        is_zone_aware: bool,
+        zone_awareness_enabled: bool,
         seed: u64,
     ) -> Self {
         let mut prng = Prng::stream(seed, "what if", ingester_count as u64);
         let tokens =
             (0..ingester_count).map(|_| (0..TOKENS_PER_INGESTER).map(|_| prng.next_u64() as u32).collect());
-        let config =
-            RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
+        let config = RingConfig { replication_factor, zone_awareness_enabled, ..RingConfig::default() };
         Self::new(&random_ring::build_ring(tokens, &zone_sizes::assign_zones(zone_sizes), config), 0, 0)
     }
 
@@ -58,10 +57,9 @@ impl ReplicaMap {
     pub(crate) fn from_ring_response(
         page: &RingPage,
         replication_factor: usize,
-        is_zone_aware: bool,
+        zone_awareness_enabled: bool,
     ) -> Self {
-        let config =
-            RingConfig { replication_factor, zone_awareness_enabled: is_zone_aware, ..RingConfig::default() };
+        let config = RingConfig { replication_factor, zone_awareness_enabled, ..RingConfig::default() };
         let excluded_from = |operation: Operation| {
             let is_usable = |id: &str| match page.shown_state(id) {
                 DisplayedState::Stated(state) => operation.is_healthy(state),

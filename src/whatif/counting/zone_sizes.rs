@@ -9,7 +9,7 @@ pub(crate) const ZONES: Parameter =
 /// The parameter for the number of ingesters in each zone; one number applies to every zone, and an empty
 /// value means zones of equal size.
 pub(crate) const ZONE_SIZES: Parameter =
-    Parameter::new("zone_sizes", "ingesters in each zone", AllowedValues::Text { offers: Vec::new }, "");
+    Parameter::text("zone_sizes", "ingesters in each zone", Vec::new, "");
 
 /// Divides the ingesters among the zones as evenly as possible, and omits empty zones.
 pub(crate) fn even_zone_sizes(ingester_count: usize, zone_count: usize) -> Vec<usize> {

@@ -50,26 +50,11 @@ pub(crate) static CUSTOM: Question = Question {
     name: "custom",
     title: "something else changes?",
     knobs: &[
-        Parameter::new(
-            "scenario",
-            "scenario",
-            AllowedValues::Text { offers: scenario_suggestions },
-            "second-ghost",
-        ),
-        Parameter::new(
-            "vary",
-            "vary",
-            AllowedValues::Text { offers: setting_suggestions },
-            "replication_factor",
-        ),
-        Parameter::new("values", "its values", AllowedValues::Text { offers: Vec::new }, "1, 3, 5"),
-        Parameter::new(
-            "vary_too",
-            "also vary",
-            AllowedValues::Text { offers: second_setting_suggestions },
-            "",
-        ),
-        Parameter::new("values_too", "its values", AllowedValues::Text { offers: Vec::new }, ""),
+        Parameter::text("scenario", "scenario", scenario_suggestions, "second-ghost"),
+        Parameter::text("vary", "vary", setting_suggestions, "replication_factor"),
+        Parameter::text("values", "its values", Vec::new, "1, 3, 5"),
+        Parameter::text("vary_too", "also vary", second_setting_suggestions, ""),
+        Parameter::text("values_too", "its values", Vec::new, ""),
         Parameter::new(
             "metric",
             "measure",
@@ -219,38 +204,27 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             _ => format!("memberlist sends {text}"),
         }
     };
+    let [setting, second_setting] = ["vary", "vary_too"].map(|name| setting_label(query.text_value(name)));
     let describe_settings = |index: usize| {
-        let column_text = format!("{} {}", setting_label(query.text_value("vary")), points[index].at);
+        let column_text = format!("{setting} {}", points[index].at);
         match rows.get(index / columns.len().max(1)) {
-            Some(row) => {
-                format!("{column_text}, with {row} for “{}”,", setting_label(query.text_value("vary_too")))
-            }
+            Some(row) => format!("{column_text}, with {row} for “{second_setting}”,"),
             None => column_text,
         }
     };
     // `create_jobs` has already rejected a query without a valid scenario.
     let permalink = base_permalink(query).ok();
     let title = permalink.as_ref().map(|permalink| permalink.scenario.title.clone()).unwrap_or_default();
-    let headline = match points.get(best_index) {
-        None => String::new(),
-        Some(best) if !points.iter().any(|point| differ_significantly(best, point)) => {
-            let setting = setting_label(query.text_value("vary"));
-            if is_grid {
-                format!(
-                    "Neither “{setting}” nor “{}” makes a difference: {}.",
-                    setting_label(query.text_value("vary_too")),
-                    describe_result(best)
-                )
-            } else {
-                format!("“{setting}” makes no difference: {}.", describe_result(best))
-            }
+    let headline = points.get(best_index).map_or_else(String::new, |best| {
+        let result = describe_result(best);
+        if points.iter().any(|point| differ_significantly(best, point)) {
+            format!("{} does best in this scenario: {result}.", describe_settings(best_index))
+        } else if is_grid {
+            format!("Neither “{setting}” nor “{second_setting}” makes a difference: {result}.")
+        } else {
+            format!("“{setting}” makes no difference: {result}.")
         }
-        Some(best) => format!(
-            "{} does best in this scenario: {}.",
-            describe_settings(best_index),
-            describe_result(best)
-        ),
-    };
+    });
     let fallback_secs = permalink.map_or(0, |permalink| permalink.at.since(Instant::START).as_secs());
     let scenario = point_scenarios(query).ok().and_then(|scenarios| scenarios.into_iter().nth(best_index));
     let link = scenario.and_then(|scenario| {
@@ -263,8 +237,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         axis: "value",
         axis_words: settings::find(query.text_value("vary"))
             .map_or("value of the setting", |setting| setting.label),
-        grid: is_grid
-            .then(|| SecondAxis { axis_words: setting_label(query.text_value("vary_too")).to_owned(), rows }),
+        grid: is_grid.then(|| SecondAxis { axis_words: second_setting.to_owned(), rows }),
         points,
         marked: best_index,
         charted: metric_choice.metrics,

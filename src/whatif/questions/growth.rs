@@ -70,19 +70,13 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     };
     let point = |(index, runs): (usize, &Samples)| {
         let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
+        let moved_by_modulo = hash_mod_n_moved_share(old_count, old_count + index + 1, replication_factor);
         DataPoint {
             at: (index + 1).to_string(),
             metrics: vec![
                 ("streams_moved", median_of(0)),
                 ("copies_moved", median_of(1)),
-                (
-                    "hash_mod_n_moved",
-                    Estimate::exact(hash_mod_n_moved_share(
-                        old_count,
-                        old_count + index + 1,
-                        replication_factor,
-                    )),
-                ),
+                ("hash_mod_n_moved", Estimate::exact(moved_by_modulo)),
                 ("busiest_bytes_per_second", busiest_load(runs, 3)),
             ],
         }

@@ -100,12 +100,8 @@ fn spread_minimizing_ring(ingester_count: usize) -> Result<Ring, SpreadMinimizin
 
     let tokens_for = |index: usize| {
         let name = format!("ingester-{}", index / DEFAULT_REPLICATION_FACTOR);
-        let generator = SpreadMinimizingTokenGenerator::new(
-            &name,
-            ZONES[index % DEFAULT_REPLICATION_FACTOR],
-            &ZONES,
-            false,
-        )?;
+        let zone = ZONES[index % DEFAULT_REPLICATION_FACTOR];
+        let generator = SpreadMinimizingTokenGenerator::new(&name, zone, &ZONES, false)?;
         Ok(generator.generate_tokens(usize::MAX, &BTreeSet::new())?.to_vec())
     };
     Ok(zone_aware_ring((0..ingester_count).map(tokens_for).collect::<Result<Vec<_>, _>>()?))

@@ -109,27 +109,13 @@ struct LossOutcome {
 
 fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let model = LossModel::new(query);
-    let LossModel {
-        ingester_count,
-        replication_factor,
-        stream_count,
-        is_zone_aware,
-        is_generic_loss,
-        selected_lost_count,
-        ref replica_map,
-        ref chosen,
-        ..
-    } = model;
+    let LossModel { stream_count, is_zone_aware, selected_lost_count, ref replica_map, ref chosen, .. } =
+        model;
+    let (ingester_count, replication_factor) = (model.ingester_count, model.replication_factor);
     let outcomes: Vec<_> = (0..=model.max_lost).map(|lost_count| model.evaluate(lost_count)).collect();
     let selected_outcome = &outcomes[selected_lost_count];
     let names = ingester_names(query);
-    let (mut headline, milder_cases) = loss_headline(
-        replica_map,
-        &selected_outcome.cases,
-        selected_lost_count,
-        stream_count,
-        &format_names(&names, chosen),
-    );
+    let (mut headline, milder_cases) = model.headline(&selected_outcome.cases, &format_names(&names, chosen));
     let single_stream_failures =
         selected_outcome.cases.last().map_or(0.0, |worst_case| worst_case.failed_pushes.value);
     let typical_note = typical_push_note(selected_outcome.typical_push_failure_rate, single_stream_failures);
@@ -140,21 +126,14 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         format!("{milder_cases} {rule}")
     };
     if let Some(page) = &query.ring {
-        headline = real_ring_headline(
-            page,
-            replica_map,
-            &outcomes[0].cases,
-            selected_lost_count,
-            stream_count,
-            &headline,
-        );
+        headline = model.real_ring_headline(page, &outcomes[0].cases, &headline);
         headline += &model.critical_ingester_note(&outcomes[0], &names);
         detail += &model.worst_loss_note(selected_outcome, &names);
         detail += &zone_awareness_note(selected_outcome, stream_count);
         detail += &leaving_note(page, chosen);
     }
     let is_exact = outcomes.iter().all(|outcome| outcome.is_exhaustive)
-        || is_generic_loss && stream_count == 1 && !is_zone_aware;
+        || model.is_generic_loss && stream_count == 1 && !is_zone_aware;
 
     // Without chosen ingesters, the link kills the first pods. They are in different zones, which is the loss
     // that the headline warns about.
@@ -227,10 +206,8 @@ impl LossModel {
         let (stream_count, is_zone_aware) =
             (query.number_value(STREAMS_PER_PUSH.name), query.number_value(ZONES.name) > 1);
         // `create_jobs` has already rejected invalid zone sizes and unknown names.
-        let (zone_sizes, chosen) = (
-            zone_sizes::parse_zone_sizes(query).unwrap_or_default(),
-            chosen_ingesters(query).unwrap_or_default(),
-        );
+        let zone_sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
+        let chosen = chosen_ingesters(query).unwrap_or_default();
         let replica_map = match &query.ring {
             Some(page) => ReplicaMap::from_ring_response(page, replication_factor, is_zone_aware),
             None => {
@@ -268,15 +245,10 @@ impl LossModel {
     fn loss_sets(&self, lost_count: usize) -> (Vec<u128>, bool) {
         let Self { is_generic_loss, seed, ref replica_map, ref live_ingesters, ref chosen, .. } = *self;
         let sample_size = (MAX_EVALUATIONS / replica_map.replica_sets.len().max(1)).max(200);
+        let limit = if is_generic_loss { sample_size } else { MAX_COMBINATIONS };
         match chosen.get(..lost_count) {
             Some(lost_indices) if !chosen.is_empty() => (vec![to_bit_set(lost_indices)], true),
-            _ => loss_combinations(
-                live_ingesters,
-                lost_count,
-                if is_generic_loss { sample_size } else { MAX_COMBINATIONS },
-                sample_size,
-                seed,
-            ),
+            _ => loss_combinations(live_ingesters, lost_count, limit, sample_size, seed),
         }
     }
 
@@ -306,14 +278,7 @@ impl LossModel {
     }
 
     fn evaluate(&self, lost_count: usize) -> LossOutcome {
-        let Self {
-            stream_count,
-            selected_lost_count,
-            is_generic_loss,
-            ref replica_map,
-            ref live_ingesters,
-            ..
-        } = *self;
+        let Self { stream_count, selected_lost_count, is_generic_loss, ref replica_map, .. } = *self;
         let (loss_sets, is_exhaustive) = self.loss_sets(lost_count);
         let impacts: Vec<_> = loss_sets.iter().map(|lost| replica_map.loss_impact(*lost)).collect();
         let (failed_streams, without_replicas) = self.stream_shares(lost_count, &impacts, is_exhaustive);
@@ -327,7 +292,7 @@ impl LossModel {
         let rare_losses = if is_exhaustive {
             Vec::new()
         } else {
-            losses_by_zone_count(live_ingesters, lost_count, &replica_map.zones)
+            losses_by_zone_count(&self.live_ingesters, lost_count, &replica_map.zones)
         };
         let cases_for = |stream_count: usize| {
             let evaluated_losses =
@@ -446,37 +411,6 @@ fn format_names(names: &[String], indices: &[usize]) -> String {
     format_short_list(&indices.iter().map(|index| &names[*index]).collect::<Vec<_>>(), MAX_LISTED_NAMES)
 }
 
-fn loss_headline(
-    replica_map: &ReplicaMap,
-    cases: &[LossCase],
-    lost_count: usize,
-    stream_count: usize,
-    lost_names: &str,
-) -> (String, String) {
-    let (replica_count, write_quorum, ingester_count) =
-        (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingester_count);
-    if replica_count < write_quorum {
-        let failure_domains = match replica_map.zones.len() {
-            0 => plural_without_separators(ingester_count, "ingester"),
-            zone_count => plural_without_separators(zone_count, "zone"),
-        };
-        let headline = format!(
-            "Every push fails anyway: it needs {write_quorum} copies, and {failure_domains} can only hold {replica_count}."
-        );
-        return (headline, String::new());
-    }
-    let opening = match (lost_count, ingester_count) {
-        (0, _) => return ("If no ingester is lost, nothing fails.".to_owned(), String::new()),
-        _ if !lost_names.is_empty() => format!("Lose {lost_names}"),
-        _ if replica_map.already_down | replica_map.query_only > 0 => format!("Lose {lost_count} more"),
-        (1, 1) => "Lose the only ingester".to_owned(),
-        (2, 2) => "Lose both ingesters".to_owned(),
-        (lost_count, total) if lost_count == total => format!("Lose all {total} ingesters"),
-        _ => format!("Lose {lost_count} of {ingester_count} ingesters"),
-    };
-    loss_cases::describe_cases(&opening, cases, lost_count, stream_count)
-}
-
 /// Explains how many losses queries and pushes tolerate.
 fn describe_tolerance(replica_map: &ReplicaMap) -> String {
     let (replica_count, write_quorum, ingester_count) =
@@ -498,32 +432,54 @@ fn describe_tolerance(replica_map: &ReplicaMap) -> String {
     format!("A query for recent logs needs {query_rule}, and a push needs {push_rule} of each stream.")
 }
 
-/// Prefixes `headline` with a sentence about the ingesters of a real ring that aren't ACTIVE.
-fn real_ring_headline(
-    page: &RingPage,
-    replica_map: &ReplicaMap,
-    current_cases: &[LossCase],
-    lost_count: usize,
-    stream_count: usize,
-    headline: &str,
-) -> String {
-    let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
-    let states: Vec<_> = states.filter(|state| *state != DisplayedState::ACTIVE).collect();
-    let Some(first_state) = states.first() else { return headline.to_owned() };
-    let state_clause = if states.iter().all(|state| state == first_state) {
-        format!("{} {first_state}", is_or_are(states.len()))
-    } else {
-        "aren’t ACTIVE".to_owned()
-    };
-    let failing_case = current_cases.iter().find(|case| !case.is_harmless());
-    let failure_clause =
-        failing_case.map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(stream_count)));
-    let headline_suffix = if lost_count > 0 { format!(" {headline}") } else { String::new() };
-    format!(
-        "{} of your {} ingesters {state_clause}{failure_clause}{headline_suffix}",
-        states.len(),
-        replica_map.ingester_count
-    )
+impl LossModel {
+    fn headline(&self, cases: &[LossCase], lost_names: &str) -> (String, String) {
+        let Self { ref replica_map, selected_lost_count: lost_count, stream_count, .. } = *self;
+        let (replica_count, write_quorum, ingester_count) =
+            (replica_map.replicas_per_stream(), replica_map.write_quorum(), replica_map.ingester_count);
+        if replica_count < write_quorum {
+            let failure_domains = match replica_map.zones.len() {
+                0 => plural_without_separators(ingester_count, "ingester"),
+                zone_count => plural_without_separators(zone_count, "zone"),
+            };
+            let headline = format!(
+                "Every push fails anyway: it needs {write_quorum} copies, and {failure_domains} can only hold {replica_count}."
+            );
+            return (headline, String::new());
+        }
+        let opening = match (lost_count, ingester_count) {
+            (0, _) => return ("If no ingester is lost, nothing fails.".to_owned(), String::new()),
+            _ if !lost_names.is_empty() => format!("Lose {lost_names}"),
+            _ if replica_map.already_down | replica_map.query_only > 0 => format!("Lose {lost_count} more"),
+            (1, 1) => "Lose the only ingester".to_owned(),
+            (2, 2) => "Lose both ingesters".to_owned(),
+            (lost_count, total) if lost_count == total => format!("Lose all {total} ingesters"),
+            _ => format!("Lose {lost_count} of {ingester_count} ingesters"),
+        };
+        loss_cases::describe_cases(&opening, cases, lost_count, stream_count)
+    }
+
+    /// Prefixes `headline` with a sentence about the ingesters of a real ring that aren't ACTIVE.
+    fn real_ring_headline(&self, page: &RingPage, current_cases: &[LossCase], headline: &str) -> String {
+        let Self { ref replica_map, selected_lost_count: lost_count, stream_count, .. } = *self;
+        let states = page.desc.ingesters.keys().map(|id| page.shown_state(id));
+        let states: Vec<_> = states.filter(|state| *state != DisplayedState::ACTIVE).collect();
+        let Some(first_state) = states.first() else { return headline.to_owned() };
+        let state_clause = if states.iter().all(|state| state == first_state) {
+            format!("{} {first_state}", is_or_are(states.len()))
+        } else {
+            "aren’t ACTIVE".to_owned()
+        };
+        let failing_case = current_cases.iter().find(|case| !case.is_harmless());
+        let failure_clause = failing_case
+            .map_or_else(|| ".".to_owned(), |case| format!(", and {}", case.describe(stream_count)));
+        let headline_suffix = if lost_count > 0 { format!(" {headline}") } else { String::new() };
+        format!(
+            "{} of your {} ingesters {state_clause}{failure_clause}{headline_suffix}",
+            states.len(),
+            replica_map.ingester_count
+        )
+    }
 }
 
 /// Explains what the answer assumes about LEAVING ingesters, and how to check that assumption.

@@ -23,23 +23,22 @@ pub(crate) const FAILURE_SHARE_METRICS: &[(&str, &str)] =
 pub(crate) const FAILURE_TIME_METRICS: &[(&str, &str)] =
     &[("queries_fail_for", "queries fail"), ("pushes_fail_for", "pushes fail")];
 
-/// A scenario to simulate. Requests are counted starting at `count_from`.
+/// A scenario to simulate. Requests are counted starting at `FIRST_STEP_AT`.
 #[derive(Debug)]
 pub(crate) struct ScenarioJob {
     scenario: Scenario,
-    count_from: Instant,
     /// Whether the job checks once a second if any process has an outdated ring.
     checks_rings: bool,
 }
 
 impl ScenarioJob {
     fn without_ring_check(scenario: Scenario) -> WhatIfJob {
-        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, checks_rings: false }.into()
+        WhatIfJob { kind: JobKind::Scenario(Box::new(Self { scenario, checks_rings: false })) }
     }
 
     /// Creates a job that also checks for outdated rings.
     pub(crate) fn with_ring_check(scenario: Scenario) -> WhatIfJob {
-        Self { scenario, count_from: Instant::START + FIRST_STEP_AT, checks_rings: true }.into()
+        WhatIfJob { kind: JobKind::Scenario(Box::new(Self { scenario, checks_rings: true })) }
     }
 
     /// Simulates one run and returns, in this order:
@@ -52,7 +51,8 @@ impl ScenarioJob {
     pub(crate) fn run(&self, seed: u64, run: u32) -> Result<Vec<f64>, WhatifError> {
         let seed = seed.wrapping_add(u64::from(run));
         let mut simulation = Simulation::from_scenario(&Scenario { seed, ..self.scenario.clone() })?;
-        simulation.run_until(self.count_from);
+        let count_from = Instant::START + FIRST_STEP_AT;
+        simulation.run_until(count_from);
         let initial_totals = simulation.world.ledger.tally;
         let initial_traffic = simulation.world.traffic.total();
         let mut outdated_ring_time = Duration::ZERO;
@@ -91,24 +91,18 @@ impl ScenarioJob {
         let RequestTotals { pushes_ok, pushes_failed, queries_ok, queries_failed, .. } =
             simulation.world.ledger.tally.since(initial_totals);
         let traffic = simulation.world.traffic.total();
-        let measured_secs = end.since(self.count_from).as_secs_f64().max(1.0);
+        let measured_secs = end.since(count_from).as_secs_f64().max(1.0);
         let failure_share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
         Ok(vec![
             failure_share(pushes_failed, pushes_ok),
             failure_share(queries_failed, queries_ok),
-            first_failure.map_or(-1.0, |at| at.since(self.count_from).as_secs_f64()),
+            first_failure.map_or(-1.0, |at| at.since(count_from).as_secs_f64()),
             push_failure_time.as_secs_f64(),
             query_failure_time.as_secs_f64(),
             outdated_ring_time.as_secs_f64(),
             (traffic.messages - initial_traffic.messages) as f64 / measured_secs,
             (traffic.bytes - initial_traffic.bytes) as f64 / measured_secs,
         ])
-    }
-}
-
-impl From<ScenarioJob> for WhatIfJob {
-    fn from(job: ScenarioJob) -> Self {
-        Self { kind: JobKind::Scenario(Box::new(job)) }
     }
 }
 

@@ -44,10 +44,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let replica_map =
         ReplicaMap::random(ingester_count, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
     let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
-        .map(|requested_extra_pods| {
-            evaluate_loss(query, &replica_map, &sizes, is_zone_aware, requested_extra_pods)
-        })
-        .map(|(point, cases, typical_failure_rate)| (point, (cases, typical_failure_rate)))
+        .map(|extra_pods| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, extra_pods))
         .unzip();
     let extra_lost_pods = query.number_value("more");
     let (selected_cases, typical_failure_rate) = &outcomes[extra_lost_pods];
@@ -120,7 +117,7 @@ fn evaluate_loss(
     sizes: &[usize],
     is_zone_aware: bool,
     requested_extra_pods: usize,
-) -> (DataPoint, Vec<LossCase>, f64) {
+) -> (DataPoint, (Vec<LossCase>, f64)) {
     let (ingester_count, stream_count) =
         (query.number_value("ingesters"), query.number_value(STREAMS_PER_PUSH.name));
     let zone_of = zone_sizes::assign_zones(sizes);
@@ -174,5 +171,5 @@ fn evaluate_loss(
         ("pushes_failed", failed_pushes),
         ("queries_failed", mean(&|lost, _| f64::from(u8::from(replica_map.queries_fail(lost))))),
     ];
-    (DataPoint { at: requested_extra_pods.to_string(), metrics }, loss_cases, typical_failure_rate)
+    (DataPoint { at: requested_extra_pods.to_string(), metrics }, (loss_cases, typical_failure_rate))
 }
