@@ -3,6 +3,7 @@
 use wasm_bindgen::Clamped;
 use web_sys::{CanvasRenderingContext2d as Context, ImageData};
 
+use crate::draw::geometry::Size;
 use crate::draw::palette::{Role, tints_to_rgba};
 use crate::draw::scene::{Anchor, Image, Label, Layer, Scene, Style};
 
@@ -12,20 +13,13 @@ pub(super) const FONT_FAMILY: &str =
 const MONO_FONT_FAMILY: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu Sans Mono', monospace";
 
 /// Draws `scene` over the previous content. `buffer` is scratch memory for pixels, reused between calls.
-pub(super) fn draw(
-    context: &Context,
-    scene: &Scene,
-    colours: &[String],
-    buffer: &mut Vec<u8>,
-    width: f64,
-    height: f64,
-) {
+pub(super) fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut Vec<u8>, size: Size) {
     let pixel_ratio = scene.pixel_ratio;
     let colour = |role: Role| colours.get(role.index()).map_or("#808080", String::as_str);
     let _ = context.set_transform(pixel_ratio, 0.0, 0.0, pixel_ratio, 0.0, 0.0);
     context.set_fill_style_str(colour(scene.ground));
     // Round up, because a partly covered pixel would keep some of the previous frame.
-    context.fill_rect(0.0, 0.0, width.ceil(), height.ceil());
+    context.fill_rect(0.0, 0.0, size.width.ceil(), size.height.ceil());
     if let Some(image) = scene.current_image() {
         put_image(context, image, colours, buffer, pixel_ratio);
     }
@@ -45,7 +39,7 @@ pub(super) fn draw(
             let family = if label.mono { MONO_FONT_FAMILY } else { FONT_FAMILY };
             context.set_font(&format!("{weight} {}px {family}", label.size));
         }
-        draw_label(context, label, text, scene.ground, &colour);
+        draw_label(context, label, text, colour(label.role), colour(scene.ground));
     }
 }
 
@@ -100,13 +94,7 @@ fn set_line_dash(context: &Context, lengths: &[f64]) {
     let _ = context.set_line_dash(&array);
 }
 
-fn draw_label<'c>(
-    context: &Context,
-    label: &Label,
-    text: &str,
-    background: Role,
-    colour: &impl Fn(Role) -> &'c str,
-) {
+fn draw_label(context: &Context, label: &Label, text: &str, colour: &str, background: &str) {
     context.set_text_align(match label.anchor {
         Anchor::Start => "left",
         Anchor::Middle => "center",
@@ -120,11 +108,11 @@ fn draw_label<'c>(
     }
     let (x, y) = if upwards { (0.0, 0.0) } else { (at.x, at.y) };
     if label.halo {
-        context.set_stroke_style_str(colour(background));
+        context.set_stroke_style_str(background);
         context.set_line_width(4.0);
         let _ = context.stroke_text(text, x, y);
     }
-    context.set_fill_style_str(colour(label.role));
+    context.set_fill_style_str(colour);
     let _ = context.fill_text(text, x, y);
     if upwards {
         context.restore();

@@ -16,7 +16,8 @@ pub(super) struct Surface {
     canvas: HtmlCanvasElement,
     is_blank: bool,
     context: CanvasRenderingContext2d,
-    colours: Vec<String>,
+    /// One CSS colour per `Role`.
+    pub(super) colours: Vec<String>,
     size: Size,
     scene: Scene,
     /// A reusable buffer for the pixels of the scene's bitmap image.
@@ -45,12 +46,7 @@ impl Surface {
     }
 
     pub(super) fn load_theme_colours(&mut self) {
-        self.set_colours(theme_colours());
-    }
-
-    /// Sets the palette. `colours` has one CSS colour per `Role`.
-    pub(super) fn set_colours(&mut self, colours: Vec<String>) {
-        self.colours = colours;
+        self.colours = theme_colours();
     }
 
     /// Resizes the canvas to match its element. Returns `None` if the element is hidden or too small to draw
@@ -74,8 +70,7 @@ impl Surface {
     pub(super) fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
         let started_at = self.frame_times.as_ref().map(|_| browser::performance_now());
         build_scene(&mut self.scene);
-        let Size { width, height } = self.size;
-        canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.pixel_buffer, width, height);
+        canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.pixel_buffer, self.size);
         if std::mem::take(&mut self.is_blank) {
             let _ = self.canvas.remove_attribute(BLANK_ATTRIBUTE);
         }

@@ -9,6 +9,7 @@ use crate::drill::{Action, Assessment};
 #[component]
 pub(super) fn DecisionPanel(offer: Offer) -> impl IntoView {
     let session = expect_context::<DrillSession>();
+    let is_choosing = move || session.stage.with(|stage| *stage == DrillStage::ChoosingAction);
     let assessment_button = move |assessment: Assessment| {
         let explanation = match assessment {
             Assessment::Harmless => "nothing is wrong",
@@ -17,21 +18,13 @@ pub(super) fn DecisionPanel(offer: Offer) -> impl IntoView {
         };
         let on_click = move |_| match assessment {
             // A second click closes the action form, which covers the evidence on a phone.
-            Assessment::Act => session.stage.update(|stage| {
-                *stage = if *stage == DrillStage::ChoosingAction {
-                    DrillStage::Deciding
-                } else {
-                    DrillStage::ChoosingAction
-                };
-            }),
+            Assessment::Act if untrack(is_choosing) => session.stage.set(DrillStage::Deciding),
+            Assessment::Act => session.stage.set(DrillStage::ChoosingAction),
             assessment => session.decide(assessment, Action::Leave),
-        };
-        let is_expanded = move || {
-            assessment == Assessment::Act && session.stage.with(|stage| *stage == DrillStage::ChoosingAction)
         };
         view! {
             <button type="button" on:click=on_click data-call=assessment.label()
-                aria-expanded=move || (assessment == Assessment::Act).then(|| is_expanded().to_string())>
+                aria-expanded=move || (assessment == Assessment::Act).then(|| is_choosing().to_string())>
                 <strong>{assessment.label()}</strong><span class="note">{explanation}</span>
             </button>
         }
@@ -45,7 +38,7 @@ pub(super) fn DecisionPanel(offer: Offer) -> impl IntoView {
             <section class="drill-decision" aria-label="Your decision">
                 <h2>"What do you do?"</h2>
                 <div class="drill-calls">{assessments.map(assessment_button)}</div>
-                <Show when=move || session.stage.with(|stage| *stage == DrillStage::ChoosingAction)><ActionForm actions /></Show>
+                <Show when=is_choosing><ActionForm actions /></Show>
             </section>
         </Show>
         {move || session.stage.with(|stage| matches!(stage, DrillStage::Running { .. })).then(|| view! {

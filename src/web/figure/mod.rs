@@ -186,7 +186,7 @@ impl Figure {
             _ => is_host_dark,
         };
         let _ = state.elements.container.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
-        state.surface.set_colours(palette::theme_colours(is_dark));
+        state.surface.colours = palette::theme_colours(is_dark);
         state.request_frame();
     }
 
@@ -197,8 +197,7 @@ impl Figure {
         let container = &state.elements.container;
         let colour =
             |name: &str| read_colour.call2(&JsValue::NULL, container, &name.into()).ok()?.as_string();
-        let colours = palette::colour_table(|name| colour(name).unwrap_or_default());
-        state.surface.set_colours(colours);
+        state.surface.colours = palette::colour_table(|name| colour(name).unwrap_or_default());
         state.request_frame();
     }
 
@@ -303,10 +302,8 @@ fn rings_json(model: &FigureModel) -> Value {
 fn draw_and_dispatch(state: &Rc<RefCell<FigureState>>, now: f64) {
     let was_ready = state.borrow().is_ready;
     state.borrow_mut().draw(now);
-    let (host, events) = {
-        let mut state = state.borrow_mut();
-        (state.host.clone(), std::mem::take(&mut state.pending_events))
-    };
+    let host = state.borrow().host.clone();
+    let events = std::mem::take(&mut state.borrow_mut().pending_events);
     for (name, detail) in events {
         browser::dispatch_custom_event(&host, name, &detail);
     }

@@ -200,9 +200,7 @@ impl ClusterSession {
     /// Removes the inputs for which `should_remove(id, is_example)` is true.
     fn remove_where(self, should_remove: impl Fn(u32, bool) -> bool) {
         self.files.maybe_update(|files| {
-            let count_before = files.len();
-            files.retain(|file| !should_remove(file.id, file.is_example));
-            files.len() != count_before
+            files.extract_if(.., |file| should_remove(file.id, file.is_example)).count() > 0
         });
         self.read_logs();
         let removed = self.tracked_sources.try_maybe_update(|sources| {

@@ -116,13 +116,9 @@ impl ClusterSession {
         }
         let url = format!("samples/{}", example.path);
         wasm_bindgen_futures::spawn_local(async move {
-            let response =
-                gloo_net::http::Request::get(&url).send().await.ok().filter(|response| response.ok());
-            let text = match response {
-                Some(response) => response.text().await.ok(),
-                None => None,
-            };
-            let Some(text) = text else {
+            let response = gloo_net::http::Request::get(&url).send().await.ok();
+            let text = async { response.filter(|response| response.ok())?.text().await.ok() };
+            let Some(text) = text.await else {
                 let message = format!("Could not load the example from {url}. Are you still online?");
                 return self.input_error.set(Some(message));
             };

@@ -152,9 +152,7 @@ fn PodList(rows: Memo<Vec<PodRow>>) -> impl IntoView {
 fn PodItem(name: String, rows: Memo<Vec<PodRow>>) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let name = StoredValue::new(name);
-    let row = Memo::new(move |_| {
-        name.with_value(|name| rows.with(|rows| rows.iter().find(|row| row.name == *name).cloned()))
-    });
+    let row = Memo::new(move |_| rows.read().iter().find(|row| row.name == *name.read_value()).cloned());
     let look = move || {
         row.get().map(|row| {
             let (class, label) = state_look(&row.state);

@@ -92,9 +92,7 @@ pub(crate) async fn unpack_archive(name: &str, blob: &Blob) -> Result<Vec<(Strin
         return Ok(vec![(name.to_owned(), blob.clone())]);
     }
     // Read one byte beyond the limit, so that an oversized archive is detected.
-    let bytes = read_range(blob, 0.0, blob.size().min(archive::MAX_ARCHIVE_BYTES as f64 + 1.0))
-        .await
-        .unwrap_or_default();
+    let bytes = read_range(blob, 0.0, archive::MAX_ARCHIVE_BYTES as f64 + 1.0).await.unwrap_or_default();
     let files = file::open(name, &*bytes)?;
     let to_named_blob = |file: OpenedFile<'_>| {
         let parts = js_sys::Array::of1(&Uint8Array::from(&*file.buffer));

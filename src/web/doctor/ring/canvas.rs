@@ -15,8 +15,8 @@ use crate::web::{browser, pointer};
 const ANIMATION_MILLIS: f64 = 220.0;
 
 /// What the diagram shows of the ring, and how.
+#[derive(Default)]
 pub(crate) struct Viewport {
-    session: ClusterSession,
     /// The ID of the source whose ring `camera` shows. Switching to another source resets the camera.
     source_id: Option<u32>,
     pub(crate) camera: Option<Camera>,
@@ -43,10 +43,10 @@ struct CameraAnimation {
 
 impl Viewport {
     /// Paints the ring. Returns whether the camera has moved, and may move on.
-    fn paint(&mut self, size: Size, scene: &mut Scene) -> bool {
-        let focus = self.session.focus.get_untracked();
+    fn paint(&mut self, session: ClusterSession, size: Size, scene: &mut Scene) -> bool {
+        let focus = session.focus.get_untracked();
         let previous_camera = self.camera;
-        self.session.with_ring_mut(|displayed| {
+        session.with_ring_mut(|displayed| {
             if self.source_id.replace(displayed.source_id) != Some(displayed.source_id) {
                 (self.camera, self.animation) = (None, None);
             }
@@ -151,15 +151,8 @@ fn accessible_label(session: ClusterSession) -> Option<String> {
 #[component]
 pub(crate) fn RingFigure() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let viewport = RwSignal::new_local(Viewport {
-        session,
-        source_id: None,
-        camera: None,
-        animation: None,
-        painted: None,
-        hovered_stream_part: None,
-    });
-    let node = canvas_for(viewport, Viewport::paint);
+    let viewport = RwSignal::new_local(Viewport::default());
+    let node = canvas_for(viewport, move |viewport, size, scene| viewport.paint(session, size, scene));
     let canvas = RingCanvas { viewport, session };
     pointer::attach(node, canvas);
     Effect::new(move || {

@@ -48,8 +48,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
                 <input
                     id="table-filter" type="search" autocomplete="off" spellcheck="false"
                     placeholder="Filter: name, zone, state…"
-                    prop:value=move || filter.get()
-                    on:input=move |event| filter.set(event_target_value(&event))
+                    bind:value=filter
                 />
             </div>
             <Show when=move || match_count() == 0 && !filter.with(String::is_empty)>

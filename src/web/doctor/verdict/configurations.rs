@@ -143,26 +143,18 @@ fn EffectiveValues(values: Vec<EffectiveValue>, index: usize) -> impl IntoView {
     let show_all = RwSignal::new(false);
     let total_count = values.len();
     let non_default_count = values.iter().filter(|value| value.origin != ValueOrigin::Default).count();
-    let values = StoredValue::new(values);
     let select_id = format!("config-values-{index}");
-    let rows = move || {
-        values.with_value(|values| {
-            let visible =
-                values.iter().filter(|value| show_all.get() || value.origin != ValueOrigin::Default);
-            visible
-                .map(|value| {
-                    let is_default = value.origin == ValueOrigin::Default;
-                    view! {
-                        <tr class:soft=is_default data-testid="value">
-                            <th scope="row" class="mono">{value.key.clone()}</th>
-                            <td class="mono"><bdi>{value.value.to_string()}</bdi></td>
-                            <td>{describe_origin(value)}</td>
-                        </tr>
-                    }
-                })
-                .collect_view()
-        })
+    let row = |value: &EffectiveValue| {
+        view! {
+            <tr class:soft={value.origin == ValueOrigin::Default} data-testid="value">
+                <th scope="row" class="mono">{value.key.clone()}</th>
+                <td class="mono"><bdi>{value.value.to_string()}</bdi></td>
+                <td>{describe_origin(value)}</td>
+            </tr>
+        }
     };
+    let is_visible = move |value: &&EffectiveValue| show_all.get() || value.origin != ValueOrigin::Default;
+    let rows = move || values.iter().filter(is_visible).map(row).collect_view();
     view! {
         <Fold title=format!("Effective values: {non_default_count} set or derived, {total_count} in total")>
             <div class="row">

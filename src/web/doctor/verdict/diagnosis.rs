@@ -100,10 +100,8 @@ impl ClusterSession {
     }
 
     fn unread_files(self, have_logs_stopped: bool) -> Vec<String> {
-        let logs = self
-            .raw_log_report
-            .with(|draft| draft.as_ref().map(|draft| draft.unread_files.clone()))
-            .unwrap_or_default();
+        let draft = self.raw_log_report.read();
+        let logs = draft.as_ref().map_or(&[][..], |draft| &draft.unread_files);
         let is_unread = |file: &&InputFile| match &file.content {
             FileContent::Log => {
                 have_logs_stopped || logs.contains(&file.name) && !may_be_unrelated(&file.name)
@@ -180,36 +178,33 @@ impl ClusterSession {
 
     /// Applies the user's overrides: the time of evaluation and, for the selected source, the kind of ring.
     fn apply_overrides(self, pages: &mut ProcessPages, is_selected: bool) {
-        self.settings.with(|settings| {
-            let (config, now, _) = settings.to_config();
-            if let Some(now) = now {
-                pages.evaluate_at(now, config.heartbeat_timeout);
-            }
-            if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_selected) {
-                pages.override_ring_kind(!ignores_unhealthy);
-            }
-        });
+        let settings = self.settings.read();
+        let (config, now, _) = settings.to_config();
+        if let Some(now) = now {
+            pages.evaluate_at(now, config.heartbeat_timeout);
+        }
+        if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_selected) {
+            pages.override_ring_kind(!ignores_unhealthy);
+        }
     }
 
     /// Overrides the detected `assumptions` with each ring setting that the user has changed from its
     /// default.
     fn with_user_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
-        self.settings.with(|settings| {
-            let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
-            if settings.replication_factor != defaults.replication_factor {
-                (assumptions.ring.replication_factor, assumptions.is_factor_known) =
-                    (user_config.replication_factor, true);
-            }
-            if settings.zone_awareness != defaults.zone_awareness {
-                let is_zone_aware = user_config.zone_awareness_enabled;
-                (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) =
-                    (is_zone_aware, true);
-            }
-            if settings.heartbeat_timeout != defaults.heartbeat_timeout {
-                assumptions.ring.heartbeat_timeout = user_config.heartbeat_timeout;
-            }
-            assumptions
-        })
+        let settings = self.settings.read();
+        let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
+        if settings.replication_factor != defaults.replication_factor {
+            assumptions.ring.replication_factor = user_config.replication_factor;
+            assumptions.is_factor_known = true;
+        }
+        if settings.zone_awareness != defaults.zone_awareness {
+            assumptions.ring.zone_awareness_enabled = user_config.zone_awareness_enabled;
+            assumptions.is_awareness_known = true;
+        }
+        if settings.heartbeat_timeout != defaults.heartbeat_timeout {
+            assumptions.ring.heartbeat_timeout = user_config.heartbeat_timeout;
+        }
+        assumptions
     }
 
     /// Selects the source whose ring most sources agree on, and on a tie the newest. A process that is cut

@@ -139,17 +139,12 @@ pub(super) fn ReportButtons() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let has_diagnosis = diagnosis.is_available();
     let report_text = move || {
-        let Some(PageDiagnosis { diagnosis: cluster_diagnosis, contradictions, .. }) =
-            diagnosis.get_untracked()
-        else {
+        let Some(result) = diagnosis.get_untracked() else {
             return String::new();
         };
-        let log_report = session.log_report.get_untracked().map(Arc::unwrap_or_clone);
+        let log = session.log_report.get_untracked().map(Arc::unwrap_or_clone);
         let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
-        render_markdown(
-            &cluster_diagnosis,
-            &InputsReport { log: log_report, configs, together: contradictions },
-        )
+        render_markdown(&result.diagnosis, &InputsReport { log, configs, together: result.contradictions })
     };
     let copy_report = move |_| {
         session

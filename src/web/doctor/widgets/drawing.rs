@@ -9,13 +9,11 @@ use crate::draw::scene::Scene;
 use crate::web::page::PageContext;
 use crate::web::surface::{Surface, watch_size};
 
-/// Paints the content at the given size. Returns whether it is animating and needs another frame.
-type PaintFn<T> = fn(&mut T, Size, &mut Scene) -> bool;
-
-/// Returns the `node_ref` for a `<canvas>` that shows `content`.
+/// Returns the `node_ref` for a `<canvas>` that shows `content`. `paint` returns whether the content is animating
+/// and needs another frame.
 pub(crate) fn canvas_for<T: 'static>(
     content: RwSignal<T, LocalStorage>,
-    paint: PaintFn<T>,
+    paint: impl Fn(&mut T, Size, &mut Scene) -> bool + Copy + 'static,
 ) -> NodeRef<Canvas> {
     let page = expect_context::<PageContext>();
     let node = NodeRef::<Canvas>::new();

@@ -80,12 +80,10 @@ where
 {
     let visible_count = RwSignal::new(initial_count);
     let item_count = items.len();
-    let rows = StoredValue::new(items);
-    let render_row = StoredValue::new(render_row);
+    let render_row = StoredValue::new(move |index: usize| render_row(&items[index]));
     view! {
-        <For each=move || 0..visible_count.get().min(item_count) key=|index| *index children=move |index| {
-            rows.with_value(|rows| render_row.with_value(|render_row| render_row(&rows[index])))
-        } />
+        <For each=move || 0..visible_count.get().min(item_count) key=|index| *index
+            children=move |index| render_row.with_value(|render_row| render_row(index)) />
         {move || (visible_count.get() < item_count).then(|| {
             let remaining = item_count - visible_count.get();
             view! {

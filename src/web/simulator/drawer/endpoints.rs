@@ -57,8 +57,8 @@ pub(crate) fn EndpointsPanel(state: EndpointsPanelState) -> impl IntoView {
     let response = throttled_response(session, target_pod, path);
     let is_ok = move || response.with(|response| response.is_ok);
     let copy = move |_| {
-        if let Some((_, text)) = fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()) {
-            session.copy_to_clipboard(text, "Select the text and copy it.");
+        if let Some(response) = fetch_endpoint(session, target_pod.get_untracked(), &path.get_untracked()) {
+            session.copy_to_clipboard(response.body, "Select the text and copy it.");
         }
     };
     view! {
@@ -133,36 +133,28 @@ fn throttled_response(
         }
         let fetched = fetch_endpoint(session, request.0, &request.1);
         last_refresh.set_value((now, request));
-        fetched.map(|(response, text)| to_response_view(&response, text)).unwrap_or_default()
+        fetched.map(to_response_view).unwrap_or_default()
     })
 }
 
-/// Requests `path` from a pod. Returns the response and its formatted body.
-fn fetch_endpoint(session: SimulatorSession, pod: u32, path: &str) -> Option<(Response, String)> {
-    session.with(|state| {
-        let response = endpoints::peek_endpoint(state.simulator.current_mut().simulation_mut(), pod, path);
-        // Some endpoints send JSON with a plain-text content type.
-        let text = if response.body.starts_with(['{', '[']) {
-            endpoints::pretty_json(&response.body)
-        } else {
-            response.body.clone()
-        };
-        (response, text)
-    })
+/// Requests `path` from a pod, and formats the body of its response.
+fn fetch_endpoint(session: SimulatorSession, pod: u32, path: &str) -> Option<Response> {
+    let mut response = session
+        .with(|state| endpoints::peek_endpoint(state.simulator.current_mut().simulation_mut(), pod, path))?;
+    // Some endpoints send JSON with a plain-text content type.
+    if response.body.starts_with(['{', '[']) {
+        response.body = endpoints::pretty_json(&response.body);
+    }
+    Some(response)
 }
 
-fn to_response_view(response: &Response, mut text: String) -> ResponseView {
+fn to_response_view(response: Response) -> ResponseView {
     let status = match response.status {
         0 => "no answer".to_owned(),
         status => format!("{status} {} · {}", response.reason(), response.content_type),
     };
-    let full_len = text.len();
-    let end = text.floor_char_boundary(MAX_SHOWN_BYTES);
-    text.truncate(end);
-    ResponseView {
-        status,
-        is_ok: response.status == 200,
-        text,
-        full_len: (full_len > MAX_SHOWN_BYTES).then_some(full_len),
-    }
+    let mut text = response.body;
+    let full_len = Some(text.len()).filter(|len| *len > MAX_SHOWN_BYTES);
+    text.truncate(text.floor_char_boundary(MAX_SHOWN_BYTES));
+    ResponseView { status, is_ok: response.status == 200, text, full_len }
 }

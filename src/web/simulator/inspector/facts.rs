@@ -7,12 +7,10 @@ use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
 /// The rows of the section called `title`. The DOM elements are reused when their text changes.
 #[component]
 pub(crate) fn FactList(sections: Memo<Vec<InspectorSection>>, title: String) -> impl IntoView {
-    let title = StoredValue::new(title);
     let rows = Memo::new(move |_| {
-        sections.with(|sections| {
-            let section = title.with_value(|title| sections.iter().find(|section| section.title == *title));
-            section.map_or_else(Vec::new, |section| section.rows.clone())
-        })
+        let sections = sections.read();
+        let section = sections.iter().find(|section| section.title == title);
+        section.map_or_else(Vec::new, |section| section.rows.clone())
     });
     view! { <ul class="lab-facts"><FactRows rows /></ul> }
 }

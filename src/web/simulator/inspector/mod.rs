@@ -90,10 +90,7 @@ pub(super) fn Details(#[prop(into)] target: Signal<MenuTarget>) -> impl IntoView
 #[component]
 pub(super) fn Inspector() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = session.tick_memo(move |state| {
-        let target = session.selection.get();
-        target_title(state, target)
-    });
+    let title = session.tick_memo(move |state| target_title(state, session.selection.get()));
     let selection = Memo::new(move |_| session.selection.get());
     let is_open = move || selection.get() != MenuTarget::default() && session.side_tab.get().is_none();
     view! {

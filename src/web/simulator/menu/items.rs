@@ -19,10 +19,8 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
     let session = expect_context::<SimulatorSession>();
     let list_ref = NodeRef::<Div>::new();
     let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
-    let items = session.tick_memo(move |state| {
-        let observer = session.observer.get();
-        menu_for(target, observer, state.simulator.simulation())
-    });
+    let items = session
+        .tick_memo(move |state| menu_for(target, session.observer.get(), state.simulator.simulation()));
     let groups = Memo::new(move |_| items.with(|items| group_items(items)));
     let hovered_index = RwSignal::new(None::<usize>);
     let run_item = move |index: usize| {
@@ -100,8 +98,7 @@ fn handle_key(
         "ArrowDown" => move_focus(list_ref, 1),
         "ArrowUp" => move_focus(list_ref, -1),
         _ => {
-            let mut letters = key.chars();
-            let (Some(letter), None) = (letters.next(), letters.next()) else { return };
+            let Ok(letter) = key.parse::<char>() else { return };
             let index = items.with_untracked(|items| items.iter().position(|item| item.key == letter));
             let Some(index) = index else { return };
             run_item(index);

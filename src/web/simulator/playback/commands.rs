@@ -42,12 +42,9 @@ pub(crate) fn CommandList() -> impl IntoView {
         (total, executed) => format!("{executed} done, {} to come", total - executed),
     };
     let save = move |_| {
-        let file = session.with(|state| {
-            let scenario = state.simulator.current().scenario();
-            (format!("{}.json", safe_file_name(&scenario.name)), scenario.to_json())
-        });
-        if let Some((name, text)) = file {
-            browser::download(&name, &text, "application/json");
+        if let Some(scenario) = session.with(|state| state.simulator.current().scenario()) {
+            let name = format!("{}.json", safe_file_name(&scenario.name));
+            browser::download(&name, &scenario.to_json(), "application/json");
         }
     };
     let copy = move |_| {
@@ -197,12 +194,18 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
             on:keydown=move |event| if event.key() == "Escape" { editing.set(EditTarget::Nothing); event.stop_propagation(); }>
             {step_index.is_none().then(|| view! { <TemplateSelect templates json /> })}
             <label>"When, from the start"
-                <input type="text" class="mono" autocomplete="off" data-testid="command-at" prop:value=move || time_text.get()
-                    on:input=move |event| time_text.set(event_target_value(&event)) />
+                <input type="text" class="mono" autocomplete="off" data-testid="command-at" bind:value=time_text />
             </label>
             <For each=move || field_names.get() key=|name| name.clone()
                 children=move |name| view! { <CommandField name json /> } />
-            <NoteAndJsonFields note json />
+            <label>"Note"
+                <input type="text" data-testid="command-note" bind:value=note />
+            </label>
+            <details>
+                <summary>"As JSON"</summary>
+                <textarea rows="4" spellcheck="false" aria-label="The command as JSON" data-testid="command-json"
+                    bind:value=json></textarea>
+            </details>
             <p class="error" role="alert" data-testid="command-error">{move || error_message.get()}</p>
             <div class="row">
                 <button type="submit" class="primary" data-testid="command-save">
@@ -278,20 +281,5 @@ fn CommandField(name: String, json: RwSignal<String>) -> impl IntoView {
             </label>
         }
         .into_any()
-    }
-}
-
-#[component]
-fn NoteAndJsonFields(note: RwSignal<String>, json: RwSignal<String>) -> impl IntoView {
-    view! {
-        <label>"Note"
-            <input type="text" data-testid="command-note" prop:value=move || note.get()
-                on:input=move |event| note.set(event_target_value(&event)) />
-        </label>
-        <details>
-            <summary>"As JSON"</summary>
-            <textarea rows="4" spellcheck="false" aria-label="The command as JSON" data-testid="command-json"
-                prop:value=move || json.get() on:input=move |event| json.set(event_target_value(&event))></textarea>
-        </details>
     }
 }

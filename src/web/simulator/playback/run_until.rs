@@ -36,15 +36,13 @@ pub(super) fn RunUntil() -> impl IntoView {
             <ConditionList />
             <form on:submit=submit_log_text class="field">
                 <label>"a log line contains "
-                    <input type="text" data-testid="until-text" prop:value=move || log_text.get()
-                        on:input=move |event| log_text.set(event_target_value(&event)) />
+                    <input type="text" data-testid="until-text" bind:value=log_text />
                 </label>
                 <button type="submit">"Run"</button>
             </form>
             <form on:submit=submit_time class="field">
                 <label>"a time, such as 2m30s "
-                    <input type="text" data-testid="until-time" prop:value=move || time_text.get()
-                        on:input=move |event| time_text.set(event_target_value(&event)) />
+                    <input type="text" data-testid="until-time" bind:value=time_text />
                 </label>
                 <button type="submit">"Go there"</button>
             </form>

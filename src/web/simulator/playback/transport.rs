@@ -53,7 +53,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                     aria-label=move || if session.is_playing.get() { "Pause" } else { "Play" }
                     title="Play or pause (Space)"
                     on:click=move |_| session.run_action(UiAction::TogglePlay)>
-                    {move || if session.is_playing.get() { Icon::Pause.render() } else { Icon::Play.render() }}
+                    {move || if session.is_playing.get() { Icon::PAUSE.render() } else { Icon::PLAY.render() }}
                 </button>
                 <output class="lab-now" aria-live="off" data-testid="now" title="Time since the start">
                     {seconds_text}<span class="lab-millis" class:shown=shows_millis aria-hidden="true">{millis_text}</span>
@@ -153,10 +153,10 @@ pub(crate) fn TimeControls() -> impl IntoView {
     view! {
         <div class="lab-time">
             <div class="lab-usual">
-                {step_button(UiAction::ToStart, Icon::SkipToStart, "To the start", "Home")}
-                {step_button(UiAction::NextMilestone, Icon::SkipToNext, "Next moment", "n")}
-                {step_button(UiAction::StepBack, Icon::StepBack, "One event back", ",")}
-                {step_button(UiAction::Step, Icon::StepForward, "One event on", ".")}
+                {step_button(UiAction::ToStart, Icon::SKIP_TO_START, "To the start", "Home")}
+                {step_button(UiAction::NextMilestone, Icon::SKIP_TO_NEXT, "Next moment", "n")}
+                {step_button(UiAction::StepBack, Icon::STEP_BACK, "One event back", ",")}
+                {step_button(UiAction::Step, Icon::STEP_FORWARD, "One event on", ".")}
             </div>
             <label class="check">
                 <input type="checkbox" data-testid="pod-lanes" prop:checked=shows_pods on:change=show_pods />

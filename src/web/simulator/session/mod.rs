@@ -406,6 +406,7 @@ impl SimulatorSession {
             state.is_frame_scheduled = false;
             let elapsed_millis =
                 state.last_frame_at.map_or(16.0, |last| started_at - last).clamp(0.0, 1_000.0);
+            let elapsed = Duration::from_micros((elapsed_millis * 1e3) as u64);
             if state.last_frame_at.is_none() {
                 state.last_painted_at = started_at;
             }
@@ -413,9 +414,7 @@ impl SimulatorSession {
             let budget_millis = state.simulation_budget(is_paint_overdue);
             let has_time_left = || browser::performance_now() - started_at < budget_millis;
             let awaits_recovery = state.simulator.search_target() == Some(&StopCondition::Served);
-            let frame = state
-                .simulator
-                .advance_frame(Duration::from_micros((elapsed_millis * 1e3) as u64), has_time_left);
+            let frame = state.simulator.advance_frame(elapsed, has_time_left);
             let search_failed = matches!(frame.found, Some(Err(_)));
             let branch = state.simulator.current();
             let remedy = (awaits_recovery && search_failed)
@@ -437,7 +436,7 @@ impl SimulatorSession {
                     state.for_each_pane(|pane, content| pane.update(content, &stream));
                     state.needs_tick = true;
                 }
-                state.paint_panes(selection, Duration::from_micros((elapsed_millis * 1e3) as u64));
+                state.paint_panes(selection, elapsed);
                 state.advise(selection);
                 if let Some(recovery_point) = &state.recovery_point {
                     recovery_point.update(edit_count, state.simulator.current());
@@ -611,8 +610,7 @@ impl SimulatorState {
     fn advise(&mut self, selection: MenuTarget) {
         let Some(pane) = pane::cluster_pane(&self.panes, false) else { return };
         let run = self.simulator.current();
-        let remedy =
-            self.adviser.advise(pane.diagram(), run.simulation(), run.steps(), selection.pod_index());
+        let remedy = self.adviser.advise(&pane.diagram, run.simulation(), run.steps(), selection.pod_index());
         if remedy != self.remedy.as_ref() {
             self.remedy = remedy.cloned();
             self.needs_tick = true;
@@ -636,7 +634,6 @@ impl SimulatorState {
         };
         PaneContent {
             snapshot,
-            history: &branch.record().history,
             simulator: &self.simulator,
             ring,
             branch,
@@ -660,7 +657,7 @@ impl SimulatorState {
 
     /// The cluster diagram of the current run.
     pub(super) fn diagram(&self) -> Option<&ClusterDiagram> {
-        pane::cluster_pane(&self.panes, false).map(Pane::diagram)
+        pane::cluster_pane(&self.panes, false).map(|pane| &pane.diagram)
     }
 
     /// The titles of the current and the compared run.

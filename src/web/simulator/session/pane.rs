@@ -6,7 +6,7 @@ use crate::base::time::Instant;
 use crate::draw::beliefs::BeliefMatrix;
 use crate::draw::geometry::Point;
 use crate::draw::ring::StreamInteraction;
-use crate::draw::snapshot::{History, Snapshot};
+use crate::draw::snapshot::Snapshot;
 use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::dskit::ring::{Desc, Ring};
@@ -29,24 +29,15 @@ pub(crate) enum PaneKind {
     Timeline,
 }
 
-impl PaneKind {
-    pub(crate) const fn name(self) -> &'static str {
-        match self {
-            Self::Cluster => "Cluster",
-            Self::Beliefs => "Beliefs",
-            Self::Timeline => "Timeline",
-        }
-    }
-}
-
 /// A canvas with its diagram and pointer state.
 pub(crate) struct Pane {
     pub(crate) id: u32,
     pub(crate) kind: PaneKind,
     /// Whether the pane shows the compared branch instead of the current one.
     pub(crate) is_compared: bool,
-    surface: Surface,
-    cluster_diagram: ClusterDiagram,
+    pub(crate) surface: Surface,
+    /// The cluster diagram, as of the last update.
+    pub(crate) diagram: ClusterDiagram,
     belief_matrix: BeliefMatrix,
     pub(crate) timeline: TimelineDiagram,
     /// The time range of the timeline, if the user has zoomed or panned.
@@ -78,7 +69,6 @@ pub(crate) struct StreamChoice {
 #[derive(Clone, Copy)]
 pub(crate) struct PaneContent<'a> {
     pub(crate) snapshot: &'a Snapshot,
-    pub(crate) history: &'a History,
     pub(crate) simulator: &'a Simulator,
     pub(crate) ring: Option<&'a Ring>,
     pub(crate) branch: &'a Branch,
@@ -97,7 +87,7 @@ impl Pane {
             kind,
             is_compared,
             surface,
-            cluster_diagram: ClusterDiagram::new(StreamSelection {
+            diagram: ClusterDiagram::new(StreamSelection {
                 tenant: String::new(),
                 labels: Labels::default(),
             }),
@@ -111,59 +101,46 @@ impl Pane {
         }
     }
 
-    /// Reloads the theme's colours.
-    pub(crate) fn reload_theme(&mut self) {
-        self.surface.load_theme_colours();
-    }
-
-    /// The cluster diagram, as of the last update.
-    pub(crate) fn diagram(&self) -> &ClusterDiagram {
-        &self.cluster_diagram
-    }
-
     /// Updates the cluster diagram to the current instant.
     pub(crate) fn update(&mut self, content: PaneContent<'_>, stream: &StreamChoice) {
         if self.kind != PaneKind::Cluster {
             return;
         }
-        if let Some(labels) =
-            stream.labels.as_ref().filter(|labels| **labels != self.cluster_diagram.traced.labels)
-        {
-            self.cluster_diagram.traced.labels = labels.clone();
+        if let Some(labels) = stream.labels.as_ref().filter(|labels| **labels != self.diagram.traced.labels) {
+            self.diagram.traced.labels = labels.clone();
             self.start_walk();
         }
-        stream.tenant.clone_into(&mut self.cluster_diagram.traced.tenant);
-        self.cluster_diagram.expected_arrivals = content.simulator.expected_arrivals();
-        self.cluster_diagram.is_beside_another = content.simulator.compared().is_some();
-        self.cluster_diagram.stream_handle.position = stream.position;
+        stream.tenant.clone_into(&mut self.diagram.traced.tenant);
+        self.diagram.expected_arrivals = content.simulator.expected_arrivals();
+        self.diagram.is_beside_another = content.simulator.compared().is_some();
+        self.diagram.stream_handle.position = stream.position;
         let PaneContent { merged_ring, branch, snapshot, simulator, .. } = content;
         let (simulation, flight_time) = (branch.simulation(), simulator.min_flight_time());
-        self.cluster_diagram.update_from_merged_ring(merged_ring, simulation, snapshot.observer, flight_time);
-        let view = self.cluster_diagram.view();
+        self.diagram.update_from_merged_ring(merged_ring, simulation, snapshot.observer, flight_time);
+        let view = self.diagram.view();
         let cloud =
             stream.cloud_mode.and_then(|mode| branch.record().stream_cloud(simulation.now(), view, mode));
-        self.cluster_diagram.show_cloud(cloud);
+        self.diagram.show_cloud(cloud);
     }
 
     /// Sends the walk’s arrow off from the stream.
     pub(crate) fn start_walk(&mut self) {
         if !self.reduced_motion {
-            self.cluster_diagram.stream_handle.start_walk();
+            self.diagram.stream_handle.start_walk();
         }
     }
 
     /// Shows the stream as hovered or dragged, with its whole walk.
     pub(crate) fn hold_stream(&mut self, is_held: bool) {
-        self.cluster_diagram.stream_handle.interaction = StreamInteraction { is_held, elapsed: None };
+        self.diagram.stream_handle.interaction = StreamInteraction { is_held, elapsed: None };
     }
 
     /// Updates only the messages in flight. Returns `false` if the diagram needs a full update.
     pub(crate) fn update_traffic(&mut self, content: PaneContent<'_>) -> bool {
         match self.kind {
             PaneKind::Cluster => {
-                self.cluster_diagram.expected_arrivals = content.simulator.expected_arrivals();
-                self.cluster_diagram
-                    .update_traffic(content.branch.simulation(), content.simulator.min_flight_time())
+                self.diagram.expected_arrivals = content.simulator.expected_arrivals();
+                self.diagram.update_traffic(content.branch.simulation(), content.simulator.min_flight_time())
             }
             PaneKind::Beliefs => false,
             PaneKind::Timeline => true,
@@ -178,15 +155,16 @@ impl Pane {
         selection: MenuTarget,
         elapsed: Duration,
     ) -> bool {
-        let label_before = self.diagram().stream_label();
-        self.cluster_diagram.advance_walk(elapsed);
+        let label_before = self.diagram.stream_label();
+        self.diagram.advance_walk(elapsed);
         self.paint_diagram(content, selection);
-        self.diagram().stream_label() != label_before
+        self.diagram.stream_label() != label_before
     }
 
     fn paint_diagram(&mut self, content: PaneContent<'_>, selection: MenuTarget) {
         let Some(size) = self.surface.fit_to_element() else { return };
-        let PaneContent { snapshot, history, branch, diverges_at, .. } = content;
+        let PaneContent { snapshot, branch, diverges_at, .. } = content;
+        let history = &branch.record().history;
         let interaction = Interaction {
             node: selection.pod_index(),
             hover: self.hover,
@@ -199,13 +177,9 @@ impl Pane {
             reduced_motion: self.reduced_motion,
         };
         match self.kind {
-            PaneKind::Cluster => {
-                let diagram = &mut self.cluster_diagram;
-                self.surface.paint(|scene| diagram.paint(&interaction, size, scene));
-            }
+            PaneKind::Cluster => self.surface.paint(|scene| self.diagram.paint(&interaction, size, scene)),
             PaneKind::Beliefs => {
-                let matrix = &mut self.belief_matrix;
-                self.surface.paint(|scene| matrix.paint(snapshot, &interaction, size, scene));
+                self.surface.paint(|scene| self.belief_matrix.paint(snapshot, &interaction, size, scene));
             }
             PaneKind::Timeline => {
                 let window = self.time_window.unwrap_or_else(|| default_window(content));
@@ -223,7 +197,7 @@ impl Pane {
     /// The element of the diagram that is within `tolerance` pixels of `point`.
     pub(crate) fn hit_test(&self, point: Point, tolerance: f64) -> Option<Hover> {
         match self.kind {
-            PaneKind::Cluster => self.cluster_diagram.hit_test(point, tolerance),
+            PaneKind::Cluster => self.diagram.hit_test(point, tolerance),
             PaneKind::Beliefs => self.belief_matrix.hit_test(point).map(Hover::from),
             PaneKind::Timeline => self.timeline.hit_test(point, tolerance),
         }
@@ -231,12 +205,12 @@ impl Pane {
 
     /// Whether the pane has work for another frame, even while the run is paused.
     pub(crate) fn needs_frame(&self) -> bool {
-        self.cluster_diagram.stream_handle.interaction.elapsed.is_some()
+        self.diagram.stream_handle.interaction.elapsed.is_some()
     }
 
     /// Whether the pane shows a cluster that has split into several rings.
     pub(crate) fn is_split(&self) -> bool {
-        self.kind == PaneKind::Cluster && self.cluster_diagram.ring_count() > 1
+        self.kind == PaneKind::Cluster && self.diagram.ring_count() > 1
     }
 
     /// Folds or unfolds the timeline's lane whose label is at `point`. Returns whether there is one.
@@ -247,7 +221,7 @@ impl Pane {
     /// The partition that would result if the user finished dragging the cut line at its current position.
     pub(crate) fn pending_partition(&self) -> Option<PartitionGesture> {
         let (from, to) = self.cut_line?;
-        self.cluster_diagram.partition_gesture(from, to)
+        self.diagram.partition_gesture(from, to)
     }
 
     /// The height that the timeline needs for its unfolded lanes.
@@ -275,12 +249,12 @@ impl Pane {
 
 /// The timeline's default range. It covers the recorded history and the coming events, rounded up
 /// so that the scale rarely changes.
-fn default_window(PaneContent { history, snapshot, events, .. }: PaneContent<'_>) -> TimeWindow {
+fn default_window(PaneContent { branch, snapshot, events, .. }: PaneContent<'_>) -> TimeWindow {
     const ROUND_SECONDS: [u64; 11] = [150, 240, 360, 600, 900, 1_200, 1_800, 3_600, 7_200, 14_400, 36_000];
     /// Events further ahead than this are left out, so that they don't compress the recorded history.
     const MAX_LOOKAHEAD: Duration = Duration::from_secs(600);
 
-    let simulated_until = history.explored.max(snapshot.now);
+    let simulated_until = branch.record().history.explored.max(snapshot.now);
     let last_event = events.iter().rfind(|event| event.at <= simulated_until + MAX_LOOKAHEAD);
     let end = last_event.map_or(simulated_until, |event| event.at.max(simulated_until));
     let end = end + end.since(Instant::START) / 20;

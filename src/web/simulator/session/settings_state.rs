@@ -17,6 +17,7 @@ use crate::simulator::setup::settings::{
 use crate::web::handover::{CarriedCluster, Origin};
 
 /// The settings of the running cluster, and the settings with the draft applied.
+#[derive(PartialEq)]
 pub(crate) struct ClusterSettings {
     pub(crate) running: Scenario,
     pub(crate) edited: Scenario,
@@ -24,13 +25,6 @@ pub(crate) struct ClusterSettings {
     pub(crate) edited_values: SettingValues,
     /// Why the draft can't be applied to the running cluster.
     pub(crate) draft_error: Option<String>,
-}
-
-impl PartialEq for ClusterSettings {
-    fn eq(&self, other: &Self) -> bool {
-        (&self.running, &self.edited, &self.draft_error)
-            == (&other.running, &other.edited, &other.draft_error)
-    }
 }
 
 impl ClusterSettings {
@@ -66,14 +60,9 @@ impl SettingsPanelContext {
         let running = Memo::new(move |_| {
             // Read the memo instead of calling `track`, because Leptos only re-evaluates a memo that is read.
             command_progress.with(|_| ());
-            session
-                .with(|state| {
-                    settings::effective_scenario(
-                        &state.simulator.current().scenario(),
-                        just_after(state.now()),
-                    )
-                })
-                .map(Arc::new)
+            let (scenario, now) =
+                session.with(|state| (state.simulator.current().scenario(), state.now()))?;
+            Some(Arc::new(settings::effective_scenario(&scenario, just_after(now))))
         });
         let cluster_settings = Memo::new(move |_| {
             let running = Scenario::clone(running.get()?.as_ref());

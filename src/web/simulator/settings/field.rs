@@ -30,12 +30,7 @@ pub(crate) fn SettingField(
         Memo::new(move |_| panel.with(|cluster| path.with_value(|path| cluster.running_values.text(path))));
     let error = RwSignal::new(None::<String>);
     let is_help_open = RwSignal::new(false);
-    let submit = move |text: &str| {
-        let result = path.with_value(|path| panel.set(path, text));
-        let is_valid = result.is_ok();
-        error.set(result.err());
-        is_valid
-    };
+    let field = Field { panel, path, value, error };
     let is_changed = Memo::new(move |_| value.with(|value| value != setting.default));
     let awaits_restart =
         Memo::new(move |_| value.with(|value| running_value.with(|running| value != running)));
@@ -59,9 +54,7 @@ pub(crate) fn SettingField(
                     <span class="lab-live" title="Applied at once to a running cluster">"live"</span>
                 })}
             </button>
-            <SettingInput setting value submit=Callback::new(move |text: String| submit(&text)) name_id=name_id
-                note_id=note_id.clone()
-                is_invalid=Signal::derive(move || error.with(Option::is_some)) />
+            {setting_input(setting.kind, field, name_id, note_id.clone())}
             <div class="lab-notes" id=note_id>
                 <p class="error" role="alert">{move || error.get()}</p>
                 <Show when=move || is_changed.get()>
@@ -69,7 +62,7 @@ pub(crate) fn SettingField(
                         <span>"default "<code>{default_text}</code></span>
                         <button type="button" class="quiet" data-testid="to-default"
                             aria-label=format!("{label}: reset to {default_text}")
-                            on:click=move |_| { submit(setting.default); }>"Reset"</button>
+                            on:click=move |_| { field.submit(setting.default); }>"Reset"</button>
                     </p>
                 </Show>
                 <Show when=move || awaits_restart.get()>
@@ -87,21 +80,30 @@ pub(crate) fn SettingField(
     }
 }
 
-/// The input element that suits the setting's kind.
-#[component]
-fn SettingInput(
-    setting: &'static Setting,
+/// The setting that an input element edits.
+#[derive(Clone, Copy)]
+struct Field {
+    panel: SettingsPanelContext,
+    path: StoredValue<String>,
     value: Memo<String>,
+    error: RwSignal<Option<String>>,
+}
+
+impl Field {
     /// Submits a new value, and returns whether it was valid.
-    submit: Callback<String, bool>,
-    name_id: String,
-    note_id: String,
-    is_invalid: Signal<bool>,
-) -> impl IntoView {
-    match setting.kind {
+    fn submit(self, text: &str) -> bool {
+        self.error.set(self.path.with_value(|path| self.panel.set(path, text)).err());
+        self.error.with_untracked(Option::is_none)
+    }
+}
+
+/// The input element that suits the setting's kind.
+fn setting_input(kind: SettingKind, field: Field, name_id: String, note_id: String) -> AnyView {
+    let value = field.value;
+    match kind {
         SettingKind::Bool => {
             let on_change = move |event: leptos::ev::Event| {
-                if !submit.run(event_target_checked(&event).to_string()) {
+                if !field.submit(&event_target_checked(&event).to_string()) {
                     let input: HtmlInputElement = event_target(&event);
                     input.set_checked(value.with_untracked(|value| value == "true"));
                 }
@@ -115,7 +117,7 @@ fn SettingInput(
         SettingKind::Choice(choices) => {
             let on_change = move |event: leptos::ev::Event| {
                 let select: HtmlSelectElement = event_target(&event);
-                if !submit.run(event_target_value(&event)) {
+                if !field.submit(&event_target_value(&event)) {
                     select.set_value(&value.get_untracked());
                 }
             };
@@ -128,28 +130,20 @@ fn SettingInput(
             }
             .into_any()
         }
-        SettingKind::Subset(choices) => {
-            view! { <SubsetInput choices value submit name_id note_id /> }.into_any()
-        }
-        kind => view! { <TextInput kind value submit name_id note_id is_invalid /> }.into_any(),
+        SettingKind::Subset(choices) => subset_input(choices, field, name_id, note_id).into_any(),
+        kind => text_input(kind, field, name_id, note_id).into_any(),
     }
 }
 
 /// A checkbox for each choice.
-#[component]
-fn SubsetInput(
-    choices: &'static [&'static str],
-    value: Memo<String>,
-    submit: Callback<String, bool>,
-    name_id: String,
-    note_id: String,
-) -> impl IntoView {
-    let is_selected = move |choice: &str| value.with(|value| value.split(", ").any(|item| item == choice));
+fn subset_input(choices: &'static [&str], field: Field, name_id: String, note_id: String) -> impl IntoView {
+    let is_selected =
+        move |choice: &str| field.value.with(|value| value.split(", ").any(|item| item == choice));
     let set_selected = move |choice: &'static str, is_checked: bool| {
         let is_included =
             |item: &&&str| if **item == choice { is_checked } else { untrack(|| is_selected(item)) };
         let items: Vec<_> = choices.iter().filter(is_included).copied().collect();
-        submit.run(items.join(", "));
+        field.submit(&items.join(", "));
     };
     view! {
         <div role="group" class="lab-subset" aria-labelledby=name_id aria-describedby=note_id>
@@ -164,19 +158,12 @@ fn SubsetInput(
     }
 }
 
-#[component]
-fn TextInput(
-    kind: SettingKind,
-    value: Memo<String>,
-    submit: Callback<String, bool>,
-    name_id: String,
-    note_id: String,
-    is_invalid: Signal<bool>,
-) -> impl IntoView {
-    let aria_invalid = move || is_invalid.get().to_string();
+fn text_input(kind: SettingKind, field: Field, name_id: String, note_id: String) -> impl IntoView {
+    let value = field.value;
+    let aria_invalid = move || field.error.with(Option::is_some).to_string();
     let commit = move |input: &HtmlInputElement| {
         // Show the normalised text: 60s becomes 1m0s.
-        if submit.run(input.value()) {
+        if field.submit(&input.value()) {
             input.set_value(&value.get_untracked());
         }
     };

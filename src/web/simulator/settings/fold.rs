@@ -18,7 +18,6 @@ pub(crate) fn Collapsible(
     let panel = expect_context::<SettingsPanelContext>();
     let is_expanded = RwSignal::new(false);
     let is_open = move || is_expanded.get() || panel.is_filtering();
-    let children = StoredValue::new(children);
     let changed_label = move || match changed_count.get() {
         0 => String::new(),
         count => format!("{count} changed"),
@@ -33,7 +32,7 @@ pub(crate) fn Collapsible(
                     <span class="lab-count">{changed_label}</span>
                 </button>
             </h3>
-            <Show when=is_open>{children.with_value(|children| children())}</Show>
+            <Show when=is_open>{children()}</Show>
         </div>
     }
 }

@@ -52,8 +52,7 @@ pub(crate) fn GroupList() -> impl IntoView {
                 </For>
                 <div class="row lab-add">
                     <label>"Target"
-                        <select data-testid="group-target" prop:value=move || target_name.get()
-                            on:change=move |event| target_name.set(event_target_value(&event))>
+                        <select data-testid="group-target" bind:value=target_name>
                             {Target::NAMES.into_iter().map(|name| view! {
                                 <option value=name selected=name == "querier">{name}</option>
                             }).collect_view()}

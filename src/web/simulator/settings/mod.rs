@@ -42,12 +42,10 @@ pub(super) fn SettingsPanel() -> impl IntoView {
                 <label for="lab-cluster-search">"Find a setting"</label>
                 <input id="lab-cluster-search" type="search" autocomplete="off" spellcheck="false" data-testid="settings-search"
                     placeholder="gossip_interval, timeout, zone"
-                    prop:value=move || panel.search_query.get()
-                    on:input=move |event| panel.search_query.set(event_target_value(&event)) />
+                    bind:value=panel.search_query />
             </div>
             <label class="check">
-                <input type="checkbox" data-testid="settings-changed" prop:checked=move || panel.only_changed.get()
-                    on:change=move |event| panel.only_changed.set(event_target_checked(&event)) />
+                <input type="checkbox" data-testid="settings-changed" bind:checked=panel.only_changed />
                 {move || match changed_count.get() {
                     0 => "Only changed settings (none)".to_owned(),
                     count => format!("Only changed settings ({count})"),

@@ -88,7 +88,7 @@ fn NumberField(
             <label for=id>{label}</label>
             <input id=id type="text" inputmode="numeric" class="mono" autocomplete="off" data-testid=id
                 aria-describedby=format!("{id}-error") aria-invalid=move || error.with(Option::is_some).to_string()
-                prop:value=move || text.get() on:input=move |event| text.set(event_target_value(&event)) />
+                bind:value=text />
             <p class="error" role="alert" id=format!("{id}-error")>{move || error.get()}</p>
         </div>
     }

@@ -34,8 +34,7 @@ fn YamlText(include_defaults: RwSignal<bool>) -> impl IntoView {
         move |_| text.with_untracked(|text| browser::download("loki-rings.yaml", text, "application/yaml"));
     view! {
         <label class="check">
-            <input type="checkbox" prop:checked=move || include_defaults.get() data-testid="yaml-all"
-                on:change=move |event| include_defaults.set(event_target_checked(&event)) />
+            <input type="checkbox" bind:checked=include_defaults data-testid="yaml-all" />
             "Include defaults"
         </label>
         <pre class="lab-yaml" tabindex="0" role="region" aria-label="Loki's configuration" data-testid="yaml">{text}</pre>

@@ -125,8 +125,7 @@ pub(super) fn EmbedTab(draft: EmbedDraft, permalink: Permalink) -> impl IntoView
                 {select_field(("Colours", "share-theme"), draft.theme, THEMES)}
                 {number_field(("Height in pixels", "share-height"), draft.height, HEIGHTS)}
                 <label class="check">
-                    <input type="checkbox" data-testid="share-waits" prop:checked=move || draft.waits.get()
-                        on:change=move |event| draft.waits.set(event_target_checked(&event)) />
+                    <input type="checkbox" data-testid="share-waits" bind:checked=draft.waits />
                     "Wait until the reader presses Play"
                 </label>
             </div>

@@ -80,8 +80,7 @@ pub(super) fn text_field(
 ) -> impl IntoView {
     view! {
         <label>{label}
-            <input type="text" data-testid=id placeholder=placeholder prop:value=move || text.get()
-                on:input=move |event| text.set(event_target_value(&event)) />
+            <input type="text" data-testid=id placeholder=placeholder bind:value=text />
         </label>
     }
 }

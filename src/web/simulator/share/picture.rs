@@ -133,13 +133,6 @@ fn render_canvas(Picture { mut scene, size, .. }: Picture, is_dark: bool) -> Opt
     scene.pixel_ratio = PNG_PIXEL_RATIO;
     let canvas = browser::new_canvas(size.width, size.height, PNG_PIXEL_RATIO)?;
     let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-    canvas2d::draw(
-        &context,
-        &scene,
-        &palette::theme_colours(is_dark),
-        &mut Vec::new(),
-        size.width,
-        size.height,
-    );
+    canvas2d::draw(&context, &scene, &palette::theme_colours(is_dark), &mut Vec::new(), size);
     Some(canvas)
 }

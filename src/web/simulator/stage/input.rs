@@ -9,11 +9,10 @@ use crate::draw::geometry::Point;
 use crate::draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE, Zooming};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::view::cluster_picture::DiagramPart;
-use crate::web::page::PageContext;
+use crate::web::browser;
 use crate::web::simulator::menu::OpenMenu;
 use crate::web::simulator::session::pane::{Pane, PaneKind};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::{browser, pointer};
 
 /// Lines are thin, so even a mouse may miss them by this many pixels.
 const MIN_TOLERANCE: f64 = 2.0;
@@ -21,30 +20,16 @@ const MIN_TOLERANCE: f64 = 2.0;
 /// The event handlers of one pane's canvas.
 #[derive(Clone, Copy)]
 pub(super) struct PaneInput {
-    session: SimulatorSession,
-    pane_id: u32,
-    kind: PaneKind,
-    is_compared: bool,
-    is_embedded: bool,
-    canvas_ref: NodeRef<Canvas>,
-    menu: RwSignal<Option<OpenMenu>>,
+    pub(super) session: SimulatorSession,
+    pub(super) pane_id: u32,
+    pub(super) kind: PaneKind,
+    pub(super) is_compared: bool,
+    pub(super) is_embedded: bool,
+    pub(super) canvas_ref: NodeRef<Canvas>,
+    pub(super) menu: RwSignal<Option<OpenMenu>>,
 }
 
 impl PaneInput {
-    pub(super) fn new(
-        pane_id: u32,
-        kind: PaneKind,
-        is_compared: bool,
-        canvas_ref: NodeRef<Canvas>,
-        menu: RwSignal<Option<OpenMenu>>,
-    ) -> Self {
-        let session = expect_context::<SimulatorSession>();
-        let is_embedded = expect_context::<PageContext>().is_embedded;
-        let input = Self { session, pane_id, kind, is_compared, is_embedded, canvas_ref, menu };
-        pointer::attach(canvas_ref, input);
-        input
-    }
-
     fn hit_test(self, position: Point, tolerance: f64) -> Option<Hover> {
         self.with_pane(|pane| pane.hit_test(position, tolerance))
     }
@@ -54,7 +39,7 @@ impl PaneInput {
     }
 
     fn part_at(self, position: Point, tolerance: f64) -> Option<DiagramPart> {
-        self.with_pane(|pane| pane.diagram().part_at(position, tolerance))
+        self.with_pane(|pane| pane.diagram.part_at(position, tolerance))
     }
 
     fn update_pane(self, change: impl FnOnce(&mut Pane, &SimulatorState)) {
@@ -136,8 +121,7 @@ impl GestureHandler for PaneInput {
             self.session.hover_version.update(|count| *count += 1);
         }
         let is_on_stream = part == Some(DiagramPart::Stream);
-        if self.with_pane(|pane| Some(pane.diagram().stream_handle.interaction.is_held))
-            == Some(!is_on_stream)
+        if self.with_pane(|pane| Some(pane.diagram.stream_handle.interaction.is_held)) == Some(!is_on_stream)
         {
             self.update_pane(|pane, _| pane.hold_stream(is_on_stream));
         }
@@ -163,7 +147,7 @@ impl GestureHandler for PaneInput {
         match (grip, self.kind) {
             (Grip::Stream, _) => {
                 self.update_pane(|pane, _| pane.hold_stream(true));
-                if let Some(key) = self.with_pane(|pane| pane.diagram().key_at(start, at)) {
+                if let Some(key) = self.with_pane(|pane| pane.diagram.key_at(start, at)) {
                     self.session.move_stream(key);
                 }
             }

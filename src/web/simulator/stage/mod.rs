@@ -17,8 +17,10 @@ use run_title::RunTitle;
 use stream_field::StreamField;
 
 use super::menu::{ContextMenu, OpenMenu};
-use super::session::pane::{PaneContent, PaneKind};
+use super::session::pane::PaneKind;
 use super::session::{SimulatorSession, pane};
+use crate::web::page::PageContext;
+use crate::web::pointer;
 use crate::web::surface::{Surface, watch_size};
 
 /// The cluster diagram and, if there is one, the compared run's diagram beside it.
@@ -88,19 +90,15 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
     });
     Effect::new(move || {
         session.is_dark.track();
-        session.with(|state| state.panes.iter_mut().for_each(pane::Pane::reload_theme));
+        session.with(|state| state.panes.iter_mut().for_each(|pane| pane.surface.load_theme_colours()));
         session.request_frame();
     });
-    let input = PaneInput::new(pane_id, kind, is_compared, canvas_ref, menu);
+    let is_embedded = expect_context::<PageContext>().is_embedded;
+    let input = PaneInput { session, pane_id, kind, is_compared, is_embedded, canvas_ref, menu };
+    pointer::attach(canvas_ref, input);
     let aria_label = move || {
-        session.with_tracked(|state| {
-            let PaneContent { snapshot, history, ring, .. } = state.pane_content(is_compared);
-            format!(
-                "{} picture. {}",
-                kind.name(),
-                text_alternative::summarize_diagram(kind, snapshot, history, ring)
-            )
-        })
+        session
+            .with_tracked(|state| text_alternative::summarize_diagram(kind, state.pane_content(is_compared)))
     };
     view! {
         <div class="canvas-box lab-canvas-box">

@@ -3,32 +3,30 @@
 use leptos::prelude::*;
 
 use crate::base::time::Instant;
-use crate::draw::snapshot::{History, Node, ProcessState, Snapshot};
+use crate::draw::snapshot::{Node, ProcessState, Snapshot};
 use crate::draw::{Hover, beliefs, state_style, summarize_nodes, timeline};
 use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::{DisplayedState, Ring};
+use crate::dskit::ring::DisplayedState;
 use crate::simulator::actions::menu::MenuTarget;
-use crate::web::simulator::session::pane::PaneKind;
+use crate::web::simulator::session::pane::{PaneContent, PaneKind};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 /// Describes a diagram in one or two sentences.
-pub(crate) fn summarize_diagram(
-    kind: PaneKind,
-    snapshot: &Snapshot,
-    history: &History,
-    ring: Option<&Ring>,
-) -> String {
+pub(crate) fn summarize_diagram(kind: PaneKind, content: PaneContent<'_>) -> String {
+    let PaneContent { snapshot, branch, ring, .. } = content;
     match kind {
         PaneKind::Cluster => {
             let (instance_count, token_count) =
                 ring.map_or((0, 0), |ring| (ring.instances().len(), ring.topology().tokens().len()));
+            let nodes = summarize_nodes(snapshot);
             format!(
-                "{}. The ring has {instance_count} instances, {token_count} tokens.",
-                summarize_nodes(snapshot)
+                "Cluster picture. {nodes}. The ring has {instance_count} instances, {token_count} tokens."
             )
         }
-        PaneKind::Beliefs => beliefs::describe_matrix(snapshot),
-        PaneKind::Timeline => timeline::describe_timeline(history, snapshot),
+        PaneKind::Beliefs => format!("Beliefs picture. {}", beliefs::describe_matrix(snapshot)),
+        PaneKind::Timeline => {
+            format!("Timeline picture. {}", timeline::describe_timeline(&branch.record().history, snapshot))
+        }
     }
 }
 
@@ -133,19 +131,8 @@ const MAX_TABLE_ROWS: usize = 200;
 #[component]
 pub(crate) fn NodeTable() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let rows = session.tick_memo(move |state| {
-        let to_row = |node: &Node| {
-            (
-                node.name.to_string(),
-                node.process,
-                ring_state_name(node),
-                node.instance,
-                (member_state_name(node), node.member == Some(MemberState::Alive)),
-                node.ready,
-            )
-        };
-        state.snapshot.nodes.iter().take(MAX_TABLE_ROWS).map(to_row).collect::<Vec<_>>()
-    });
+    let rows = session
+        .tick_memo(|state| state.snapshot.nodes.iter().take(MAX_TABLE_ROWS).cloned().collect::<Vec<_>>());
     let observer_label = move || {
         let name = session.observer.get().and_then(|pod| session.with(|state| state.pod_name(pod))?);
         name.map_or("as it really is".to_owned(), |name| format!("as {name} sees it"))
@@ -165,19 +152,18 @@ pub(crate) fn NodeTable() -> impl IntoView {
                         <th scope="col">"ring, "{observer_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
                     </tr></thead>
                     <tbody>
-                        {move || rows.get().into_iter().zip(0_u32..)
-                            .map(|((name, process, ring_state_label, ring_state, (member_state, is_alive), is_ready), index)| view! {
+                        {move || rows.get().into_iter().zip(0_u32..).map(|(node, index)| view! {
                             <tr aria-selected=move || (session.selection.get() == MenuTarget::Node(index)).to_string()>
                                 <th scope="row">
                                     <button type="button" class="name" data-testid="node-row"
-                                        on:click=move |_| session.select(MenuTarget::Node(index))>{name}</button>
+                                        on:click=move |_| session.select(MenuTarget::Node(index))>{node.name.to_string()}</button>
                                 </th>
-                                <td class=if process == ProcessState::Up { "" } else { "bad" }>{process.name()}</td>
-                                <td class=ring_state.map_or("soft", state_style::state_css_class)>
-                                    {ring_state.map_or("", state_style::state_symbol)}" "{ring_state_label}
+                                <td class=if node.process == ProcessState::Up { "" } else { "bad" }>{node.process.name()}</td>
+                                <td class=node.instance.map_or("soft", state_style::state_css_class)>
+                                    {node.instance.map_or("", state_style::state_symbol)}" "{ring_state_name(&node)}
                                 </td>
-                                <td class=if is_alive { "" } else { "warn" }>{member_state}</td>
-                                <td>{if is_ready { "yes" } else { "no" }}</td>
+                                <td class=if node.member == Some(MemberState::Alive) { "" } else { "warn" }>{member_state_name(&node)}</td>
+                                <td>{if node.ready { "yes" } else { "no" }}</td>
                             </tr>
                         }).collect_view()}
                     </tbody>

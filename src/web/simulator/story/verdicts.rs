@@ -15,10 +15,8 @@ use crate::web::text::render_prose;
 
 #[derive(Debug, Clone, PartialEq)]
 struct Row {
-    label: String,
     /// Whether the row says that requests work, beside the tag "no spare".
     has_no_spare: bool,
-    availability: Availability,
     chip: Chip,
 }
 
@@ -26,26 +24,25 @@ struct Row {
 /// always about what it shows.
 fn rows(state: &SimulatorState, is_compared: bool) -> Option<Vec<Row>> {
     let run = if is_compared { state.simulator.compared()? } else { state.simulator.current() };
-    let diagram = cluster_pane(&state.panes, is_compared)?.diagram();
+    let diagram = &cluster_pane(&state.panes, is_compared)?.diagram;
     // The diagram is empty until it is first updated.
     diagram.view().ingesters.first()?;
     let status = run.record().with_observed_failures(diagram.service_status(), run.simulation());
     let mut rows = Vec::new();
-    for (request, chip) in ClientRequest::ALL.into_iter().zip(request_chips(run, diagram)) {
+    for (request, mut chip) in ClientRequest::ALL.into_iter().zip(request_chips(run, diagram)) {
         let health = status.of(request);
         let has_no_spare = health.level == ServiceLevel::NoSpare && health.cause.is_none();
-        let label =
-            if has_no_spare { format!("{} work", request.plural()) } else { chip.verdict.word.clone() };
-        let availability = if has_no_spare { Availability::NoSpare } else { chip.verdict.service };
-        rows.push(Row { label, has_no_spare, availability, chip });
+        if has_no_spare {
+            chip.verdict.word = format!("{} work", request.plural());
+            chip.verdict.service = Availability::NoSpare;
+        }
+        rows.push(Row { has_no_spare, chip });
     }
     // Failing readiness is only a warning, because it doesn't affect requests yet.
-    rows.extend(readiness_chip(run, diagram).map(|chip| Row {
-        label: chip.verdict.word.clone(),
-        has_no_spare: false,
-        availability: Availability::NoSpare,
-        chip,
-    }));
+    if let Some(mut chip) = readiness_chip(run, diagram) {
+        chip.verdict.service = Availability::NoSpare;
+        rows.push(Row { has_no_spare: false, chip });
+    }
     Some(rows)
 }
 
@@ -79,7 +76,7 @@ pub(crate) fn Verdicts(#[prop(optional)] is_compared: bool) -> impl IntoView {
 #[component]
 fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> impl IntoView {
     let test_id = StoredValue::new(test_id);
-    let availability = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.availability)));
+    let availability = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.chip.verdict.service)));
     let has_no_spare = move || row.with(|row| row.as_ref().is_some_and(|row| row.has_no_spare));
     let class = move || match availability.get() {
         Some(Availability::Fails) => "lab-verdict fails",
@@ -88,7 +85,7 @@ fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> imp
     };
     let content = move || {
         view! {
-            {move || row.with(|row| row.as_ref().map(|row| capitalize_ascii(&row.label)))}
+            {move || row.with(|row| row.as_ref().map(|row| capitalize_ascii(&row.chip.verdict.word)))}
             {move || has_no_spare().then(|| view! { " "<span class="lab-tag">"no spare"</span> })}
         }
     };
@@ -117,7 +114,7 @@ fn Explanation(row: Memo<Option<Row>>) -> impl IntoView {
         Some([verdict.sentence].into_iter().chain(verdict.arithmetic).collect::<Vec<_>>())
     });
     let fails = Memo::new(move |_| {
-        row.with(|row| row.as_ref().is_some_and(|row| row.availability == Availability::Fails))
+        row.with(|row| row.as_ref().is_some_and(|row| row.chip.verdict.service == Availability::Fails))
     });
     let culprit = Memo::new(move |_| row.with(|row| row.as_ref()?.chip.culprit.clone()));
     view! {

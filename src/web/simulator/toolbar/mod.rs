@@ -79,11 +79,9 @@ fn PanelButton(tab: SideTab, children: Children) -> impl IntoView {
 #[component]
 pub(super) fn SidePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = move || session.side_tab.get().map_or("", SideTab::title);
     let is_open = move |tab| move || session.side_tab.get() == Some(tab);
     view! {
-        <Panel label=Signal::derive(title) is_open=Signal::derive(move || session.side_tab.get().is_some())
-            on_close=Callback::new(move |()| session.side_tab.set(None))>
+        <Panel open_tab=session.side_tab>
             <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAliveTab>
             <Show when=is_open(SideTab::Cluster)><div class="lab-tab"><ClusterForm /></div></Show>
             <Show when=is_open(SideTab::More)><div class="lab-tab"><MorePanel /></div></Show>
@@ -101,10 +99,9 @@ fn KeepAliveTab(tab: SideTab, children: ChildrenFn) -> impl IntoView {
     let was_open = Memo::new(move |previous: Option<&bool>| {
         session.side_tab.get() == Some(tab) || previous.is_some_and(|previous| *previous)
     });
-    let children = StoredValue::new(children);
     view! {
         <div class="lab-tab" class:gone=move || session.side_tab.get() != Some(tab)>
-            <Show when=move || was_open.get()>{children.with_value(|children| children())}</Show>
+            <Show when=move || was_open.get()>{children()}</Show>
         </div>
     }
 }

@@ -8,19 +8,16 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::web::browser;
+use crate::web::simulator::session::open_panels::SideTab;
 
 /// A panel beside the diagram, or a sheet at the bottom of a narrow screen. It takes the focus when it opens
 /// and gives it back when it closes; Escape and a button close it.
 #[component]
-pub(crate) fn Panel(
-    label: Signal<&'static str>,
-    is_open: Signal<bool>,
-    on_close: Callback<()>,
-    children: Children,
-) -> impl IntoView {
+pub(crate) fn Panel(open_tab: RwSignal<Option<SideTab>>, children: Children) -> impl IntoView {
     let panel_ref = NodeRef::<Aside>::new();
     let opener = StoredValue::new_local(None::<web_sys::HtmlElement>);
-    let is_open = Memo::new(move |_| is_open.get());
+    let is_open = Memo::new(move |_| open_tab.get().is_some());
+    let label = move || open_tab.get().map_or("", SideTab::title);
     Effect::watch(
         move || is_open.get(),
         move |is_open, _, _| {
@@ -40,7 +37,7 @@ pub(crate) fn Panel(
     let close_on_escape = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() {
             event.prevent_default();
-            on_close.run(());
+            open_tab.set(None);
         }
     };
     view! {
@@ -49,7 +46,7 @@ pub(crate) fn Panel(
             <header>
                 <h2>{label}</h2>
                 <button type="button" class="quiet icon lab-shut" aria-label="Close" title="Close (Esc)"
-                    data-testid="side-close" on:click=move |_| on_close.run(())>"×"</button>
+                    data-testid="side-close" on:click=move |_| open_tab.set(None)>"×"</button>
             </header>
             {children()}
         </aside>
@@ -65,9 +62,7 @@ pub(crate) fn DetailsSection(
     children: ChildrenFn,
 ) -> impl IntoView {
     let key = StoredValue::new(title.clone());
-    let is_open = Memo::new(move |_| {
-        expanded_titles.with(|expanded_titles| key.with_value(|key| expanded_titles.contains(key)))
-    });
+    let is_open = Memo::new(move |_| expanded_titles.read().contains(&*key.read_value()));
     let toggle = move |event: leptos::ev::MouseEvent| {
         // The `is_open` signal controls the `open` attribute, so prevent the element from toggling itself.
         event.prevent_default();

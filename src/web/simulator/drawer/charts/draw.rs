@@ -83,10 +83,10 @@ fn is_drawn(line: &ChartLine, (_, value): &(f64, f64)) -> bool {
 }
 
 impl ChartPainter {
-    pub(super) fn new(colours: &[String]) -> Self {
+    pub(super) fn new(colours: &[String], pixel_ratio: f64) -> Self {
         let parse = |text: &String| Rgb::parse(text).unwrap_or(Rgb([128; 3]));
         let colours = colours.iter().map(parse).map(|Rgb([red, green, blue])| RGBColor(red, green, blue));
-        Self { colours: colours.collect(), pixel_ratio: 1.0 }
+        Self { colours: colours.collect(), pixel_ratio }
     }
 
     /// The instant at `x` in a chart that is `width` wide and has data up to `until`. Lengths are in CSS
@@ -105,14 +105,7 @@ impl ChartPainter {
     }
 
     /// Paints the chart. An exported chart also gets a title and a legend.
-    pub(super) fn paint(
-        &mut self,
-        canvas: HtmlCanvasElement,
-        frame: &ChartFrame,
-        (width, pixel_ratio): (f64, f64),
-        is_export: bool,
-    ) {
-        self.pixel_ratio = pixel_ratio;
+    pub(super) fn paint(&self, canvas: HtmlCanvasElement, frame: &ChartFrame, width: f64, is_export: bool) {
         let context = canvas.get_context("2d").ok().flatten();
         let Some(context) = context.and_then(|context| context.dyn_into::<Context>().ok()) else { return };
         // Round the joins, because a sharp, mitred corner would reach far below the axis.
@@ -266,8 +259,7 @@ impl ChartPainter {
     /// Marks a fault with a triangle on the time axis and a faint vertical line above it.
     fn draw_fault(&self, root: &CanvasArea, (x, y): (i32, i32), top: (i32, i32)) -> PaintResult {
         let colour = self.colour(Role::InkSoft);
-        let line_style =
-            ShapeStyle { color: colour.mix(0.5), filled: false, stroke_width: self.stroke_px(1.0) };
+        let line_style = colour.mix(0.5).stroke_width(self.stroke_px(1.0));
         root.draw(&PathElement::new([(x, y), top], line_style))?;
         let (half_width, height) = (self.px(4.5), self.px(8.0));
         root.draw(&Polygon::new([(x, y - height), (x + half_width, y), (x - half_width, y)], colour))

@@ -10,6 +10,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{HtmlCanvasElement, IntersectionObserver, IntersectionObserverEntry, PointerEvent};
 
 use crate::base::time::Instant;
+use crate::draw::palette;
 use crate::simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
 use crate::simulator::{Branch, Series};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
@@ -25,15 +26,12 @@ pub(crate) fn Charts() -> impl IntoView {
     // The instant under the pointer in any chart.
     let hovered_at = RwSignal::new(None::<Instant>);
     let run_titles = session.edit_memo(|state| state.compared_titles());
-    let export_series = move |extension: &'static str| {
+    let export_series = move |extension: &str, mime_type: &str, format: fn(&Series) -> String| {
         let file = session.with(|state| {
             let branch = state.simulator.current();
-            let series = &branch.record().series;
-            let text = if extension == "csv" { series.to_csv() } else { series.to_json() };
-            (export_file_name(branch, "series", extension), text)
+            (export_file_name(branch, "series", extension), format(&branch.record().series))
         });
         if let Some((name, text)) = file {
-            let mime_type = if extension == "csv" { "text/csv" } else { "application/json" };
             browser::download(&name, &text, mime_type);
             session.announce(format!("Saved {name}"));
         }
@@ -56,8 +54,8 @@ pub(crate) fn Charts() -> impl IntoView {
                     "A triangle marks a fault. One sample every " {sample_interval} " of virtual time. Click or drag in a chart to go there; \
                                                    ← and → move by one sample."
                 </p>
-                <button type="button" data-testid="charts-csv" on:click=move |_| export_series("csv")>"Save CSV"</button>
-                <button type="button" data-testid="charts-json" on:click=move |_| export_series("json")>"Save JSON"</button>
+                <button type="button" data-testid="charts-csv" on:click=move |_| export_series("csv", "text/csv", Series::to_csv)>"Save CSV"</button>
+                <button type="button" data-testid="charts-json" on:click=move |_| export_series("json", "application/json", Series::to_json)>"Save JSON"</button>
             </div>
         </section>
     }
@@ -93,17 +91,15 @@ fn ChartView(
         }
     };
     let on_key_down = move |event: ev::KeyboardEvent| {
-        let direction = match event.key().as_str() {
-            "ArrowLeft" => -1.0,
-            "ArrowRight" => 1.0,
+        let step: fn(_, _) -> Instant = match event.key().as_str() {
+            "ArrowLeft" => Instant::saturating_sub,
+            "ArrowRight" => |now, interval| now + interval,
             _ => return,
         };
         event.prevent_default();
         event.stop_propagation();
-        let target_time = session.with(|state| {
-            let interval = state.simulator.current().record().series.interval();
-            if direction < 0.0 { state.now().saturating_sub(interval) } else { state.now() + interval }
-        });
+        let target_time =
+            session.with(|state| step(state.now(), state.simulator.current().record().series.interval()));
         if let Some(to) = target_time {
             session.seek_and_pause(to);
         }
@@ -148,29 +144,21 @@ fn paint_while_visible(
     run_titles: Memo<Option<[String; 2]>>,
 ) {
     let resize_count = RwSignal::new(0_u32);
-    let painter = StoredValue::new_local(None::<ChartPainter>);
+    let colours = Memo::new(move |_| palette::theme_colours(session.is_dark.get()));
     canvas_ref.on_load(move |canvas| observe_canvas(&canvas, is_visible, resize_count));
     Effect::new(move || {
-        session.is_dark.track();
-        painter.set_value(None);
-    });
-    Effect::new(move || {
-        session.is_dark.track();
         resize_count.track();
         run_titles.track();
         if !is_visible.get() {
             return;
         }
         let Some(canvas) = canvas_ref.get() else { return };
+        let pixel_ratio = browser::pixel_ratio();
+        let painter = ChartPainter::new(&colours.read(), pixel_ratio);
         session.with_tracked(|state| {
-            painter.update_value(|painter| {
-                let painter = painter.get_or_insert_with(|| ChartPainter::new(&surface::theme_colours()));
-                let pixel_ratio = browser::pixel_ratio();
-                if let Some(width) = resize_canvas(&canvas, pixel_ratio) {
-                    let frame = chart_frame(state, subject, width);
-                    painter.paint(canvas.clone(), &frame, (width, pixel_ratio), false);
-                }
-            });
+            if let Some(width) = resize_canvas(&canvas, pixel_ratio) {
+                painter.paint(canvas, &chart_frame(state, subject, width), width, false);
+            }
         });
     });
 }
@@ -309,12 +297,7 @@ fn save_chart_image(session: SimulatorSession, subject: ChartSubject) {
     let name = session.with(|state| {
         let run_names = state.compared_titles().unwrap_or_default();
         let frame = ChartFrame { run_names, ..chart_frame(state, subject, width) };
-        ChartPainter::new(&surface::theme_colours()).paint(
-            canvas.clone(),
-            &frame,
-            (width, pixel_ratio),
-            true,
-        );
+        ChartPainter::new(&surface::theme_colours(), pixel_ratio).paint(canvas.clone(), &frame, width, true);
         export_file_name(state.simulator.current(), subject.id(), "png")
     });
     let Some(name) = name else { return };

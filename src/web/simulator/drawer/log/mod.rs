@@ -25,8 +25,9 @@ const MAX_COPIED_LINES: usize = 20_000;
 /// How long to wait after typing before searching.
 const SEARCH_DEBOUNCE: Duration = Duration::from_millis(150);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 enum PodFilter {
+    #[default]
     All,
     /// Lines of the selected node; all if none is selected.
     Selected,
@@ -34,7 +35,7 @@ enum PodFilter {
 }
 
 /// The log panel's filters and selected line. They are kept when the panel is closed.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(crate) struct LogPanelState {
     min_level: RwSignal<Option<Level>>,
     pod_filter: RwSignal<PodFilter>,
@@ -47,13 +48,7 @@ pub(crate) struct LogPanelState {
 
 impl LogPanelState {
     pub(crate) fn new() -> Self {
-        Self {
-            min_level: RwSignal::new(None),
-            pod_filter: RwSignal::new(PodFilter::All),
-            search_text: RwSignal::default(),
-            auto_scroll: RwSignal::new(true),
-            selected_line: RwSignal::new(None),
-        }
+        Self { auto_scroll: RwSignal::new(true), ..Self::default() }
     }
 
     /// Filters the log to the selected node's lines.
@@ -81,17 +76,14 @@ fn filtered_log<'a>(state: &'a mut SimulatorState, filter: &LogFilter) -> LogVie
     state.simulator.current_mut().record_mut().log.view(filter)
 }
 
-fn log_extent(session: SimulatorSession, filter: &LogFilter) -> LogExtent {
-    let extent = session.with_tracked(|state| {
-        let now = state.now();
-        let log = &state.simulator.current().record().log;
-        let (total_count, dropped_count) = (log.len(), log.evicted_count());
-        let view = filtered_log(state, filter);
-        let next_row = view.first_row_after(now);
-        let current_line = next_row.checked_sub(1).and_then(|row| view.sequence_number(row));
-        LogExtent { matching_count: view.len(), total_count, dropped_count, next_row, current_line, now }
-    });
-    extent.unwrap_or_default()
+fn log_extent(state: &mut SimulatorState, filter: &LogFilter) -> LogExtent {
+    let now = state.now();
+    let log = &state.simulator.current().record().log;
+    let (total_count, dropped_count) = (log.len(), log.evicted_count());
+    let view = filtered_log(state, filter);
+    let next_row = view.first_row_after(now);
+    let current_line = next_row.checked_sub(1).and_then(|row| view.sequence_number(row));
+    LogExtent { matching_count: view.len(), total_count, dropped_count, next_row, current_line, now }
 }
 
 #[component]
@@ -106,9 +98,9 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
         };
         LogFilter { level: min_level.get(), pod, text: search_text.get() }
     });
-    let extent = Memo::new(move |_| log_extent(session, &filter.get()));
+    let extent = session.tick_memo(move |state| log_extent(state, &filter.get()));
     let matching_count = Memo::new(move |_| extent.with(|extent| extent.matching_count));
-    let scroller = LogScroller::new();
+    let scroller = LogScroller::default();
     let list_ref = scroller.list_ref;
     let row_window = Memo::new(move |_| scroller.window(matching_count.get()));
     let rows = Memo::new(move |_| {
@@ -147,7 +139,7 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
         Memo::new(move |_| selected_line.with(|line| line.as_ref().map(|(number, _)| *number)));
     view! {
         <div class="lab-log" data-testid="log">
-            <LogToolbar state node_names filter extent />
+            <LogToolbar list node_names />
             <div class="lab-log-body">
                 <div class="lab-log-lines mono" id=LINES_ID node_ref=list_ref tabindex="0"
                     role="listbox" aria-label="Log lines; press Enter to go to the selected one and its cause"
@@ -171,7 +163,7 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
     }
 }
 
-/// Handles clicks and keys in the list of lines.
+/// The list of lines, for handling its clicks and keys and for exporting it.
 #[derive(Clone, Copy)]
 struct LogList {
     session: SimulatorSession,
@@ -212,6 +204,22 @@ impl LogList {
         self.scroller.reveal(row, sequence_number);
     }
 
+    /// The last `max_lines` matching lines as text. Unless the filter selects one pod, each line starts with its
+    /// pod’s name.
+    fn to_text(self, node_names: &[String], max_lines: usize) -> String {
+        let filter = &self.filter.get_untracked();
+        let lines = self.session.with(|state| {
+            let view = filtered_log(state, filter);
+            let lines = (view.len().saturating_sub(max_lines)..view.len()).filter_map(|row| view.line(row));
+            let format = |line: &StoredLogLine| match (filter.pod, node_names.get(line.pod as usize)) {
+                (None, Some(name)) => format!("{name} {}\n", line.text()),
+                _ => line.text() + "\n",
+            };
+            lines.map(format).collect::<String>()
+        });
+        lines.unwrap_or_default()
+    }
+
     fn on_key_down(self, event: &KeyboardEvent) {
         match event.key().as_str() {
             "ArrowDown" => self.move_selection(1),
@@ -240,13 +248,8 @@ impl LogList {
 
 /// The search and the choice of a pod, with the other filters and the export folded away.
 #[component]
-fn LogToolbar(
-    state: LogPanelState,
-    node_names: Memo<Vec<String>>,
-    filter: Memo<LogFilter>,
-    extent: Memo<LogExtent>,
-) -> impl IntoView {
-    let session = expect_context::<SimulatorSession>();
+fn LogToolbar(list: LogList, node_names: Memo<Vec<String>>) -> impl IntoView {
+    let LogList { session, state, filter, extent, .. } = list;
     let LogPanelState { min_level, pod_filter, search_text, auto_scroll, .. } = state;
     let on_level_change = move |event: leptos::ev::Event| {
         let name = event_target_value(&event);
@@ -262,9 +265,7 @@ fn LogToolbar(
         auto_scroll.set(true);
     };
     let mut search = debounce(SEARCH_DEBOUNCE, move |query: String| search_text.set(query));
-    let export_text = move |max_lines: usize| {
-        log_as_text(session, &filter.get_untracked(), &node_names.get_untracked(), max_lines)
-    };
+    let export_text = move |max_lines| list.to_text(&node_names.get_untracked(), max_lines);
     let count_text = move || {
         let LogExtent { matching_count, total_count, dropped_count, .. } = extent.get();
         let dropped_note =
@@ -312,24 +313,4 @@ fn LogToolbar(
             </details>
         </div>
     }
-}
-
-/// The last `max_lines` matching lines as text. Unless the filter selects one pod, each line starts with its
-/// pod’s name.
-fn log_as_text(
-    session: SimulatorSession,
-    filter: &LogFilter,
-    node_names: &[String],
-    max_lines: usize,
-) -> String {
-    let lines = session.with(|state| {
-        let view = filtered_log(state, filter);
-        let lines = (view.len().saturating_sub(max_lines)..view.len()).filter_map(|row| view.line(row));
-        let format = |line: &StoredLogLine| match (filter.pod, node_names.get(line.pod as usize)) {
-            (None, Some(name)) => format!("{name} {}\n", line.text()),
-            _ => line.text() + "\n",
-        };
-        lines.map(format).collect::<String>()
-    });
-    lines.unwrap_or_default()
 }

@@ -18,7 +18,7 @@ const SLIDE_ROWS: usize = 40;
 /// The window slides when one of its ends is this close to the visible area, in pixels.
 const SLIDE_MARGIN: i32 = 200;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct LogScroller {
     pub(super) list_ref: NodeRef<Div>,
     first_row: RwSignal<usize>,
@@ -27,10 +27,6 @@ pub(super) struct LogScroller {
 }
 
 impl LogScroller {
-    pub(super) fn new() -> Self {
-        Self { list_ref: NodeRef::new(), first_row: RwSignal::new(0), last_scroll: StoredValue::new((0, 0)) }
-    }
-
     /// The rows to render, out of `row_count`.
     pub(super) fn window(self, row_count: usize) -> Range<usize> {
         let first = self.first_row.get().min(last_start(row_count));
