@@ -8,7 +8,7 @@ use crate::doctor::case::report::{InputsReport, link_to_configs};
 use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::logs::LogReport;
 use crate::doctor::rings::conclusion::conclude;
-use crate::doctor::rings::facts::background::{Background, PodCensus};
+use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 use crate::dskit::ring::{DisplayedState, Ring};
@@ -76,8 +76,8 @@ pub fn diagnose_all(
     let config_findings =
         configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
     let config_findings = config_findings.filter(|finding| finding.verdict == Verdict::Act);
-    let background = Background::new(PodCensus::default(), configs);
-    let evidence = ClusterEvidence::new(processes, assumptions, log_report).with_background(background);
+    let evidence = ClusterEvidence::new(processes, assumptions, log_report)
+        .with_background(PodCensus::default(), configs);
     conclude(&evidence, configs.len(), config_findings).0
 }
 

@@ -60,6 +60,7 @@ pub(crate) type NamedConfig<'c> = (&'c ConfigReport, Option<&'c str>);
 /// The maximum number of configs that a ring is compared with. The limit doesn't apply to comparing the
 /// configs with each other.
 const MAX_CONFIGS: usize = 16;
+const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The configs to compare with rings and logs. Loki's configs are preferred, because related products such as
 /// Mimir have rings of their own.
@@ -81,56 +82,52 @@ pub(crate) fn compare_with_ring(
     ring: RingObservation<'_>,
     log: Option<&LogFacts>,
 ) -> Vec<ConfigFinding> {
-    const RULES: [fn(NamedConfig<'_>, RingObservation<'_>) -> Option<ConfigFinding>; 5] = [
+    const RULES: [fn(Pair<'_>) -> Option<ConfigFinding>; 5] = [
         check_replication_factor,
         check_ingester_count,
         check_zones,
         check_heartbeat_period,
         check_token_count,
     ];
-    let config_findings =
-        RULES.iter().filter_map(|rule| configs.iter().find_map(|config| rule(*config, ring)));
-    let log_findings = log
-        .into_iter()
-        .flat_map(|log| [check_past_errors(ring, log), check_joined_pods(ring, log)])
-        .flatten();
-    config_findings.chain(log_findings).collect()
+
+    let RingObservation { page, now, .. } = ring;
+    let pairs = configs.iter().map(|&(config, name)| Pair { config, name, page, now });
+    let pairs = pairs.filter(|_| !page.desc.ingesters.is_empty());
+    let from_log =
+        log.into_iter().flat_map(|log| [check_past_errors(ring, log), check_joined_pods(page, log)]);
+    RULES.iter().filter_map(|rule| pairs.clone().find_map(rule)).chain(from_log.flatten()).collect()
 }
 
-/// The subject of a sentence about a config: its name, or "The configuration".
-fn config_subject<'c>((_, name): NamedConfig<'c>) -> &'c str {
-    name.unwrap_or("The configuration")
+/// A configuration, and a ring that isn't empty.
+#[derive(Clone, Copy)]
+struct Pair<'a> {
+    config: &'a ConfigReport,
+    name: Option<&'a str>,
+    page: &'a RingPage,
+    now: WallTime,
+}
+
+fn finding_about(name: Option<&str>, rule: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
+    let subject: &TemplateArgs<'_> = &[("who", &name.unwrap_or("The configuration"))];
+    build_finding(rule, None, &[subject, args].concat())
 }
 
 fn int_setting(config: &ConfigReport, key: &str) -> Option<usize> {
-    match config.get(key)?.value {
-        ConfigValue::Int(value) => usize::try_from(value).ok(),
-        _ => None,
-    }
+    config.value(key)?.as_int()?.try_into().ok()
 }
 
-fn check_replication_factor(
-    named_config: NamedConfig<'_>,
-    RingObservation { page, .. }: RingObservation<'_>,
-) -> Option<ConfigFinding> {
-    let replication_factor = int_setting(named_config.0, "ingester.lifecycler.ring.replication_factor")?;
-    let instance_count = page.desc.ingesters.len();
-    let required_count = push_quorum(replication_factor);
-    if instance_count == 0 || instance_count >= replication_factor {
-        return None;
-    }
+fn check_replication_factor(Pair { config, name, page, .. }: Pair<'_>) -> Option<ConfigFinding> {
+    let count = page.desc.ingesters.len();
+    let factor = int_setting(config, FACTOR_KEY).filter(|factor| count < *factor)?;
+    let required = push_quorum(factor);
     // With an even replication factor, a query needs one ingester fewer than a push.
-    let requests = if query_quorum(instance_count, replication_factor) == required_count {
-        "Pushes and queries"
-    } else {
-        "Pushes"
-    };
-    let (severity, consequence) = match instance_count.checked_sub(required_count) {
+    let requests = if query_quorum(count, factor) == required { "Pushes and queries" } else { "Pushes" };
+    let (severity, consequence) = match count.checked_sub(required) {
         None => (Severity::Act, "so they fail".to_owned()),
         Some(0) => (Severity::Look, "so one more loss breaks them".to_owned()),
         Some(spare) => (Severity::Look, format!("so only {spare} may be lost")),
     };
-    let rule = match instance_count {
+    let rule = match count {
         1 => "RING-FACTOR/one",
         // Only the one-ingester variant suggests a replication factor of 1, because with that factor, losing
         // an ingester loses its logs.
@@ -138,115 +135,59 @@ fn check_replication_factor(
         _ => "RING-FACTOR/several",
     };
     let args: &TemplateArgs<'_> = &[
-        ("who", &config_subject(named_config)),
-        ("factor", &replication_factor),
-        ("count", &plural_without_separators(instance_count, "ingester")),
+        ("factor", &factor),
+        ("count", &plural_without_separators(count, "ingester")),
         ("requests", &requests),
-        ("required", &plural_without_separators(required_count, "ingester")),
+        ("required", &plural_without_separators(required, "ingester")),
         ("fate", &consequence),
     ];
-    Some(ConfigFinding { severity, ..build_finding(rule, None, args) })
+    Some(ConfigFinding { severity, ..finding_about(name, rule, args) })
 }
 
-fn check_ingester_count(
-    named_config: NamedConfig<'_>,
-    RingObservation { page, .. }: RingObservation<'_>,
-) -> Option<ConfigFinding> {
-    let deployed_count = named_config.0.topology.as_ref()?.ingesters?;
-    let instance_count = page.desc.ingesters.len();
-    if deployed_count == 0 || instance_count == 0 || deployed_count == instance_count {
-        return None;
-    }
-    let rule = if instance_count > deployed_count { "RING-COUNT" } else { "RING-COUNT/fewer" };
-    let subject_and_verb =
-        named_config.1.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
-    let deployed_text = plural_without_separators(deployed_count, "ingester");
-    Some(build_finding(
-        rule,
-        None,
-        &[("who", &subject_and_verb), ("wanted", &deployed_text), ("found", &instance_count)],
-    ))
+fn check_ingester_count(Pair { config, name, page, .. }: Pair<'_>) -> Option<ConfigFinding> {
+    let count = page.desc.ingesters.len();
+    let deployed = config.topology.as_ref()?.ingesters.filter(|deployed| ![0, count].contains(deployed))?;
+    let rule = if count > deployed { "RING-COUNT" } else { "RING-COUNT/fewer" };
+    let who = name.map_or_else(|| "The Helm values deploy".to_owned(), |name| format!("{name} deploys"));
+    let wanted = plural_without_separators(deployed, "ingester");
+    Some(build_finding(rule, None, &[("who", &who), ("wanted", &wanted), ("found", &count)]))
 }
 
-fn check_zones(
-    named_config: NamedConfig<'_>,
-    RingObservation { page, .. }: RingObservation<'_>,
-) -> Option<ConfigFinding> {
-    let (config, name) = named_config;
-    let zone_awareness = config.get("ingester.lifecycler.ring.zone_awareness_enabled")?;
-    let zones: BTreeSet<&str> = page.desc.ingesters.iter().map(|(_, instance)| &*instance.zone).collect();
-    if page.desc.ingesters.is_empty() {
-        return None;
-    }
-    let zone_count_text = plural_without_separators(zones.len(), "zone");
-    match zone_awareness.value {
-        ConfigValue::Bool(true) if zones.contains("") => {
-            Some(build_finding("RING-ZONES", None, &[("who", &config_subject(named_config))]))
-        }
-        ConfigValue::Bool(true) => {
-            let replication_factor = int_setting(config, "ingester.lifecycler.ring.replication_factor")?;
-            (zones.len() < replication_factor).then(|| {
-                build_finding(
-                    "RING-ZONES/few",
-                    None,
-                    &[("factor", &replication_factor), ("zones", &zone_count_text)],
-                )
-            })
-        }
-        ConfigValue::Bool(false) if zones.len() > 1 => {
-            let config_name = name.unwrap_or("the configuration");
-            Some(build_finding("RING-ZONES/off", None, &[("zones", &zone_count_text), ("who", &config_name)]))
-        }
-        _ => None,
-    }
+fn check_zones(Pair { config, name, page, .. }: Pair<'_>) -> Option<ConfigFinding> {
+    let zones: BTreeSet<&str> = page.desc.ingesters.values().map(|instance| &*instance.zone).collect();
+    let factor = int_setting(config, FACTOR_KEY).unwrap_or(0);
+    let (rule, name) = match config.value("ingester.lifecycler.ring.zone_awareness_enabled")?.as_bool()? {
+        true if zones.contains("") => ("RING-ZONES", name),
+        true if zones.len() < factor => ("RING-ZONES/few", name),
+        false if zones.len() > 1 => ("RING-ZONES/off", name.or(Some("the configuration"))),
+        _ => return None,
+    };
+    let zones = plural_without_separators(zones.len(), "zone");
+    Some(finding_about(name, rule, &[("factor", &factor), ("zones", &zones)]))
 }
 
 /// Reports heartbeats that are older than the configured period allows.
-fn check_heartbeat_period(
-    named_config: NamedConfig<'_>,
-    RingObservation { page, now, .. }: RingObservation<'_>,
-) -> Option<ConfigFinding> {
-    let ConfigValue::Span(period) = named_config.0.get("ingester.lifecycler.heartbeat_period")?.value else {
-        return None;
-    };
+fn check_heartbeat_period(Pair { config, name, page, now }: Pair<'_>) -> Option<ConfigFinding> {
+    let period = config.value("ingester.lifecycler.heartbeat_period")?.as_duration()?;
     let active = page.desc.ingesters.iter().filter(|(id, _)| page.shown_state(id) == DisplayedState::ACTIVE);
-    let ages = active.filter_map(|(_, instance)| now.since(WallTime::from_unix_secs(instance.timestamp)));
-    let ages: Vec<_> = ages.into_iter().collect();
+    let ages: Vec<_> =
+        active.filter_map(|(_, it)| now.since(WallTime::from_unix_secs(it.timestamp))).collect();
     let (oldest, youngest) = (ages.iter().max()?, ages.iter().min()?);
     // Gossip takes a few seconds, and timestamps are whole seconds.
     let slack = Duration::from_secs(5);
-    let max_age = period * 2 + slack;
-    if period.is_zero() || ages.len() < 2 || *oldest <= max_age {
+    if period.is_zero() || ages.len() < 2 || *oldest <= period * 2 + slack {
         return None;
     }
     let rule = if *youngest > period + slack { "RING-HEARTBEAT" } else { "RING-HEARTBEAT/some" };
-    let (period, age) = (duration::format(period), format_age(*oldest));
-    Some(build_finding(
-        rule,
-        None,
-        &[("who", &config_subject(named_config)), ("period", &period), ("age", &age)],
-    ))
+    Some(finding_about(name, rule, &[("period", &duration::format(period)), ("age", &format_age(*oldest))]))
 }
 
-fn check_token_count(
-    named_config: NamedConfig<'_>,
-    RingObservation { page, .. }: RingObservation<'_>,
-) -> Option<ConfigFinding> {
-    let expected_count = int_setting(named_config.0, "ingester.lifecycler.num_tokens")?;
-    let mismatch = page.desc.ingesters.iter().find(|(_, instance)| {
-        instance.state == InstanceState::Active
-            && !instance.tokens.is_empty()
-            && instance.tokens.len() != expected_count
-    });
-    let (id, instance) = mismatch?;
-    let actual_count = instance.tokens.len();
-    let args: &TemplateArgs<'_> = &[
-        ("who", &config_subject(named_config)),
-        ("wanted", &expected_count),
-        ("id", id),
-        ("found", &actual_count),
-    ];
-    Some(build_finding("RING-TOKENS", None, args))
+fn check_token_count(Pair { config, name, page, .. }: Pair<'_>) -> Option<ConfigFinding> {
+    let wanted = int_setting(config, "ingester.lifecycler.num_tokens")?;
+    let active = page.desc.ingesters.iter().filter(|(_, instance)| instance.state == InstanceState::Active);
+    let mut counts = active.map(|(id, instance)| (id, instance.tokens.len()));
+    let (id, found) = counts.find(|(_, count)| ![0, wanted].contains(count))?;
+    Some(finding_about(name, "RING-TOKENS", &[("wanted", &wanted), ("id", id), ("found", &found)]))
 }
 
 /// Reports ring errors in the log as resolved if the ring is healthy.
@@ -262,38 +203,25 @@ fn check_past_errors(ring: RingObservation<'_>, log: &LogFacts) -> Option<Config
 }
 
 /// Reports a pod that joined memberlist but has no ring entry.
-fn check_joined_pods(
-    RingObservation { page, .. }: RingObservation<'_>,
-    log: &LogFacts,
-) -> Option<ConfigFinding> {
-    let ids: Vec<_> = page.desc.ingesters.iter().map(|(id, _)| &**id).collect();
-    if ids.is_empty() {
-        return None;
-    }
+fn check_joined_pods(page: &RingPage, log: &LogFacts) -> Option<ConfigFinding> {
     let mut ingesters = log.joined.iter().filter(|pod| role::may_be_ingester(pod));
-    let pod = ingesters.find(|pod| !ids.contains(&strip_random_suffix(pod)))?;
-    Some(build_finding("LOG-JOINED", None, &[("pod", pod)]))
+    let pod = ingesters.find(|pod| !page.desc.ingesters.contains_key(strip_random_suffix(pod)))?;
+    (!page.desc.ingesters.is_empty()).then(|| build_finding("LOG-JOINED", None, &[("pod", pod)]))
 }
 
 /// Reports a log whose `cluster_label` differs from the config's. The label doesn't appear in `/ring`
 /// responses, so only a log can reveal this.
-pub(crate) fn check_cluster_label(named_config: NamedConfig<'_>, log: &LogFacts) -> Option<ConfigFinding> {
-    let (config, _) = named_config;
+pub(crate) fn check_cluster_label((config, name): NamedConfig<'_>, log: &LogFacts) -> Option<ConfigFinding> {
     let ConfigValue::Text(label) = &config.get("memberlist.cluster_label")?.value else { return None };
     let logged_label = log.labels.iter().find(|logged| *logged != label)?;
     let rule = if label.is_empty() { "LOG-LABEL/none" } else { "LOG-LABEL" };
     let logged_text = if logged_label.is_empty() { "none".to_owned() } else { format!("{logged_label:?}") };
-    let args: &TemplateArgs<'_> =
-        &[("who", &config_subject(named_config)), ("label", &format!("{label:?}")), ("logged", &logged_text)];
-    let mismatch = build_finding(rule, None, args);
-    let is_verification_disabled =
-        config.get("memberlist.cluster_label_verification_disabled").map(|setting| &setting.value)
-            == Some(&ConfigValue::Bool(true));
-    Some(if is_verification_disabled {
-        ConfigFinding { severity: Severity::Note, ..mismatch }
-    } else {
-        mismatch
-    })
+    let mut finding =
+        finding_about(name, rule, &[("label", &format!("{label:?}")), ("logged", &logged_text)]);
+    if config.value("memberlist.cluster_label_verification_disabled") == Some(&ConfigValue::Bool(true)) {
+        finding.severity = Severity::Note;
+    }
+    Some(finding)
 }
 
 #[doc(hidden)]

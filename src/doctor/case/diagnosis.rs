@@ -12,7 +12,7 @@ use crate::doctor::config::NamedConfigReport;
 use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
 use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::conclusion::conclude;
-use crate::doctor::rings::facts::background::{Background, PodCensus};
+use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
@@ -40,8 +40,7 @@ pub(crate) fn check_all(
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
     let is_live = census.is_snapshot() || census.traffic.is_some();
-    let background = Background::new(census, &config_reports);
-    let evidence = ClusterEvidence::new(processes, assumptions, log).with_background(background);
+    let evidence = ClusterEvidence::new(processes, assumptions, log).with_background(census, &config_reports);
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
 

@@ -22,13 +22,7 @@ pub(crate) fn add_followed(
         let evidence_in = |sources: &[&Source]| {
             ProcessEvidence::from_source(sources.iter().find(|source| *source.name == *pod.name)?, now)
         };
-        let with_result = |answer| ProcessEvidence {
-            name: pod.name.clone(),
-            host: None,
-            answer,
-            readiness: None,
-            over_time: Vec::new(),
-        };
+        let with_result = |answer| ProcessEvidence::new(&pod.name, answer);
         let pasted_index = processes.iter().position(|process| process.name == pod.name);
         let process = match pod.reply(now) {
             Some(Reply::Answered(readiness)) => {
@@ -59,7 +53,7 @@ pub(crate) fn add_followed(
             census.add(text);
         }
     }
-    census.add_queried(cluster.pods().iter().map(|pod| pod.name.clone()));
+    census.queried.extend(cluster.pods().iter().map(|pod| pod.name.clone()));
 }
 
 #[cfg(test)]

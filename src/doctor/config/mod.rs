@@ -48,7 +48,7 @@ pub(crate) use syntax::json::yaml_to_json;
 pub use value::{ConfigValue, without_password};
 
 pub use super::finding::Severity;
-use super::finding::{Diagnostic, FindingKind, Step, scenarios};
+use super::finding::{Diagnostic, FindingKind, Step};
 use crate::dskit::settings;
 
 /// The kind of configuration that a text holds.
@@ -167,7 +167,7 @@ impl ConfigFinding {
 
     /// Returns the name of the built-in scenario that demonstrates this finding's consequences.
     pub fn scenario(&self) -> Option<String> {
-        scenarios::for_rule(self.rule)
+        rules::RULES.iter().find(|rule| rule.name == self.rule)?.scenario.clone()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Maps findings, config rules and log causes to the built-in scenarios that demonstrate them. A test checks
+//! Maps findings and log causes to the built-in scenarios that demonstrate them. A test checks
 //! `FINDING_SCENARIOS` by running each scenario and querying its pods.
 
 use std::ops::RangeInclusive;
@@ -29,44 +29,6 @@ pub(crate) const FINDING_SCENARIOS: &[(FindingKind, Verdict, RangeInclusive<usiz
     (FindingKind::DuplicateId, Verdict::Act, ANY_COUNT, "same-instance-id"),
 ];
 
-/// For each config or cross-check rule, a scenario that shows the effect of the mistake.
-pub(crate) const RULE_SCENARIOS: &[(&str, &str)] = &[
-    ("HEARTBEAT-TIMEOUT", "heartbeat-timeout-too-short"),
-    ("FILES-HEARTBEAT", "mixed-heartbeat-timeouts"),
-    ("FILES-TIMEOUT", "mixed-heartbeat-timeouts"),
-    ("ABORT-DEADLOCK", "no-pod-can-be-first"),
-    ("ABORT-FAST-JOIN", "no-pod-can-be-first"),
-    ("ABORT-JOIN", "abort-if-join-fails"),
-    ("NOT-READY-HIDDEN", "all-at-once-late-dns"),
-    ("JOIN-NONE", "wrong-join-list"),
-    ("JOIN-NOWHERE", "wrong-join-list"),
-    ("JOIN-OTHER", "two-clusters-mix"),
-    ("LABEL-NONE", "two-clusters-mix"),
-    ("LABEL-UNCHECKED", "two-clusters-mix"),
-    ("REJOIN-OFF", "split-that-stays"),
-    ("POLICY-UDP", "port-7946-blocked"),
-    ("BIND-LOOPBACK", "port-7946-blocked"),
-    ("RF-REPLICAS", "single-replica-rf3"),
-    ("RING-FACTOR", "single-replica-rf3"),
-    ("ZONES-ROLLOUT", "three-zones-at-once"),
-    ("UNREGISTER-OFF", "scale-down-leaves-entries"),
-    ("FINAL-SLEEP", "final-sleep"),
-    ("AUTOFORGET-TWO", "autoforget-does-nothing"),
-    ("AUTOFORGET-THREE", "autoforget-does-nothing"),
-];
-
-/// Scenarios for causes that are inferred from several log messages. The scenario for a single message is set
-/// in `catalogue.json` instead.
-const CAUSE_SCENARIOS: &[(&str, &str)] = &[
-    ("lost", "sigkill-one-of-three"),
-    (SEVERAL_LOST, "some-streams-fail"),
-    ("few", "single-replica-rf3"),
-    ("store", "consul-outage"),
-];
-
-/// The variant of the cause `lost` in which several instances are down and requests fail.
-pub(crate) const SEVERAL_LOST: &str = "several lost";
-
 pub(crate) fn for_finding(found: (FindingKind, Verdict), subject_count: usize) -> Option<String> {
     let is_match =
         |(kind, verdict, instance_counts, _): &&(FindingKind, Verdict, RangeInclusive<usize>, &str)| {
@@ -75,16 +37,13 @@ pub(crate) fn for_finding(found: (FindingKind, Verdict), subject_count: usize) -
     FINDING_SCENARIOS.iter().find(is_match).map(|(.., scenario)| (*scenario).to_owned())
 }
 
-/// The scenario that shows the effect of a config mistake.
-pub(crate) fn for_rule(rule: &str) -> Option<String> {
-    lookup(RULE_SCENARIOS, rule)
-}
-
-/// The scenario whose logs contain this cause.
+/// For a cause that is inferred from several log messages. `catalogue.json` has those of single messages.
 pub(crate) fn for_cause(cause_id: &str) -> Option<String> {
-    lookup(CAUSE_SCENARIOS, cause_id)
-}
-
-fn lookup(scenarios: &[(&str, &str)], key: &str) -> Option<String> {
-    scenarios.iter().find(|(candidate, _)| *candidate == key).map(|(_, scenario)| (*scenario).to_owned())
+    let scenario = match cause_id {
+        "lost" => "sigkill-one-of-three",
+        "few" => "single-replica-rf3",
+        "store" => "consul-outage",
+        _ => return None,
+    };
+    Some(scenario.to_owned())
 }

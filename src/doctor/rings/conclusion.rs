@@ -4,8 +4,7 @@ use super::membership::transient;
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
 use crate::base::text::{format_list, format_short_list, plural_without_separators};
 use crate::cluster::platform::Platform;
-use crate::doctor::finding::rank;
-use crate::doctor::finding::{Basis, Diagnostic, FindingKind as Kind, Verdict};
+use crate::doctor::finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
 use crate::doctor::rings::ProcessEvidence;
 use crate::doctor::rings::facts::names::PodNames;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
@@ -35,7 +34,7 @@ pub(crate) fn conclude<'a>(
     for diagnostic in &mut found {
         let is_contradicted = match diagnostic.basis {
             Basis::Observed => false,
-            Basis::Inferred => evidence.background.census.do_requests_work(),
+            Basis::Inferred => evidence.census.do_requests_work(),
             Basis::Assumed => is_running,
         };
         if is_contradicted {
@@ -81,7 +80,7 @@ fn word(evidence: &ClusterEvidence<'_>, found: Vec<Diagnostic<'_>>, config_count
 }
 
 fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> String {
-    let ClusterEvidence { processes, environment, background, .. } = evidence;
+    let ClusterEvidence { processes, environment, census, .. } = evidence;
     let pod_names = PodNames::new(evidence);
     let names = |predicate: fn(&ProcessEvidence) -> bool| {
         let matching = processes.iter().filter(|process| predicate(process));
@@ -95,7 +94,7 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
     sources.extend(evidence.log.map(|log| plural_without_separators(log.totals.files.len().max(1), "log")));
     let responding = names(|process| process.pages().is_some());
     // A list of running pods adds little to the response of a process.
-    if background.census.has_list()
+    if census.has_list()
         || processes
             .iter()
             .any(|it| it.is_reported_down() || responding.is_none() && it.has_only_pod_status())
@@ -110,7 +109,7 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
         sources.push(format!("the {ring}{} of {responding}", agree(pages.len(), "page", "pages")));
     }
 
-    let mut sentences: Vec<_> = background.census.traffic.iter().map(|it| it.describe() + ".").collect();
+    let mut sentences: Vec<_> = census.traffic.iter().map(|it| it.describe() + ".").collect();
     if !sources.is_empty() {
         sentences.push(format!("Based on {}.", format_list(&sources)));
     }
@@ -124,10 +123,9 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
     {
         sentences.push(format!("{names} responded without a ring, as ingesters do before Loki 3.3."));
     }
-    let census = &background.census;
     let unread = [
         census.traffic.is_none().then_some("request counters"),
-        (!census.has_services()).then_some("Services"),
+        census.selection.services.is_none().then_some("Services"),
     ];
     let unread: Vec<_> = unread.into_iter().flatten().collect();
     if census.is_snapshot() && !unread.is_empty() {

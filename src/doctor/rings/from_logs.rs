@@ -44,7 +44,7 @@ pub(super) fn add_log_findings<'a>(
             incident.verdict().needs_attention() && is_over(incident, evidence, findings)
         });
     // A live check knows better than a log what requests meet now.
-    if evidence.background.census.traffic.is_some() && !evidence.log_failures.do_requests_fail() {
+    if evidence.census.traffic.is_some() && !evidence.log_failures.do_requests_fail() {
         current.iter_mut().for_each(|incident| incident.consequence.clear());
     }
     if current == report.incidents {
@@ -59,7 +59,7 @@ pub(super) fn add_log_findings<'a>(
     let is_refuted = |incident: &Incident| {
         CauseKind::of(incident) == Some(CauseKind::Lost)
             && incident.consequence.is_empty()
-            && evidence.background.census.is_snapshot()
+            && evidence.census.is_snapshot()
     };
     if let Some(mut incident) = past.into_iter().find(|it| !is_refuted(it)) {
         // Requests that failed long after it belong to another outage.
@@ -109,7 +109,7 @@ fn add_current<'a>(
     }
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
-    let counts = evidence.background.census.request_counts();
+    let counts = evidence.census.request_counts();
     let verdict = if verdict == Verdict::Wait && counts.iter().any(|counts| counts.hangs()) {
         // Waiting is only safe advice while clients get answers.
         Verdict::CantTell
@@ -183,7 +183,7 @@ fn is_ring_whole(evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) ->
 
 /// Whether the present state of the cluster shows that an incident is over.
 fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) -> bool {
-    let (failures, census) = (&evidence.log_failures, &evidence.background.census);
+    let (failures, census) = (&evidence.log_failures, &evidence.census);
     let now = if census.is_snapshot() { failures.now } else { failures.newest_response_at };
     let age_secs = now.zip(incident.last).map_or(0, |(now, last)| now - unix_secs(last));
     if failures.do_requests_fail() {
@@ -317,7 +317,7 @@ fn merge_if_covered(
     // If the log knows the ingesters only by address, it has nothing to add to what the ring shows.
     let names = PodNames::new(evidence);
     // A log takes a hung pod for a killed one.
-    let is_running = |name: &String| evidence.background.census.is_running(name);
+    let is_running = |name: &String| evidence.census.is_running(name);
     if cause == Some(CauseKind::Lost)
         && !loss_finding.subjects.iter().any(is_running)
         && top_incident.peers.iter().all(|peer| names.pod_at(&peer.name).is_none())

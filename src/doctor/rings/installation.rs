@@ -40,7 +40,7 @@ impl Component {
 }
 
 fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     if !census.is_snapshot() || !census.has_list() {
         return None;
     }
@@ -59,7 +59,7 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
 
     let empty_set = empty_set.map(|(set, _)| set.as_str());
     // A selector may leave out the other pods.
-    if census.is_partial() && empty_set.is_none() {
+    if census.selection.is_partial && empty_set.is_none() {
         return None;
     }
     let (name, effect) = match component {
@@ -81,7 +81,7 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
 }
 
 fn missing_service<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     let has_service = |name: &&String| census.gets_requests_while_unready(name).is_some();
     let pods = || census.listed().map(|pod| &pod.name);
     // Without any Service, clients must have another way.
@@ -103,7 +103,7 @@ fn missing_service<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'
 
 /// Hung ingesters show in the ring, and have their own check.
 fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     let timed_out = evidence.processes.iter().filter(|it| it.request_error() == Some(RequestError::TimedOut));
     let is_hung = |name: &&String| census.is_running(name) && !role::may_be_ingester(name);
     let names: Vec<_> = timed_out.map(|process| &process.name).filter(is_hung).collect();
@@ -121,7 +121,7 @@ fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
 }
 
 fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let mut requests = ["Pushes", "Queries"].into_iter().zip(evidence.background.census.request_counts());
+    let mut requests = ["Pushes", "Queries"].into_iter().zip(evidence.census.request_counts());
     let (requests, counts) = requests.find(|(_, counts)| counts.is_stalled())?;
     let step = Step::in_words("Check again. If it stays so, read the error that a client gets");
     Some(Diagnostic::new(Kind::Stalled, Verdict::CantTell, step).describe(move |text| {
@@ -135,7 +135,7 @@ fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
 }
 
 fn listed_as_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     let responding = evidence.processes.iter().filter(|process| process.pages().is_some());
     let names: Vec<_> =
         responding.map(|process| &*process.name).filter(|name| census.is_down(name)).collect();
@@ -153,7 +153,7 @@ fn listed_as_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
 
 /// Without rings, only the logs show entries that were left behind.
 pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Incident) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     let is_beyond_last = |name: &&str| {
         !census.contains(name)
             && role::split_ordinal(name).is_some_and(|(set, _)| census.replicas.contains_key(set))
@@ -175,7 +175,7 @@ pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Inciden
 
 /// All ingesters are new, nothing has crashed, and some processes are still on their way.
 pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let census = &evidence.background.census;
+    let census = &evidence.census;
     let now = evidence.now()?.unix_secs();
     let age_secs = now - evidence.instances.iter().map(|instance| instance.registered_at).min()?;
     let is_starting = evidence

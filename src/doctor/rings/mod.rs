@@ -132,7 +132,8 @@ fn are_all_benign(mut findings: impl ExactSizeIterator<Item = (FindingKind, Verd
 
 /// Whether the responses show that a process's clock is off.
 pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
-    !heartbeats::clock::find_skews(processes, &facts::view::collect_views(processes)).is_empty()
+    let views = facts::view::collect_views(processes, RingConfig::default().heartbeat_timeout);
+    !heartbeats::clock::find_skews(processes, &views).is_empty()
 }
 
 /// Where the cluster runs, according to its pod lists, pasted commands, its logs, or else the names of its processes.
@@ -150,7 +151,7 @@ pub(crate) fn detect_environment(
     let rings = processes.iter().filter_map(|process| process.pages()?.ring.as_ref());
     let ids = rings.flat_map(|page| page.desc.ingesters.keys()).map(|id| &**id);
     let names = processes.iter().map(|process| process.name.as_str()).chain(ids);
-    listed.or(census.environment()).or(&logged.into()).or(&Environment::from_names(names))
+    listed.or(&census.environment).or(&logged.into()).or(&Environment::from_names(names))
 }
 
 /// The step that fetches the rings of all pods, with kubectl as an example. The command's output can be pasted

@@ -135,32 +135,9 @@ pub(super) fn all_instances_subject(count: usize, singular: &str, plural: &str) 
 
 /// Returns a clause such as `loki-1 and loki-2 are LEAVING, and loki-3 is JOINING`.
 pub(super) fn describe_states(instances: &[&InstanceEvidence]) -> String {
-    join_clauses(&state_clauses(instances))
-}
-
-/// Returns the clauses of `describe_states`, followed by `extra_clause`.
-pub(super) fn describe_states_with_clause(instances: &[&InstanceEvidence], extra_clause: String) -> String {
-    let mut clauses = state_clauses(instances);
-    clauses.push(extra_clause);
-    join_clauses(&clauses)
-}
-
-/// Joins clauses as in `a, and b` or `a, b, and c`.
-fn join_clauses(clauses: &[String]) -> String {
-    match clauses {
-        [leading @ .., last] if !leading.is_empty() => format!("{}, and {last}", leading.join(", ")),
-        _ => clauses.concat(),
-    }
-}
-
-/// One clause for each state, naming the instances that are in it.
-fn state_clauses(instances: &[&InstanceEvidence]) -> Vec<String> {
-    let mut states: Vec<_> = instances.iter().map(|instance| instance.state).collect();
-    states.sort_unstable();
-    states.dedup();
-    let clauses = states.iter().map(|state| {
-        let in_state: Vec<_> = instances.iter().filter(|instance| instance.state == *state).collect();
-        format!("{} {} {state}", format_names(&in_state), is_or_are(in_state.len()))
-    });
-    clauses.collect()
+    let mut sorted = instances.to_vec();
+    sorted.sort_by_key(|instance| instance.state);
+    let groups = sorted.chunk_by(|a, b| a.state == b.state);
+    let clauses = groups.map(|it| format!("{} {} {}", format_names(it), is_or_are(it.len()), it[0].state));
+    clauses.collect::<Vec<_>>().join(", and ")
 }

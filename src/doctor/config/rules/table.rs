@@ -44,6 +44,8 @@ pub(crate) struct ConfigRule {
     advice: String,
     /// References for the rule: links, or locations in source code.
     source: String,
+    /// A built-in scenario that shows the effect of the mistake.
+    pub(crate) scenario: Option<String>,
     /// The keys that the fix sets, with their values; `null` removes a key.
     fix: BTreeMap<String, Option<String>>,
 }

@@ -3,7 +3,6 @@
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use crate::base::time::Instant;
 use crate::doctor::config::{Severity, build_scenario, examine, rules};
-use crate::doctor::finding::scenarios;
 use crate::sim::experiment::catalog;
 use crate::sim::{GoDuration, Simulation, StoreKind, Target};
 
@@ -32,8 +31,7 @@ fn every_example_runs_or_is_rejected_with_a_reason() {
 
 #[test]
 fn rule_to_scenario_links_are_valid() {
-    for (rule, scenario_name) in scenarios::RULE_SCENARIOS {
-        assert!(rules::RULES.iter().any(|it| it.name == *rule), "{rule}");
+    for scenario_name in rules::RULES.iter().flat_map(|rule| &rule.scenario) {
         assert!(catalog::find(scenario_name).is_some(), "{scenario_name}");
     }
 }

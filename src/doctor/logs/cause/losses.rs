@@ -10,8 +10,6 @@ use super::user_impact::UserImpact;
 use crate::base::text::{fill_template, format_short_list};
 
 use crate::cluster::platform::safe_name_or;
-use crate::doctor::finding::scenarios;
-use crate::doctor::finding::scenarios::SEVERAL_LOST;
 use crate::doctor::finding::templates::{TemplateArgs, lookup_arg};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::model::PeerCount;
@@ -173,7 +171,7 @@ fn new_cause(case: CauseCase, losses: &[&MemberLoss], end: Option<LogTime>) -> O
     cause.incident.avoid = (first.kind == MemberLossKind::Unreachable)
         .then(|| format!("Leave the entry of {} in the ring: the process is alive.", first.name));
     if case == CauseCase::Lost && losses.len() > 1 {
-        cause.incident.scenario = scenarios::for_cause(SEVERAL_LOST);
+        cause.incident.scenario = Some("some-streams-fail".to_owned());
     }
     // Without a name, a command would get that of the pod that logged the loss.
     cause.target.pod = Some(safe_name_or(&first.name, "POD").to_owned());

@@ -17,7 +17,6 @@ const MAX_PROMPT_LINES: usize = 5;
 
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Background {
-    pub(crate) census: PodCensus,
     /// `None` unless a config says how Kafka is used.
     pub(crate) kafka: Option<KafkaUse>,
     /// Whether the configurations find index gateways through DNS. A backend joins their ring all the same.
@@ -26,10 +25,9 @@ pub(crate) struct Background {
 }
 
 impl Background {
-    pub(crate) fn new(census: PodCensus, configs: &[&ConfigReport]) -> Self {
+    pub(crate) fn new(configs: &[&ConfigReport]) -> Self {
         let values = |key| configs.iter().filter_map(move |config| Some(&config.get(key)?.value));
         Self {
-            census,
             kafka: KafkaUse::from_configs(configs),
             is_gateway_ring_unused: !configs.is_empty()
                 && values("index_gateway.mode").all(|mode| *mode == ConfigValue::Text("simple".into())),
@@ -50,13 +48,13 @@ pub(crate) struct PodCensus {
     /// The pods in lists, by name.
     listed: BTreeMap<String, ListedPod>,
     /// The pods that the loop over all pods queried.
-    queried: BTreeSet<String>,
+    pub(crate) queried: BTreeSet<String>,
     /// Where the pods run, according to pasted commands and to logs.
-    environment: Environment,
+    pub(crate) environment: Environment,
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
     pub(crate) traffic: Option<TrafficSample>,
-    selection: PodSelection,
+    pub(crate) selection: PodSelection,
 }
 
 impl PodCensus {
@@ -86,18 +84,9 @@ impl PodCensus {
         }
     }
 
-    /// Adds pods that are asked without the user having to paste anything.
-    pub(crate) fn add_queried(&mut self, names: impl Iterator<Item = String>) {
-        self.queried.extend(names);
-    }
-
     /// Adds what one input shows about the platform. Its pod needn't be the one that a step is about.
     pub(crate) fn add_environment(&mut self, environment: &Environment) {
         self.environment = Environment { pod: None, ..std::mem::take(&mut self.environment).or(environment) };
-    }
-
-    pub(crate) const fn environment(&self) -> &Environment {
-        &self.environment
     }
 
     pub(crate) fn listed(&self) -> impl Iterator<Item = &ListedPod> {
@@ -127,19 +116,9 @@ impl PodCensus {
         self.request_counts().iter().all(|counts| counts.works())
     }
 
-    /// Whether the namespace's Services were read.
-    pub(crate) const fn has_services(&self) -> bool {
-        self.selection.services.is_some()
-    }
-
     /// `None` if no Service is known to lead to the pod's HTTP port.
     pub(crate) fn gets_requests_while_unready(&self, pod: &str) -> Option<bool> {
         self.selection.publishes_unready(pod)
-    }
-
-    /// Whether the user's selector chose the pods, so that the installation may have others.
-    pub(crate) const fn is_partial(&self) -> bool {
-        self.selection.is_partial
     }
 
     pub(crate) fn has_list(&self) -> bool {
@@ -183,10 +162,7 @@ impl KafkaUse {
     /// `None` if no config sets any of the keys, because it may be a fragment, or that of another component.
     pub(crate) fn from_configs(configs: &[&ConfigReport]) -> Option<Self> {
         let explicit_value = |key: &str| {
-            configs.iter().filter_map(|config| config.get(key)).find_map(|setting| match setting.value {
-                ConfigValue::Bool(value) if setting.is_explicit() => Some(value),
-                _ => None,
-            })
+            configs.iter().find_map(|config| config.get(key).filter(|it| it.is_explicit())?.value.as_bool())
         };
         let keys = [
             "distributor.kafka_writes_enabled",
@@ -195,9 +171,7 @@ impl KafkaUse {
         ];
         // A flag or a template may set a key to a value that no config shows.
         let is_known = |key: &&str| {
-            configs
-                .iter()
-                .any(|config| config.get(key).is_some_and(|setting| setting.value != ConfigValue::Unknown))
+            configs.iter().filter_map(|config| config.value(key)).any(|value| *value != ConfigValue::Unknown)
         };
         let [kafka, ring, partitions] = keys.map(explicit_value);
         (kafka.or(ring).or(partitions).is_some() && keys.iter().all(is_known)).then(|| Self {

@@ -140,13 +140,9 @@ fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
         (Ok(pages), _) => Ok(pages),
         // The error message is missing if stderr wasn't captured.
         (Err(_), None)
-            if saved_response.name.is_some_and(role::runs_loki) && saved_response.body.is_empty() =>
-        {
-            Err(String::new())
-        }
-        (Err(_), None)
             if saved_response.name.is_some_and(role::runs_loki)
-                && saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX) =>
+                && (saved_response.body.is_empty()
+                    || saved_response.body.starts_with(KUBECTL_TIMEOUT_PREFIX)) =>
         {
             Err(saved_response.body.lines().next().unwrap_or_default().to_owned())
         }
@@ -173,8 +169,11 @@ fn parse_page(file_name: &str, text: &str) -> Option<Option<ProcessEvidence>> {
         Ok(ProcessPages { origin: Some(origin), .. }) => Some(origin.as_str()),
         _ => saved_response.host,
     };
-    let (name, host) = (name.to_owned(), host.map(str::to_owned));
-    Some(Some(ProcessEvidence { name, host, answer: result, readiness, over_time: Vec::new() }))
+    Some(Some(ProcessEvidence {
+        host: host.map(str::to_owned),
+        readiness,
+        ..ProcessEvidence::new(name, result)
+    }))
 }
 
 /// Whether two consecutive responses may be from the same process. Users paste either one endpoint of each
@@ -198,12 +197,9 @@ fn may_be_same_process(last: &ProcessEvidence, next: &ProcessEvidence) -> bool {
 fn merge_or_insert(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence) {
     // Without a host, only the name identifies a process. Even so, two responses can only be from the same
     // process if one of their rings could have evolved into the other.
-    let are_rings_compatible = |existing: &ProcessEvidence| match (&existing.answer, &new.answer) {
-        (
-            Ok(ProcessPages { ring: Some(existing_ring), .. }),
-            Ok(ProcessPages { ring: Some(new_ring), .. }),
-        ) => existing_ring.could_precede(new_ring) || new_ring.could_precede(existing_ring),
-        _ => true,
+    let are_rings_compatible = |existing: &ProcessEvidence| {
+        let [old, new] = [existing, &new].map(|process| process.pages()?.ring.as_ref());
+        old.zip(new).is_none_or(|(old, new)| old.could_precede(new) || new.could_precede(old))
     };
     let is_same_process = |existing: &&mut ProcessEvidence| match (&existing.host, &new.host) {
         // Kubernetes reports addresses without ports.
@@ -271,12 +267,7 @@ fn merge_evidence(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     existing.readiness = incoming.readiness.or(existing.readiness);
     match (&mut existing.answer, incoming.answer) {
         (Ok(existing), Ok(incoming)) if existing.pod.is_none() && incoming.pod.is_none() => {
-            existing.ring = match (existing.ring.take(), incoming.ring) {
-                (Some(existing_ring), Some(incoming_ring)) if incoming_ring.now < existing_ring.now => {
-                    Some(existing_ring)
-                }
-                (existing_ring, incoming_ring) => incoming_ring.or(existing_ring),
-            };
+            existing.ring = existing.ring.take().into_iter().chain(incoming.ring).max_by_key(|it| it.now);
             existing.others.extend(incoming.others);
             existing.partitions = incoming.partitions.or(existing.partitions.take());
             existing.memberlist = incoming.memberlist.or(existing.memberlist.take());
@@ -322,10 +313,13 @@ const MAX_POLL_AGE: Duration = Duration::from_secs(30);
 pub(crate) const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
+    pub(crate) fn new(name: &str, answer: Result<ProcessPages, String>) -> Self {
+        Self { name: name.to_owned(), host: None, answer, readiness: None, over_time: Vec::new() }
+    }
+
     fn from_listed_pod(pod: ListedPod) -> Self {
         let (name, host) = (pod.name.clone(), pod.ip.clone());
-        let result = Ok(ProcessPages { pod: Some(pod), ..ProcessPages::default() });
-        Self { name, host, answer: result, readiness: None, over_time: Vec::new() }
+        Self { host, ..Self::new(&name, Ok(ProcessPages { pod: Some(pod), ..ProcessPages::default() })) }
     }
 
     /// The endpoint responses that the process itself returned.
@@ -385,8 +379,6 @@ impl ProcessEvidence {
         let name = source.display_name(frame).to_string();
         // A `/ready` result is only saved once, so it is out of date for a source that is polled.
         let readiness = source.readiness.filter(|_| source.kind != SourceKind::Polled);
-        let with_result =
-            |result| Self { name: name.clone(), host, answer: result, readiness, over_time: Vec::new() };
         let non_ring_pages = || ProcessPages {
             memberlist: source.memberlist.clone(),
             has_no_memberlist: source.has_no_memberlist,
@@ -412,9 +404,8 @@ impl ProcessEvidence {
             (None, None) if !non_ring_pages().is_empty() || readiness.is_some() => Ok(non_ring_pages()),
             (None, _) => return None,
         };
-        let history_findings = frame.map(|frame| history::findings_at(&name, &source.history, frame));
-        let history_findings = history_findings.unwrap_or_default();
-        Some(Self { over_time: history_findings, ..with_result(result) })
+        let over_time = frame.map_or_else(Vec::new, |it| history::findings_at(&name, &source.history, it));
+        Some(Self { name, host, answer: result, readiness, over_time })
     }
 }
 
@@ -424,8 +415,7 @@ impl RingAssumptions {
         configs: impl Iterator<Item = &'e ConfigReport> + Clone,
         processes: &[ProcessEvidence],
     ) -> Self {
-        let setting_value =
-            |key: &str| configs.clone().find_map(|config| config.get(key)).map(|setting| &setting.value);
+        let setting_value = |key: &str| configs.clone().find_map(|config| config.value(key));
         let mut assumptions = Self::default();
         let metrics = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.metrics.as_ref());
         let factor_from_metrics = metrics.filter_map(|metrics| metrics.replication_factor).max();

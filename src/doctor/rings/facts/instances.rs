@@ -9,7 +9,7 @@ use super::view::{ProcessView, instance_id_of};
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
-use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation, skew_of};
+use crate::doctor::rings::heartbeats::clock::{ClockSkew, skew_of};
 use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
 use crate::dskit::ring::InstanceState;
 
@@ -71,21 +71,13 @@ impl InstanceEvidence {
     /// from memberlist aren't enough on their own, because they depend on gossip, and requests can succeed
     /// without it.
     pub(crate) fn is_down(&self) -> bool {
-        let is_conclusive = |evidence: &DownEvidence| {
-            matches!(
-                evidence,
-                DownEvidence::Unhealthy(_)
-                    | DownEvidence::Stopping
-                    | DownEvidence::ConnectionsFail(_)
-                    | DownEvidence::ScaledAway
-            )
-        };
-        let is_unresponsive_or_starting = self.connection_failure().is_some() || self.is_starting();
-        let is_reported_down = self.down_pod.is_some();
-        !self.is_responding
-            && (is_reported_down
-                || self.down_evidence.iter().any(is_conclusive)
-                || is_unresponsive_or_starting && self.down_evidence.len() > 1)
+        let is_conclusive = self.down_pod.is_some()
+            || self.is_marked_unhealthy()
+            || self.is_scaled_away()
+            || self.logged_connection_failure().is_some()
+            || self.down_evidence.contains(&DownEvidence::Stopping);
+        let is_silent = self.connection_failure().is_some() || self.is_starting();
+        !self.is_responding && (is_conclusive || is_silent && self.down_evidence.len() > 1)
     }
 
     /// Whether the instance is shutting down, and still serves queries until it is done.
@@ -273,7 +265,7 @@ fn apply_log_evidence(
     instance.has_served_ring = responded_at.is_some();
     let has_undated_response = instance.is_responding && responded_at.is_none();
     if let Some((is_refused, AddressSighting { first_seen, last_seen, .. })) =
-        log_failures.connection_failure(&instance.addrs)
+        instance.addrs.iter().find_map(|addr| log_failures.connection_failure(addr))
     {
         // Refused connections stop once the ingester is back, so they need no grace period, unless
         // requests still fail.
@@ -305,10 +297,8 @@ fn apply_log_evidence(
             .down_evidence
             .push(DownEvidence::Unhealthy(Duration::from_secs((last_seen - heartbeat_at).max(0) as u64)));
     }
-    instance.is_responding &= !instance
-        .down_evidence
-        .iter()
-        .any(|evidence| matches!(evidence, DownEvidence::ConnectionsFail(_) | DownEvidence::Unhealthy(_)));
+    instance.is_responding &=
+        instance.logged_connection_failure().is_none() && !instance.is_marked_unhealthy();
 }
 
 /// Whether every process that reports its memberlist members lacks the instance.
@@ -342,27 +332,18 @@ fn false_alarm_cutoffs(
     let (timeout, period_secs) =
         (assumptions.ring.heartbeat_timeout, assumptions.heartbeat_period.as_secs() as i64);
     let cutoff = |view: &ProcessView<'_>| {
-        let is_unhealthy = |instance: &InstanceEvidence| view.marks_unhealthy(&instance.id, timeout);
-        let entries = || view.page.desc.ingesters.iter();
         // If all entries are UNHEALTHY, either the view's timeout is too short, or no ingester can write its
         // heartbeat.
-        let are_all_unhealthy = entries().all(|(id, _)| view.marks_unhealthy(id, timeout));
+        let are_all_unhealthy = view.page.desc.ingesters.keys().all(|id| view.marks_unhealthy(id));
         let is_false_alarm = |instance: &&InstanceEvidence| {
             let age = view.heartbeat_age(&instance.id).unwrap_or_default();
             let is_below_timeout = age < timeout.as_secs() as i64;
-            is_unhealthy(instance)
+            view.marks_unhealthy(&instance.id)
                 && (instance.is_responding && (is_below_timeout || are_all_unhealthy)
                     || is_below_timeout && age < period_secs)
         };
-        let heartbeat = |instance: &InstanceEvidence| {
-            view.page.desc.ingesters.get(&instance.id).map(|desc| desc.timestamp)
-        };
-        by_id
-            .values()
-            .filter(is_false_alarm)
-            .filter_map(heartbeat)
-            .max()
-            .map(|newest_heartbeat| newest_heartbeat - period_secs)
+        let entries = by_id.values().filter(is_false_alarm).filter_map(|instance| view.entry(&instance.id));
+        entries.map(|entry| entry.timestamp - period_secs).max()
     };
     views.iter().map(cutoff).collect()
 }
@@ -383,7 +364,7 @@ fn stale_heartbeat_evidence(
     // A view whose process is unknown may come from a process that is isolated.
     let is_unreliable = |view: &&ProcessView<'_>| match &view.own_id {
         Some(own_id) => has_skew(own_id) || *own_id == instance.id,
-        None => matches!(skews, [ClockSkew { isolation: Isolation::Possible | Isolation::Confirmed, .. }]),
+        None => matches!(skews, [only] if !only.is_likely()),
     };
     let reliable_views =
         views.iter().zip(false_alarm_cutoff_by_view).filter(|(view, _)| !is_unreliable(view));
@@ -392,7 +373,7 @@ fn stale_heartbeat_evidence(
         .collect();
     let age = Duration::from_secs(ages.iter().map(|(age, ..)| *age).min()?.max(0) as u64);
     let is_unhealthy = |(age, view, cutoff): &(i64, &ProcessView<'_>, &Option<i64>)| {
-        view.marks_unhealthy(&instance.id, assumptions.ring.heartbeat_timeout)
+        view.marks_unhealthy(&instance.id)
             && (instance.is_responding || cutoff.is_none_or(|oldest| view.now.unix_secs() - age < oldest))
     };
     if ages.iter().all(is_unhealthy) {

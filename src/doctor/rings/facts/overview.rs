@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::background::Background;
+use super::background::{Background, PodCensus};
 use super::instances::{DownEvidence, InstanceEvidence};
 use super::process_outcome::RequestOutcome;
 use super::recent_logs::RecentLogFailures;
@@ -14,8 +14,9 @@ use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
 use crate::cluster::access::failure::host_of;
 use crate::cluster::command::Environment;
+use crate::doctor::config::ConfigReport;
 use crate::doctor::rings::heartbeats::clock;
-use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation};
+use crate::doctor::rings::heartbeats::clock::ClockSkew;
 use crate::doctor::rings::wording::{describe_requests, format_names, push_failure_text};
 use crate::doctor::rings::{
     LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording,
@@ -34,6 +35,7 @@ pub(crate) struct ClusterEvidence<'w> {
     pub(crate) log_failures: RecentLogFailures<'w>,
     pub(crate) instances: Vec<InstanceEvidence>,
     pub(crate) assumptions: &'w RingAssumptions,
+    pub(crate) census: PodCensus,
     pub(crate) background: Background,
     pub(crate) log: Option<&'w LogReport>,
     pub(crate) environment: Environment,
@@ -45,16 +47,13 @@ impl<'w> ClusterEvidence<'w> {
         assumptions: &'w RingAssumptions,
         log_report: Option<&'w LogReport>,
     ) -> Self {
-        let views = view::collect_views(processes);
+        let views = view::collect_views(processes, assumptions.ring.heartbeat_timeout);
         let skews = clock::find_skews(processes, &views);
         let mut log_failures =
             RecentLogFailures::from_log(log_report, newest_ring_response_time(processes, &views, &skews));
         // With a skewed clock, log timestamps don't show the order of events, so the addresses in the log
         // can't be used.
-        if skews
-            .iter()
-            .any(|skew| matches!(skew.isolation, Isolation::Connected | Isolation::HeartbeatsMissing))
-        {
+        if skews.iter().any(ClockSkew::is_likely) {
             log_failures.clear_addresses();
         }
         let instances =
@@ -66,16 +65,17 @@ impl<'w> ClusterEvidence<'w> {
             log_failures,
             instances,
             assumptions,
+            census: PodCensus::default(),
             background: Background::default(),
             log: log_report,
             environment: Environment::default(),
         }
     }
 
-    pub(crate) fn with_background(mut self, background: Background) -> Self {
-        self.log_failures.correct(&background.census);
+    pub(crate) fn with_background(mut self, census: PodCensus, configs: &[&ConfigReport]) -> Self {
+        self.log_failures.correct(&census);
         // Failed connections in a log are over if they would stop the pushes that were seen to work.
-        let [pushes, queries] = background.census.request_counts();
+        let [pushes, queries] = census.request_counts();
         if pushes.works()
             && !queries.is_stalled()
             && !self.log_failures.do_requests_fail()
@@ -83,7 +83,7 @@ impl<'w> ClusterEvidence<'w> {
         {
             self.instances.iter_mut().for_each(|instance| instance.is_cut_off = false);
         }
-        let sizes = background.census.statefulset_sizes();
+        let sizes = census.statefulset_sizes();
         for instance in &mut self.instances {
             let is_beyond_last_pod = role::split_ordinal(&instance.id)
                 .is_some_and(|(set, ordinal)| sizes.get(set).is_some_and(|size| ordinal >= *size));
@@ -95,7 +95,7 @@ impl<'w> ClusterEvidence<'w> {
                 instance.down_evidence.insert(0, DownEvidence::ScaledAway);
             }
         }
-        let mut environment = detect_environment(self.processes, &background.census, self.log);
+        let mut environment = detect_environment(self.processes, &census, self.log);
         if (2..=MAX_HOSTS_IN_COMMAND).contains(&self.instances.len()) {
             let addrs = self
                 .instances
@@ -103,7 +103,7 @@ impl<'w> ClusterEvidence<'w> {
                 .map(|it| it.addrs.first().filter(|addr| view::is_machine_address(addr)));
             environment.hosts = addrs.map(|addr| Some(host_of(addr?).to_owned())).collect();
         }
-        Self { background, environment, ..self }
+        Self { census, background: Background::new(configs), environment, ..self }
     }
 
     pub(crate) fn instances_where(
@@ -169,14 +169,12 @@ impl<'w> ClusterEvidence<'w> {
         // processes, they will soon have its entry, so its view counts even before it is ready.
         let knows_all_ready = |view: &ProcessView<'_>| {
             let ready = self.views.iter().filter(|view| is_ready(view));
-            ready
-                .filter_map(|ready| ready.own_id.as_ref())
-                .all(|own_id| view.page.desc.ingesters.contains_key(own_id))
+            ready.filter_map(|ready| ready.own_id.as_ref()).all(|own_id| view.entry(own_id).is_some())
         };
         let gets_traffic = |view: &ProcessView<'_>| {
             !has_ready_view
                 || is_ready(view)
-                || self.background.census.gets_requests_while_unready(&view.name) == Some(true)
+                || self.census.gets_requests_while_unready(&view.name) == Some(true)
         };
         let is_relevant = |view: &ProcessView<'_>| {
             gets_traffic(view) || ring_size(view) > max_ready_size && knows_all_ready(view)
@@ -211,7 +209,7 @@ impl<'w> ClusterEvidence<'w> {
         const JOIN_PROPAGATION_SECS: i64 = 15;
 
         self.instances.iter().filter(|instance| instance.state == InstanceState::Active).any(|instance| {
-            view.page.desc.ingesters.get(&instance.id).is_some_and(|entry| {
+            view.entry(&instance.id).is_some_and(|entry| {
                 entry.state != instance.state
                     && view.now.unix_secs() - entry.registered_timestamp < JOIN_PROPAGATION_SECS
             })
@@ -221,8 +219,7 @@ impl<'w> ClusterEvidence<'w> {
     /// Seconds since an instance's newest heartbeat, measured at the time of the `/ring` responses, or of the
     /// latest logged failure if that is newer.
     pub(crate) fn heartbeat_age(&self, instance: &InstanceEvidence) -> Option<i64> {
-        let views_with_entry =
-            self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&instance.id));
+        let views_with_entry = self.views.iter().filter(|view| view.entry(&instance.id).is_some());
         let now = views_with_entry.map(|view| view.now.unix_secs()).min()?;
         Some(self.log_failures.last_failure_at.map_or(now, |last| now.max(last)) - instance.heartbeat_at)
     }
@@ -276,7 +273,7 @@ fn reachable_queriers<'a, 'v, 'w>(
     outcomes: &'a [(&'v ProcessView<'w>, RequestOutcome)],
 ) -> impl Iterator<Item = &'a (&'v ProcessView<'w>, RequestOutcome)> {
     let has_in_ring = |viewer: &ProcessView<'_>, other: &ProcessView<'_>| {
-        other.own_id.as_ref().is_none_or(|id| viewer.page.desc.ingesters.contains_key(id))
+        other.own_id.as_ref().is_none_or(|id| viewer.entry(id).is_some())
     };
     let has_querier = outcomes.iter().any(|(querier, _)| querier.takes_queries);
     // A process that is starting or stopping takes no queries.
@@ -318,22 +315,15 @@ fn split_by_role<'v, 'w>(
     let with_role = |has_role: fn(&ProcessView<'_>) -> bool| {
         outcomes.iter().filter(|(view, _)| has_role(view)).copied().collect::<Vec<_>>()
     };
-    let view_with_best = |availability_of: fn(&RequestOutcome) -> Availability| {
-        outcomes
-            .iter()
-            .max_by_key(|(_, outcome)| availability_of(outcome))
-            .copied()
-            .into_iter()
-            .collect::<Vec<_>>()
-    };
-    match (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries)) {
-        (pushes, queries) if pushes.is_empty() && queries.is_empty() => {
-            [outcomes.to_vec(), outcomes.to_vec()]
-        }
-        (pushes, queries) if pushes.is_empty() => [view_with_best(|outcome| outcome.push), queries],
-        (pushes, queries) if queries.is_empty() => [pushes, view_with_best(|outcome| outcome.query)],
-        (pushes, queries) => [pushes, queries],
+    let (mut pushes, mut queries) =
+        (with_role(|view| view.takes_pushes), with_role(|view| view.takes_queries));
+    match (pushes.is_empty(), queries.is_empty()) {
+        (true, true) => return [outcomes.to_vec(), outcomes.to_vec()],
+        (true, false) => pushes.extend(outcomes.iter().max_by_key(|(_, outcome)| outcome.push)),
+        (false, true) => queries.extend(outcomes.iter().max_by_key(|(_, outcome)| outcome.query)),
+        (false, false) => {}
     }
+    [pushes, queries]
 }
 
 /// The names of the processes that get traffic and have a matching outcome. Empty if all of them match,
@@ -427,16 +417,11 @@ fn state_label(lost: &[&InstanceEvidence]) -> &'static str {
             || instance.is_scaled_away()
             || has_closed_port(instance)
     };
-    if lost.iter().all(is_confirmed) {
-        if lost.iter().all(|instance| has_closed_port(instance) && instance.down_evidence.len() == 1) {
-            // With no other evidence, the process may be running behind a closed port.
-            "unreachable"
-        } else {
-            "down"
-        }
-    } else {
-        "UNHEALTHY"
+    // With no other evidence, the process may be running behind a closed port.
+    if lost.iter().all(|instance| has_closed_port(instance) && instance.down_evidence.len() == 1) {
+        return "unreachable";
     }
+    if lost.iter().all(is_confirmed) { "down" } else { "UNHEALTHY" }
 }
 
 /// The state of each instance's process: down if the combined evidence shows it, unknown if it is only

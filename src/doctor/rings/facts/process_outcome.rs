@@ -121,9 +121,8 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
 /// timeout is, and with its own replication factor.
 fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> Ring {
     let mut desc = desc.clone();
-    let unhealthy_flags =
-        desc.ingesters.keys().map(|id| view.unhealthy_after_secs(id, config.heartbeat_timeout).is_some());
-    let unhealthy_flags: Vec<_> = unhealthy_flags.into_iter().collect();
+    let unhealthy_flags: Vec<_> =
+        desc.ingesters.keys().map(|id| view.unhealthy_after_secs(id).is_some()).collect();
     for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy_flags) {
         entry.timestamp = if is_unhealthy { 0 } else { view.now.unix_secs() };
     }

@@ -102,18 +102,13 @@ impl<'l> RecentLogFailures<'l> {
         for RecentFailure { what: kind, first, last } in log_report.failing.iter().filter(is_ongoing) {
             let (first, last) = (first.map(unix_secs), last.map(unix_secs));
             failures.last_failure_at = failures.last_failure_at.max(last);
+            let seen = |address: &'l str| AddressSighting { address, first_seen: first, last_seen: last };
             match kind {
                 LoggedFailure::Pushes => failures.requests_failing_at(last, log_end).pushes = true,
                 LoggedFailure::Queries => failures.requests_failing_at(last, log_end).queries = true,
-                LoggedFailure::Refused(address) => {
-                    failures.refused.push(AddressSighting { address, first_seen: first, last_seen: last })
-                }
-                LoggedFailure::Unanswered(address) => {
-                    failures.timed_out.push(AddressSighting { address, first_seen: first, last_seen: last })
-                }
-                LoggedFailure::Unhealthy(address) => {
-                    failures.unhealthy.push(AddressSighting { address, first_seen: first, last_seen: last })
-                }
+                LoggedFailure::Refused(address) => failures.refused.push(seen(address)),
+                LoggedFailure::Unanswered(address) => failures.timed_out.push(seen(address)),
+                LoggedFailure::Unhealthy(address) => failures.unhealthy.push(seen(address)),
             }
         }
         failures
@@ -165,21 +160,12 @@ impl<'l> RecentLogFailures<'l> {
         self.requests.pushes || self.requests.queries
     }
 
-    /// Finds failed connections to one of these addresses, ignoring the gossip port. The flag is true if they
+    /// Finds failed connections to an address, ignoring the gossip port. The flag is true if they
     /// were refused, and false if they timed out.
-    pub(crate) fn connection_failure(
-        &self,
-        addrs: impl IntoIterator<Item = impl AsRef<str>>,
-    ) -> Option<(bool, AddressSighting<'l>)> {
-        let sightings = || {
-            let refused = self.refused.iter().map(|sighting| (true, sighting));
-            refused.chain(self.timed_out.iter().map(|sighting| (false, sighting)))
-        };
-        addrs.into_iter().find_map(|addr| {
-            let mut matching = sightings()
-                .filter(|(_, sighting)| !sighting.is_gossip_port() && sighting.matches_host(addr.as_ref()));
-            matching.next().map(|(is_refused, sighting)| (is_refused, *sighting))
-        })
+    pub(crate) fn connection_failure(&self, addr: &str) -> Option<(bool, AddressSighting<'l>)> {
+        let is_match = |it: &&AddressSighting<'_>| !it.is_gossip_port() && it.matches_host(addr);
+        let refused = self.refused.iter().find(is_match);
+        Some((refused.is_some(), *refused.or_else(|| self.timed_out.iter().find(is_match))?))
     }
 
     /// Gossip ports that don't accept connections.

@@ -9,7 +9,7 @@ use crate::base::time::WallTime;
 use crate::cluster::access::failure::host_of;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::rings::ProcessEvidence;
-use crate::dskit::ring::DisplayedState;
+use crate::dskit::ring::{DisplayedState, InstanceDesc};
 
 /// The ingester ring as one process shows it.
 pub(crate) struct ProcessView<'w> {
@@ -26,13 +26,28 @@ pub(crate) struct ProcessView<'w> {
     pub(crate) takes_pushes: bool,
     /// Whether the process runs a querier, as inferred from its name.
     pub(crate) takes_queries: bool,
+    assumed_timeout: Duration,
 }
 
-impl ProcessView<'_> {
+impl<'w> ProcessView<'w> {
+    pub(crate) fn entry(&self, id: &str) -> Option<&'w InstanceDesc> {
+        self.page.desc.ingesters.get(id)
+    }
+
+    pub(crate) fn own_entry(&self) -> Option<&'w InstanceDesc> {
+        self.entry(self.own_id.as_ref()?)
+    }
+
     /// Seconds since an instance's heartbeat, by this view's ring and clock. Negative if the heartbeat is in
     /// the future.
     pub(crate) fn heartbeat_age(&self, id: &str) -> Option<i64> {
         Some(self.now.unix_secs() - self.page.desc.ingesters.get(id)?.timestamp)
+    }
+
+    /// The heartbeat ages of all entries but one.
+    pub(crate) fn ages_except(&self, id: &str) -> Vec<i64> {
+        let others = self.page.desc.ingesters.keys().filter(|other| ***other != *id);
+        others.filter_map(|other| self.heartbeat_age(other)).collect()
     }
 
     /// The process's replication factor, if its metrics show it.
@@ -42,26 +57,27 @@ impl ProcessView<'_> {
     }
 
     /// Whether this view treats an instance as UNHEALTHY. The state in the `/ring` response decides, because
-    /// the process's timeout may differ from the assumed one. `heartbeat_timeout` is only used for a response
+    /// the process's timeout may differ from the assumed one. That is only used for a response
     /// without a timestamp.
-    pub(crate) fn marks_unhealthy(&self, id: &str, heartbeat_timeout: Duration) -> bool {
-        let is_old = || self.heartbeat_age(id).is_some_and(|age| age > heartbeat_timeout.as_secs() as i64);
+    pub(crate) fn marks_unhealthy(&self, id: &str) -> bool {
+        let is_old = || self.heartbeat_age(id).is_some_and(|age| age > self.assumed_timeout.as_secs() as i64);
         self.page.shown_state(id) == DisplayedState::Unhealthy || self.page.now.is_none() && is_old()
     }
 
     /// An upper bound, in seconds, on the heartbeat age at which this view marks an instance UNHEALTHY.
     /// `None` if the view shows the instance as healthy. An instance that alternates between UNHEALTHY and
     /// ACTIVE counts as UNHEALTHY all the time.
-    pub(crate) fn unhealthy_after_secs(&self, id: &str, heartbeat_timeout: Duration) -> Option<i64> {
+    pub(crate) fn unhealthy_after_secs(&self, id: &str) -> Option<i64> {
         let premature_timeout = self.process.pages().and_then(|pages| pages.wavering.get(id));
-        premature_timeout
-            .copied()
-            .or_else(|| self.heartbeat_age(id).filter(|_| self.marks_unhealthy(id, heartbeat_timeout)))
+        premature_timeout.copied().or_else(|| self.heartbeat_age(id).filter(|_| self.marks_unhealthy(id)))
     }
 }
 
 /// Returns one view for each process that has a `/ring` response.
-pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_>> {
+pub(crate) fn collect_views(
+    processes: &[ProcessEvidence],
+    assumed_timeout: Duration,
+) -> Vec<ProcessView<'_>> {
     let ring_responses = processes.iter().filter_map(|process| {
         let pages = process.answer.as_ref().ok()?;
         let page = pages.ring.as_ref()?;
@@ -88,6 +104,7 @@ pub(crate) fn collect_views(processes: &[ProcessEvidence]) -> Vec<ProcessView<'_
             takes_queries: role::takes_queries(&name),
             own_id,
             name,
+            assumed_timeout,
         }
     });
     views.collect()

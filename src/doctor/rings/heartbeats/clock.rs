@@ -18,6 +18,13 @@ pub(crate) struct ClockSkew {
     pub(crate) isolation: Isolation,
 }
 
+impl ClockSkew {
+    /// Otherwise the process may just be cut off.
+    pub(crate) const fn is_likely(&self) -> bool {
+        matches!(self.isolation, Isolation::Connected | Isolation::HeartbeatsMissing)
+    }
+}
+
 /// Whether an apparent skew may instead mean that the process is cut off, or that all others are down. This
 /// ambiguity arises when a process has lost all others at the same time and no other process was queried.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -113,12 +120,9 @@ pub(crate) fn find_skews(processes: &[ProcessEvidence], views: &[ProcessView<'_>
 fn detect_clock_ahead(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Option<(Arc<str>, i64)> {
     let own_id = view.own_id.as_ref().filter(|_| views.len() > 2)?;
     let ahead_secs = offset_from_median(views, own_id).filter(|ahead| *ahead > MAX_HEARTBEAT_AGE_SECS)?;
-    let others = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
-    let ages: Vec<_> = others.filter_map(|id| view.heartbeat_age(id)).collect();
-    let do_ages_match = ages.len() > 1
-        && ages
-            .iter()
-            .all(|age| (ahead_secs - MAX_NORMAL_SKEW_SECS..ahead_secs + HEARTBEAT_SPREAD_SECS).contains(age));
+    let expected = ahead_secs - MAX_NORMAL_SKEW_SECS..ahead_secs + HEARTBEAT_SPREAD_SECS;
+    let ages = view.ages_except(own_id);
+    let do_ages_match = ages.len() > 1 && ages.iter().all(|age| expected.contains(age));
     do_ages_match.then(|| (Arc::clone(own_id), ahead_secs))
 }
 
@@ -129,8 +133,7 @@ fn detect_clock_behind(views: &[ProcessView<'_>], view: &ProcessView<'_>) -> Opt
     let other_times = other_clock_times(views, own_id, view);
     let (earliest, latest) = (other_times.first()?, other_times.last()?);
     let now = view.now.unix_secs();
-    let mut ids = view.page.desc.ingesters.keys().filter(|id| *id != own_id);
-    let sees_future = ids.any(|id| view.heartbeat_age(id).is_some_and(|age| age < -MAX_NORMAL_SKEW_SECS));
+    let sees_future = view.ages_except(own_id).iter().any(|age| *age < -MAX_NORMAL_SKEW_SECS);
     (sees_future && earliest - now > MAX_NORMAL_SKEW_SECS && latest - earliest <= MAX_NORMAL_SKEW_SECS)
         .then(|| (Arc::clone(own_id), now - earliest))
 }
@@ -176,24 +179,17 @@ fn local_clock_time(views: &[ProcessView<'_>], own_view: &ProcessView<'_>) -> Op
 /// Detects a single process that lost all others at about the same time. If the source of the response is
 /// unknown, it is attributed to the only instance with a recent heartbeat.
 fn detect_isolated_or_ahead(processes: &[ProcessEvidence], view: &ProcessView<'_>) -> Option<ClockSkew> {
-    let mut fresh_ids = view
-        .page
-        .desc
-        .ingesters
-        .keys()
-        .filter(|id| view.heartbeat_age(id).is_some_and(|age| age < HEARTBEAT_SPREAD_SECS));
+    let is_fresh = |id: &str| view.heartbeat_age(id).is_none_or(|age| age < HEARTBEAT_SPREAD_SECS);
+    let mut fresh_ids = view.page.desc.ingesters.keys().filter(|id| is_fresh(id));
     let own_id = view.own_id.as_ref().or_else(|| fresh_ids.next().filter(|_| fresh_ids.next().is_none()))?;
     // If some process also fails to respond to this machine, the old heartbeats are real and not caused by a
     // clock.
     if processes.iter().any(|process| process.is_unresponsive()) {
         return None;
     }
-    let ages = |is_own: bool| {
-        let ids = view.page.desc.ingesters.keys().filter(move |id| (*id == own_id) == is_own);
-        ids.filter_map(|id| view.heartbeat_age(id))
-    };
-    let (min_age, max_age) = (ages(false).min()?, ages(false).max()?);
-    let lost_all_others = ages(false).count() > 1 && ages(true).all(|age| age < HEARTBEAT_SPREAD_SECS);
+    let ages = view.ages_except(own_id);
+    let (min_age, max_age) = (*ages.iter().min()?, *ages.iter().max()?);
+    let lost_all_others = ages.len() > 1 && is_fresh(own_id);
     if !lost_all_others || min_age <= MAX_HEARTBEAT_AGE_SECS || max_age - min_age >= HEARTBEAT_SPREAD_SECS {
         return None;
     }

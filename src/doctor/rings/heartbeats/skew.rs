@@ -13,8 +13,7 @@ const AUTO_FORGET_TIMEOUTS: i64 = 10;
 
 pub(crate) fn diagnose<'a>(evidence: &'a ClusterEvidence<'a>, skew: &'a ClockSkew) -> Diagnostic<'a> {
     let id = &skew.id;
-    let is_harmful = skew.offset_secs.abs() * 2 >= evidence.timeout_secs()
-        || matches!(skew.isolation, Isolation::Possible | Isolation::Confirmed);
+    let is_harmful = skew.offset_secs.abs() * 2 >= evidence.timeout_secs() || !skew.is_likely();
     let verdict = if is_harmful { Verdict::Act } else { Verdict::Harmless };
     let kind = if skew.isolation == Isolation::Confirmed { Kind::Isolated } else { Kind::ClockSkew };
     let mut diagnostic = Diagnostic::new(kind, verdict, fetch_all_rings_step()).about([id]);

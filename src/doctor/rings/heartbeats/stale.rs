@@ -30,7 +30,7 @@ fn short_timeout<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     // heartbeat is younger than the assumed timeout.
     let period_secs = evidence.assumptions.heartbeat_period.as_secs() as i64;
     let premature_age = |view: &ProcessView<'_>, instance: &InstanceEvidence| {
-        let age = view.unhealthy_after_secs(&instance.id, timeout)?;
+        let age = view.unhealthy_after_secs(&instance.id)?;
         ((instance.is_responding || age < period_secs) && age < timeout.as_secs() as i64).then_some(age)
     };
     let min_premature_age = |view| {
@@ -64,7 +64,7 @@ fn missing_heartbeats<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
         instance.is_responding
             && !evidence.is_rejoining(instance)
             && (instance.down_evidence.iter().any(is_overdue)
-                || evidence.own_views(instance).any(|view| view.marks_unhealthy(&instance.id, timeout)))
+                || evidence.own_views(instance).any(|view| view.marks_unhealthy(&instance.id)))
     });
     let first @ InstanceEvidence { id, .. } = *affected.first()?;
     let step = Step::new(format!("See what {id} logs about heartbeats"), Action::HeartbeatLines.on(id));
@@ -109,12 +109,11 @@ fn missing_heartbeats<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
 
 /// They accept connections but don't respond: paused, short of CPU, or stuck. A lost node looks the same.
 fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let timeout = evidence.assumptions.ring.heartbeat_timeout;
     let still_gets_requests = |instance: &InstanceEvidence| {
-        evidence.views.iter().any(|view| {
-            view.page.desc.ingesters.contains_key(&instance.id)
-                && !view.marks_unhealthy(&instance.id, timeout)
-        })
+        evidence
+            .views
+            .iter()
+            .any(|view| view.entry(&instance.id).is_some() && !view.marks_unhealthy(&instance.id))
     };
     let is_hung = |instance: &InstanceEvidence| {
         instance.connection_failure() == Some(RequestError::TimedOut)
@@ -140,7 +139,7 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
         text.state(format!("{ids} {}: either {reasons}{doubt}.", not_responding_text(count)));
         if hung.iter().any(|instance| evidence.is_hung_entry_point(instance)) {
             text.state(format!("Requests that reach {} hang.", agree(count, "it", "them")));
-            if evidence.background.census.gets_requests_while_unready(id) == Some(true) {
+            if evidence.census.gets_requests_while_unready(id) == Some(true) {
                 text.explain(format!("Its Service sends requests to {id} even while it isn’t ready."));
             }
         } else if !do_pushes_fail {
@@ -163,20 +162,19 @@ impl ClusterEvidence<'_> {
 
     /// Whether the pod isn't ready, and its Services are known to send it no requests then.
     pub(crate) fn is_out_of_service(&self, name: &str) -> bool {
-        let census = &self.background.census;
+        let census = &self.census;
         census.gets_requests_while_unready(name) == Some(false)
             && census.listed().any(|pod| pod.name == name && pod.is_unready)
     }
 
     pub(super) fn is_expired_everywhere(&self, instance: &InstanceEvidence) -> bool {
-        let timeout = self.assumptions.ring.heartbeat_timeout;
-        self.views.iter().all(|view| view.marks_unhealthy(&instance.id, timeout))
+        self.views.iter().all(|view| view.marks_unhealthy(&instance.id))
     }
 
     /// Whether clients may still be sent to it: the chart's Services include pods that aren't ready.
     pub(crate) fn is_hung_entry_point(&self, instance: &InstanceEvidence) -> bool {
         instance.connection_failure() == Some(RequestError::TimedOut)
-            && self.background.census.is_running(&instance.id)
+            && self.census.is_running(&instance.id)
             && role::takes_pushes(&instance.id)
             && !self.is_out_of_service(&instance.id)
     }

@@ -8,7 +8,7 @@ use crate::doctor::rings::facts::names::PodNames;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::{instance_id_of, machine_ip};
-use crate::doctor::rings::pods::next_step::{grpc_port, grpc_port_step, is_same_statefulset, step_for_pod};
+use crate::doctor::rings::pods::next_step::{grpc_port, grpc_port_step, step_for_pod};
 use crate::doctor::rings::pods::reasons::{down_reason, explain_status};
 use crate::doctor::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
 use crate::doctor::rings::{Check, Readiness};
@@ -16,11 +16,9 @@ use crate::doctor::rings::{Check, Readiness};
 pub(crate) const CHECKS: &[Check] = &[running_without_entry, wrong_address, closed_grpc_port];
 
 fn running_without_entry<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let is_named_like_ingester =
-        |name: &str| evidence.instances.iter().any(|instance| is_same_statefulset(&instance.id, name));
     let unlisted = evidence.views.iter().filter(|view| {
         let is_ready = matches!(view.process.readiness, None | Some(Readiness::Ready));
-        view.own_id.is_none() && is_ready && is_named_like_ingester(&view.name)
+        view.own_id.is_none() && is_ready && evidence.is_named_like_ingester(&view.name)
     });
     let names: Vec<_> = unlisted.map(|view| &view.name).collect();
     let name = names.first()?;
@@ -84,7 +82,7 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let mismatches = evidence.views.iter().filter_map(|view| {
         let id = view.own_id.as_deref()?;
         find_instance(&evidence.instances, id).filter(|instance| !evidence.is_rejoining(instance))?;
-        let advertised = host_of(&view.page.desc.ingesters.get(id)?.addr);
+        let advertised = host_of(&view.entry(id)?.addr);
         let actual = view.process.host.as_deref().and_then(machine_ip);
         let ip_differs = machine_ip(advertised).zip(actual).is_some_and(|(own, actual)| own != actual);
         (ip_differs || spans_machines && is_local(advertised)).then_some((id, (advertised, actual)))
@@ -113,7 +111,7 @@ fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<
     let cut_off = evidence.instances_where(|instance| instance.is_cut_off);
     let step = grpc_port_step(cut_off.first()?);
 
-    let verdict = if evidence.background.census.do_requests_work() { Verdict::NoSpare } else { Verdict::Act };
+    let verdict = if evidence.census.do_requests_work() { Verdict::NoSpare } else { Verdict::Act };
     Some(Diagnostic::new(Kind::GrpcPortClosed, verdict, step).about(&cut_off).describe(move |text| {
         let (ids, count, port) = (format_names(&cut_off), cut_off.len(), grpc_port(cut_off[0]));
         // Only a response proves that a process is running. A heartbeat may come from a clock that is ahead.

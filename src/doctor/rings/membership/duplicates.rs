@@ -24,7 +24,7 @@ fn duplicate_id<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>
     };
     let is_written_twice = |instance: &'a InstanceEvidence| {
         // After a restart, the old address has no recent heartbeat.
-        let entries = evidence.views.iter().filter_map(|view| view.page.desc.ingesters.get(&instance.id));
+        let entries = evidence.views.iter().filter_map(|view| view.entry(&instance.id));
         let fresh = entries.filter(|entry| instance.heartbeat_at - entry.timestamp < 2 * period_secs);
         let addrs: BTreeSet<_> = fresh.map(|entry| &*entry.addr).collect();
         (addrs.len() == instance.addrs.len()).then(|| shared_id(&instance.id, addrs))

@@ -125,10 +125,10 @@ impl ClusterEvidence<'_> {
             return view.own_id.is_some() || other.own_id.is_some() || rings_overlap(view, other);
         };
         // An instance that isn't ACTIVE in its own ring is joining or leaving.
-        let Some(own_entry) = other.page.desc.ingesters.get(id) else { return true };
+        let Some(own_entry) = other.entry(id) else { return true };
         let is_established = other.page.shown_state(id) == DisplayedState::ACTIVE
             && (are_ready || !registered_recently(other));
-        match view.page.desc.ingesters.get(id) {
+        match view.entry(id) {
             _ if !is_established => true,
             None => false,
             Some(_) if are_ready && let Some(is_disconnected) = is_cut_off(view, other) => !is_disconnected,
@@ -209,8 +209,8 @@ fn rings_overlap(view: &ProcessView<'_>, other: &ProcessView<'_>) -> bool {
 
 /// Whether a process registered so recently that the others may not know it yet.
 fn registered_recently(view: &ProcessView<'_>) -> bool {
-    let own_entry = view.own_id.as_ref().and_then(|id| view.page.desc.ingesters.get(id));
-    own_entry.is_some_and(|entry| view.now.unix_secs() - entry.registered_timestamp <= PROPAGATION_SECS)
+    view.own_entry()
+        .is_some_and(|entry| view.now.unix_secs() - entry.registered_timestamp <= PROPAGATION_SECS)
 }
 
 /// Whether `view` is cut off from `other` according to memberlist, which notices a split sooner than the ring
@@ -228,7 +228,7 @@ fn is_cut_off(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
 fn has_member(view: &ProcessView<'_>, other: &ProcessView<'_>) -> Option<bool> {
     let memberlist = view.process.memberlist()?;
     let id = other.own_id.as_ref()?;
-    let addr = other.page.desc.ingesters.get(id).map_or("", |entry| &entry.addr);
+    let addr = other.entry(id).map_or("", |entry| &entry.addr);
     // The member list is empty if the ring is in another store, such as Consul, so it proves nothing.
     (!memberlist.members.is_empty()).then(|| memberlist.member_of(id, addr).is_some())
 }

@@ -214,7 +214,7 @@ fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &Ring) -> Option<
     });
     let (id, desc, owner_id) = conflict?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
-    let is_settling = is_new(desc) || view.page.desc.ingesters.get(owner_id).is_some_and(is_new);
+    let is_settling = is_new(desc) || view.entry(owner_id).is_some_and(is_new);
     let verdict = if is_settling { Verdict::Wait } else { Verdict::Harmless };
     let owner = Arc::clone(owner_id);
     let step = Step::new("Look again in a minute", fetch_command(Some(view.process), Action::Ring));
@@ -354,7 +354,7 @@ mod tests {
     fn faults_in(rows: &[Row], assumptions: &RingAssumptions) -> Vec<(Verdict, &'static str, Vec<String>)> {
         let mut processes = Vec::new();
         assert!(gather::add_pages(&mut processes, "loki-0", &ring_json(rows)));
-        let views = view::collect_views(&processes);
+        let views = view::collect_views(&processes, Duration::from_secs(60));
         let findings = find_faults(&views, assumptions);
         findings.into_iter().map(|finding| (finding.verdict, finding.kind.key(), finding.subjects)).collect()
     }

@@ -46,11 +46,9 @@ pub(crate) fn none_ready<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagno
     {
         return None;
     }
-    let secs_since_registration = |view: &ProcessView<'_>| {
-        let own_entry = view.page.desc.ingesters.get(view.own_id.as_ref()?)?;
-        Some(view.now.unix_secs() - own_entry.registered_timestamp)
-    };
-    let max_age = evidence.views.iter().filter_map(secs_since_registration).max();
+    let age_secs =
+        |view: &ProcessView<'_>| Some(view.now.unix_secs() - view.own_entry()?.registered_timestamp);
+    let max_age = evidence.views.iter().filter_map(age_secs).max();
     let verdict = if max_age > Some(MAX_STARTUP_SECS) { Verdict::Act } else { Verdict::Wait };
     let ProcessView { name, process, .. } = evidence.views.first()?;
     let step =
@@ -86,9 +84,8 @@ pub(crate) fn none_ready<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagno
 fn readiness_blocked<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
     let waiting: Vec<_> = evidence.views.iter().filter(is_waiting).collect();
-    let timeout = evidence.assumptions.ring.heartbeat_timeout;
     let is_blocking = |instance: &InstanceEvidence| {
-        instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id, timeout))
+        instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id))
     };
     let blockers = evidence.instances_where(is_blocking);
     let step = step_for_lost_instance(blockers.first()?);
@@ -129,8 +126,7 @@ impl ClusterEvidence<'_> {
     /// The instances that are PENDING, JOINING or LEAVING, and aren't down.
     pub(crate) fn transient_instances(&self) -> Vec<&InstanceEvidence> {
         let shown_state = |instance: &InstanceEvidence| {
-            let views_with_entry =
-                self.views.iter().filter(|view| view.page.desc.ingesters.contains_key(&instance.id));
+            let views_with_entry = self.views.iter().filter(|view| view.entry(&instance.id).is_some());
             let states = views_with_entry.map(|view| view.page.shown_state(&instance.id));
             states.min_by_key(|state| *state == DisplayedState::Unhealthy)
         };
@@ -149,8 +145,7 @@ impl ClusterEvidence<'_> {
         let now = self.now().map_or(0, WallTime::unix_secs);
         let is_missing_somewhere = |instance: &InstanceEvidence| {
             let lacks_entry = |view: &ProcessView<'_>| {
-                view.process.readiness != Some(Readiness::Starting)
-                    && !view.page.desc.ingesters.contains_key(&instance.id)
+                view.process.readiness != Some(Readiness::Starting) && view.entry(&instance.id).is_none()
             };
             self.views.iter().any(lacks_entry)
         };

@@ -141,8 +141,7 @@ pub(super) fn unreported<'a>(
     let responding = evidence.processes.iter().filter(|process| process.pages().is_some());
     let covered = found.iter().flat_map(|it| &it.subjects).chain(responding.map(|process| &process.name));
     let covered: BTreeSet<_> = covered.collect();
-    let (down, running) =
-        evidence.background.census.listed().partition::<Vec<_>, _>(|pod| pod.is_down.is_some());
+    let (down, running) = evidence.census.listed().partition::<Vec<_>, _>(|pod| pod.is_down.is_some());
     let running_workloads: BTreeSet<_> = running.iter().map(|pod| role::workload_of(&pod.name)).collect();
     let has_peers = |name: &str| running_workloads.contains(role::workload_of(name));
     let verdict_on = |(name, pod): &NamedPod<'_>| {

@@ -7,7 +7,7 @@ use crate::cluster::command::{Action, Command};
 use crate::cluster::pod_list::ListedPod;
 use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step};
 use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
+use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::wording::fetch_all_rings_step;
@@ -53,7 +53,7 @@ pub(crate) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Comman
 impl ClusterEvidence<'_> {
     /// The step that replaces a finding's first step if the user has already pasted that step's output.
     pub(crate) fn step_beyond_inputs(&self, found: &Diagnostic<'_>, config_count: usize) -> Option<Step> {
-        let census = &self.background.census;
+        let census = &self.census;
 
         // `check -n` reads the configurations of both sides, and a difference is a finding of its own.
         if census.live.is_some() && config_count > 1 && found.step.is(Action::AllClusterLabels) {
@@ -92,22 +92,21 @@ impl ClusterEvidence<'_> {
         })
     }
 
+    /// Whether a pod is of the same StatefulSet as an entry, like `loki-write-0` and `loki-write-1`.
+    pub(crate) fn is_named_like_ingester(&self, name: &str) -> bool {
+        let mut sets = self.instances.iter().filter_map(|instance| Some(instance.id.rsplit_once('-')?.0));
+        name.rsplit_once('-').is_some_and(|(own, _)| sets.any(|set| set == own))
+    }
+
     /// The next step when an ingester seems to be missing, but no response says which one.
     pub(crate) fn missing_pods_step(&self) -> Step {
-        if !self.background.census.has_list()
-            && !self.processes.iter().any(ProcessEvidence::has_only_pod_status)
-        {
+        if !self.census.has_list() && !self.processes.iter().any(ProcessEvidence::has_only_pod_status) {
             return Step::new("See whether all ingesters are running", Action::ListPods);
         }
         // The user already gave a pod list. If a pod is running but isn't in any ring, its log says why.
-        let is_in_ring =
-            |process: &ProcessEvidence| self.instances.iter().any(|instance| *instance.id == *process.name);
-        let is_named_like_ingester = |process: &ProcessEvidence| {
-            self.instances.iter().any(|instance| is_same_statefulset(&instance.id, &process.name))
-        };
-        let absent = self.processes.iter().find(|process| {
-            process.has_only_pod_status() && !is_in_ring(process) && is_named_like_ingester(process)
-        });
+        let is_missing =
+            |name: &str| find_instance(&self.instances, name).is_none() && self.is_named_like_ingester(name);
+        let absent = self.processes.iter().find(|it| it.has_only_pod_status() && is_missing(&it.name));
         match absent {
             Some(absent) => Step::new(
                 format!("See why {} isn’t in the ring", absent.name),
@@ -117,13 +116,6 @@ impl ClusterEvidence<'_> {
             None => Step::new("See whether there should be more ingesters", Action::ListStatefulSets),
         }
     }
-}
-
-/// Whether two pods belong to one StatefulSet, like `loki-write-0` and `loki-write-1`.
-pub(crate) fn is_same_statefulset(a: &str, b: &str) -> bool {
-    a.rsplit_once('-')
-        .zip(b.rsplit_once('-'))
-        .is_some_and(|((a_prefix, _), (b_prefix, _))| a_prefix == b_prefix)
 }
 
 /// The next step for a lost ingester, which is to find the cause before trying a fix. An ingester that wasn't

@@ -167,9 +167,8 @@ impl ClusterEvidence<'_> {
         if self.instances.iter().any(InstanceEvidence::is_starting) {
             return Obstacles::default();
         }
-        let timeout = self.assumptions.ring.heartbeat_timeout;
         let is_expired_everywhere = |instance: &InstanceEvidence| {
-            self.views.iter().all(|view| view.unhealthy_after_secs(&instance.id, timeout).is_some())
+            self.views.iter().all(|view| view.unhealthy_after_secs(&instance.id).is_some())
         };
         Obstacles {
             running_unhealthy: self.instances_where(|instance| {
@@ -238,10 +237,9 @@ impl ClusterEvidence<'_> {
 
     /// Whether a process sees all others as UNHEALTHY because its clock is ahead.
     pub(super) fn is_any_clock_far_ahead(&self) -> bool {
-        let timeout_secs = self.assumptions.ring.heartbeat_timeout.as_secs() as i64;
         self.skews
             .iter()
-            .any(|skew| skew.isolation == Isolation::Connected && skew.offset_secs > timeout_secs)
+            .any(|it| it.isolation == Isolation::Connected && it.offset_secs > self.timeout_secs())
     }
 
     /// The instances that have just restarted after the ring marked them UNHEALTHY.

@@ -79,7 +79,7 @@ impl ClusterEvidence<'_> {
         if hung.is_empty() {
             return;
         }
-        let condition = if hung.iter().all(|instance| self.background.census.is_running(&instance.id)) {
+        let condition = if hung.iter().all(|instance| self.census.is_running(&instance.id)) {
             format!("Kubernetes shows {} as running, so", format_names(&hung))
         } else {
             format!("If Kubernetes shows {} as running,", format_names(&hung))
@@ -104,18 +104,14 @@ fn describe_down_evidence(instance: &InstanceEvidence) -> String {
     });
     let phrases: Vec<_> = other_evidence.map(|evidence| evidence_phrase(evidence, instance)).collect();
     let (id, was_leaving) = (&instance.id, instance.down_evidence.contains(&DownEvidence::Leaving));
-    let sentence = match (was_leaving, phrases.is_empty()) {
-        (true, true) => Some(format!("{id} was shutting down")),
-        (true, false) => Some(format!("{id} was shutting down. Now it {}", format_list(&phrases))),
-        (false, true) => None,
-        (false, false) => Some(format!("{id} {}", format_list(&phrases))),
-    };
-    match (sentence, heartbeat_age) {
-        (None, Some(age)) => format!("{id} sent its last heartbeat {age} ago, so the next one is overdue"),
-        (Some(sentence), Some(age)) => {
-            format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue")
+    let subject = if was_leaving { format!("{id} was shutting down. Now it") } else { id.to_string() };
+    let sentence = format!("{subject} {}", format_list(&phrases));
+    match heartbeat_age {
+        Some(age) if phrases.is_empty() => {
+            format!("{id} sent its last heartbeat {age} ago, so the next one is overdue")
         }
-        (sentence, None) => sentence.unwrap_or_default(),
+        Some(age) => format!("{sentence}. Its last heartbeat was {age} ago, so the next one is overdue"),
+        None => sentence,
     }
 }
 

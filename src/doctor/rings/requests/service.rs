@@ -18,8 +18,7 @@ use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instanc
 use crate::doctor::rings::requests::assessment::{Assessment, Obstacles, Reason, are_all_stopping};
 use crate::doctor::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, all_instances_subject,
-    describe_states, describe_states_with_clause, fetch_all_rings_step, format_names, not_responding_text,
-    requests_at_risk,
+    describe_states, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
 };
 use crate::dskit::ring::push_quorum;
 use crate::loki::service::{Availability, describe_failures};
@@ -147,8 +146,7 @@ impl ClusterEvidence<'_> {
             Reason::Losses { lasting, obstacles } => {
                 let effect = if !assessment.do_requests_fail()
                     && assessment.down.iter().any(|it| {
-                        let is_published =
-                            self.background.census.gets_requests_while_unready(&it.id) == Some(true);
+                        let is_published = self.census.gets_requests_while_unready(&it.id) == Some(true);
                         (is_published || it.connection_failure() == Some(RequestError::TimedOut))
                             && role::takes_pushes(&it.id)
                     }) {
@@ -268,7 +266,7 @@ impl ClusterEvidence<'_> {
     /// The next step if requests fail and no ring shows why.
     fn unexplained_failure_step(&self) -> Step {
         let is_log_newer = self.log_failures.last_failure_at > self.log_failures.newest_response_at;
-        if is_log_newer && !self.background.census.is_snapshot() {
+        if is_log_newer && !self.census.is_snapshot() {
             let description = format!(
                 "Ask all pods again and paste the output. The {} older than the log, so what fails now may \
                  not show there",
@@ -287,7 +285,7 @@ impl ClusterEvidence<'_> {
     /// Explains why a ring may show an ingester as healthy although it takes no requests.
     fn explain_logged_failure(&self, text: &mut Finding) {
         let RecentLogFailures { last_failure_at, unhealthy, .. } = &self.log_failures;
-        let is_counted = last_failure_at.is_none() && self.background.census.traffic.is_some();
+        let is_counted = last_failure_at.is_none() && self.census.traffic.is_some();
         let source = if is_counted { "Loki’s counters show" } else { "The log shows" };
         text.explain(format!(
             "{source} failing requests. The ring only sees heartbeats. An ingester that died still shows as \
@@ -333,9 +331,7 @@ impl ClusterEvidence<'_> {
             (true, false) => String::new(),
             (true, true) => format!("There {shortage}."),
             (false, false) => format!("{}.", describe_states(transient)),
-            (false, true) => {
-                format!("{}.", describe_states_with_clause(transient, format!("there {shortage}")))
-            }
+            (false, true) => format!("{}, and there {shortage}.", describe_states(transient)),
         };
         join_sentences([&*unhealthy_text, &state_and_shortage_text])
     }

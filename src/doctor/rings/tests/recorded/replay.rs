@@ -201,8 +201,7 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
     );
     // A hung process never finishes the queries that it has accepted.
     let is_any_hung = evidence.instances.iter().any(|instance| {
-        instance.connection_failure() == Some(RequestError::TimedOut)
-            && !view.marks_unhealthy(&instance.id, evidence.assumptions.ring.heartbeat_timeout)
+        instance.connection_failure() == Some(RequestError::TimedOut) && !view.marks_unhealthy(&instance.id)
     });
     let query = match evidence.skews.iter().find_map(|skew| is_sole_scheduler_down(evidence, skew)) {
         Some(true) => Prediction::Fails,
