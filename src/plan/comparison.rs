@@ -4,11 +4,10 @@ use super::PlanError;
 use super::concerns::doubt::Doubt;
 use super::context::PlanContext;
 use super::deployment::{
-    DeployedCluster, REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, members_from_page, resize_members,
+    DeployedCluster, REPLICATION_FACTOR_KEY, RING_KEYS, RolloutStrategy, ZONE_AWARENESS_KEY, resize_members,
 };
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
-use super::rollout::{RolloutStrategy, SimulatedUpgrade, Upgrade};
 use super::settings::PlanSettings;
 use super::tolerance::{LoadChange, LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
@@ -17,7 +16,19 @@ use crate::doctor::config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
     is_loki_value,
 };
-use crate::sim::Target;
+use crate::dskit::ring::DisplayedState;
+use crate::sim::PodGroup;
+use crate::sim::experiment::rolling_update::RolloutOutcome;
+
+/// The result of simulating an upgrade.
+#[derive(Debug, Clone)]
+pub(super) struct SimulatedUpgrade {
+    pub(super) outcome: RolloutOutcome,
+    /// For how long queries only succeed because the query frontend retries them.
+    pub(super) slow_queries: std::time::Duration,
+    /// The query string of a link that opens the run in the simulator.
+    pub(super) simulator_link: Option<String>,
+}
 
 /// All the data that a plan is built from.
 #[derive(Debug)]
@@ -36,11 +47,11 @@ pub(crate) struct ClusterComparison {
     pub(super) context: PlanContext,
     /// Why the values don't settle the plan.
     pub(super) doubts: Vec<Doubt>,
-    /// The other files of a diff that seem to have nothing to do with Loki.
-    pub(super) unrelated_files: Vec<String>,
     /// The cluster's real `/ring` response, if the user supplied one.
     pub(super) ring_page: Option<RingPage>,
-    pub(super) upgrade: Upgrade,
+    pub(super) strategy: RolloutStrategy,
+    /// Before and after.
+    pub(super) ingester_counts: (usize, usize),
     /// The current ring.
     pub(super) rings_before: Rings,
     /// The ring after the upgrade.
@@ -76,17 +87,18 @@ impl ClusterComparison {
             }
         };
         let current = old.as_ref().unwrap_or(&new);
-        let upgrade = Upgrade::from_transition(current, &new, &transition);
-        let real_members = ring_page.as_ref().map(members_from_page);
-        if real_members.as_ref().is_some_and(|members| members.iter().all(|member| member.tokens.is_empty()))
-        {
-            return Err(PlanError::NoTokens);
-        }
+        let strategy = match (transition.replaces_ingesters, transition.updated_sets.is_empty()) {
+            (true, _) => RolloutStrategy::Replaced,
+            (false, true) => RolloutStrategy::NoRestart,
+            (false, false) => new.strategy,
+        };
+        let (old_count, new_count) = (current.ingester_count(), new.ingester_count());
+        let real_members = ring_page.as_ref().map(read_members).transpose()?;
         let initial_members = real_members.clone().unwrap_or_else(|| current.members());
         let rings_before = current.build_rings(&initial_members);
-        let mut final_members = match real_members.filter(|_| upgrade.strategy != RolloutStrategy::Replaced) {
+        let mut final_members = match real_members.filter(|_| strategy != RolloutStrategy::Replaced) {
             Some(members) if current.has_same_stateful_sets(&new) => {
-                resize_members(&members, upgrade.ingester_counts.0, upgrade.ingester_counts.1)
+                resize_members(&members, old_count, new_count)
             }
             Some(members) => {
                 let prefer_real = |member: RingMember| {
@@ -96,8 +108,9 @@ impl ClusterComparison {
             }
             None => new.members(),
         };
-        let regenerates_tokens =
-            upgrade.strategy == RolloutStrategy::Rolling && old.is_some() && new.restart_changes_tokens();
+        let forgets_tokens =
+            new.options.lifecycler.unregister_on_shutdown && !new.options.lifecycler.persist_tokens;
+        let regenerates_tokens = strategy == RolloutStrategy::Rolling && old.is_some() && forgets_tokens;
         if regenerates_tokens {
             final_members.iter_mut().for_each(RingMember::regenerate_tokens);
         }
@@ -105,11 +118,8 @@ impl ClusterComparison {
         let is_removed =
             |member: &RingMember| final_members.iter().all(|remaining| remaining.name != member.name);
         let removed_members = initial_members.into_iter().filter(is_removed).collect::<Vec<_>>();
-        let mut stale_entries: Vec<_> = removed_members
-            .iter()
-            .filter(|member| current.keeps_entry_on_shutdown(member))
-            .cloned()
-            .collect();
+        let mut stale_entries = removed_members.clone();
+        stale_entries.retain(|member| current.keeps_entry_on_shutdown(member));
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
         let rings_with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
@@ -123,9 +133,9 @@ impl ClusterComparison {
             gate: Gate::default(),
             context: PlanContext::default(),
             doubts: Vec::new(),
-            unrelated_files: Vec::new(),
             ring_page,
-            upgrade,
+            strategy,
+            ingester_counts: (old_count, new_count),
             rings_before,
             rings_after,
             rings_with_stale_entries,
@@ -147,60 +157,75 @@ impl ClusterComparison {
 
     /// The requests that fail at the worst point of the upgrade, under the settings of `cluster`.
     pub(super) fn worst_impact_during_upgrade(&self, cluster: &DeployedCluster) -> LossImpact {
-        Self::worst_impact(&self.upgrade, cluster)
+        worst_impact(cluster, self.strategy, self.restarting_sets(cluster))
+    }
+
+    /// Those that are new or unchanged don't restart with the others.
+    pub(super) fn restarting_sets<'a>(
+        &self,
+        cluster: &'a DeployedCluster,
+    ) -> impl Iterator<Item = &'a PodGroup> {
+        cluster.stateful_sets().filter(|set| self.transition.updated_sets.contains(&set.name))
+    }
+
+    /// Whether Kubernetes or the rollout operator restarts the ingesters.
+    pub(super) fn restarts_pods(&self) -> bool {
+        matches!(self.strategy, RolloutStrategy::Rolling | RolloutStrategy::Operator)
+    }
+
+    /// `None` without the cluster's ring.
+    pub(super) fn inactive_ingesters(&self) -> Option<Vec<&str>> {
+        let page = self.ring_page.as_ref()?;
+        let ids = page.desc.ingesters.keys().map(|id| &**id);
+        Some(ids.filter(|id| page.shown_state(id) != DisplayedState::ACTIVE).collect())
+    }
+
+    pub(super) fn is_removed(&self, name: &str) -> bool {
+        self.removed_members.iter().any(|member| member.name == name)
+    }
+
+    pub(super) fn is_resized(&self) -> bool {
+        self.ingester_counts.0 != self.ingester_counts.1
+    }
+
+    pub(super) fn flush_secs(&self) -> u64 {
+        self.settings.count("flush").unwrap_or(if self.current().flushes_on_shutdown() { 30 } else { 0 })
+            as u64
+    }
+
+    pub(super) fn wal_replay_secs(&self) -> u64 {
+        let has_wal = self.new.options.ingester.wal && self.new.is_persistent;
+        self.settings.count("wal_replay").unwrap_or(if has_wal { 30 } else { 0 }) as u64
     }
 
     /// Whether a plain restart of today's cluster makes at least as many requests fail as this upgrade.
     pub(super) fn fails_like_any_restart(&self) -> bool {
         let (current, new) = (self.current(), &self.new);
-        let restart = Upgrade::from_transition(current, current, &Transition::restart(current));
-        let (usual, this) = (Self::worst_impact(&restart, current), self.worst_impact_during_upgrade(new));
+        let usual = worst_impact(current, current.strategy, current.stateful_sets());
+        let this = self.worst_impact_during_upgrade(new);
         let is_no_worse =
             this.unwritable_share <= usual.unwritable_share && (usual.queries_fail || !this.queries_fail);
         // A gap of a few seconds only shows in the simulation. It is the usual one if the ring works as before.
         let replication =
             |cluster: &DeployedCluster| (cluster.options.replication_factor, cluster.is_zoned());
-        let is_same_rollout = restart.strategy == self.upgrade.strategy
+        let is_same_rollout = current.strategy == self.strategy
             && replication(current) == replication(new)
             && current.options.lifecycler == new.options.lifecycler;
-        let (old_count, new_count) = self.upgrade.ingester_counts;
-        self.upgrade.restarts_pods()
+        let (old_count, new_count) = self.ingester_counts;
+        self.restarts_pods()
             && new_count >= old_count
             && (is_same_rollout && new_count == old_count
                 || is_no_worse && (is_same_rollout || usual.queries_fail || usual.unwritable_share > 0.0))
     }
 
-    fn worst_impact(upgrade: &Upgrade, cluster: &DeployedCluster) -> LossImpact {
-        let is_down = upgrade.worst_case_down_filter(cluster);
-        let members = cluster.members();
-        let impact_while_stopped = cluster.build_rings(&members).impact_of_losing(&is_down);
-        if !cluster.options.lifecycler.unregister_on_shutdown {
-            return impact_while_stopped;
-        }
-        // Ingesters that have unregistered are out of the ring. Before it unregisters, an ingester that is
-        // flushing answers queries but rejects pushes.
-        let remaining = members.into_iter().filter(|member| !is_down(&member.name, &member.zone));
-        let impact_after_leaving =
-            cluster.build_rings(&remaining.collect::<Vec<_>>()).impact_of_losing(|_, _| false);
-        LossImpact {
-            unwritable_share: if cluster.flushes_on_shutdown() {
-                impact_after_leaving.unwritable_share.max(impact_while_stopped.unwritable_share)
-            } else {
-                impact_after_leaving.unwritable_share
-            },
-            ..impact_after_leaving
-        }
-    }
-
     /// A sentence that explains why the pods restart, if only Loki's configuration changed; otherwise empty.
     pub(super) fn restart_reason(&self) -> String {
-        let keys: Vec<_> = self.effects.keys_restarting(Target::has_ingester).collect();
+        let keys = self.effects.restarting_keys();
         let is_config = |key: &&str| {
             key.strip_prefix("loki.").and_then(|rest| rest.split('.').next()).is_some_and(is_loki_value)
         };
-        let restarts_pods = self.upgrade.restarts_pods();
         match keys.first() {
-            Some(key) if restarts_pods && keys.iter().all(is_config) => {
+            Some(key) if self.restarts_pods() && keys.iter().all(is_config) => {
                 format!("Every change of Loki’s configuration restarts all pods, also that of {key}.")
             }
             _ => String::new(),
@@ -209,11 +234,6 @@ impl ClusterComparison {
 
     pub(super) fn load_change(&self) -> LoadChange {
         self.rings_after.typical_load_change(&self.rings_before)
-    }
-
-    /// The ring immediately after the upgrade, including any stale entries.
-    pub(super) fn rings_right_after(&self) -> &Rings {
-        self.rings_with_stale_entries.as_ref().unwrap_or(&self.rings_after)
     }
 
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
@@ -235,12 +255,12 @@ impl ClusterComparison {
     /// The new effective value of the first of `keys` that changed, or of the first key if none changed.
     pub(super) fn first_changed_value(&self, keys: &[&str]) -> Option<&EffectiveValue> {
         let key = keys.iter().find(|key| self.is_changed(key)).or(keys.first())?;
-        match self.new.rollout_settings() {
+        match self.new.chart() {
             // The Helm chart has its own setting for zone awareness, which takes the place of Loki's.
-            Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.ingester_component() == "ingester" => {
+            Some(rollout) if *key == ZONE_AWARENESS_KEY && self.new.component == "ingester" => {
                 Some(&rollout.zones)
             }
-            _ => self.new.effective_value(key),
+            _ => self.new.report.get(key),
         }
     }
 
@@ -251,53 +271,74 @@ impl ClusterComparison {
 
     /// The key that holds the number of ingesters.
     pub(super) fn replicas_key(&self) -> &'static str {
-        self.new.report.topology.as_ref().map_or("replicas", |topology| topology.ingesters_key)
+        self.new.report.topology.as_ref().map_or("spec.replicas", |topology| topology.ingesters_key)
     }
 
     /// The keys in the new file that affect the plan, but whose values are unknown because they come from a
     /// template.
     pub(super) fn templated_keys(&self) -> Vec<&str> {
-        let keys = [
-            REPLICATION_FACTOR_KEY,
-            ZONE_AWARENESS_KEY,
-            super::deployment::HEARTBEAT_TIMEOUT_KEY,
-            "ingester.lifecycler.ring.kvstore.store",
-        ];
-        let loki_values = keys.iter().filter_map(|key| self.new.effective_value(key));
-        let chart_values = self
-            .new
-            .rollout_settings()
-            .into_iter()
-            .flat_map(|rollout| [&rollout.strategy, &rollout.operator]);
-        let values = loki_values.chain(chart_values);
-        values
-            .filter(|effective| effective.value == ConfigValue::Unknown)
-            .map(|effective| effective.key.as_str())
-            .collect()
+        let chart_values = self.new.chart().into_iter().flat_map(|chart| [&chart.strategy, &chart.operator]);
+        let values = RING_KEYS.iter().filter_map(|key| self.new.report.get(key)).chain(chart_values);
+        values.filter(|it| it.value == ConfigValue::Unknown).map(|it| it.key.as_str()).collect()
     }
 }
 
 /// The changed values, and the first difference between the files that isn't among them.
 fn diff_files(old: &DeployedCluster, new: &DeployedCluster) -> (Vec<ConfigChange>, Option<String>) {
     let mut changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
-    let [was, is] =
-        [old, new].map(|cluster| cluster.rollout_settings().map(|rollout| rollout.release.clone()));
+    let [was, is] = [old, new].map(|cluster| cluster.chart().map(|rollout| rollout.release.clone()));
     if was.is_some() && was != is {
         changes.insert(0, ConfigChange { key: CHART_KEY.into(), was, is, line: None });
     }
-    let unanalyzed_change = find_unexplained_change(&old.text, &new.text, &changes)
-        .or_else(|| find_unreadable_change(old, new, &changes));
-    (changes, unanalyzed_change)
+    // Such as `replicas: 1.0`.
+    let is_unreadable =
+        |key: &&String| [old, new].iter().any(|it| it.report.value(key) == Some(&ConfigValue::Unknown));
+    let unreadable = changes.iter().map(|change| &change.key).find(is_unreadable).cloned();
+    let unexplained = find_unexplained_change(&old.text, &new.text, &changes);
+    (changes, unexplained.or(unreadable))
 }
 
-/// The key of the first change whose old or new value couldn't be parsed, such as `replicas: 1.0`.
-fn find_unreadable_change(
-    old: &DeployedCluster,
-    new: &DeployedCluster,
-    changes: &[ConfigChange],
-) -> Option<String> {
-    let is_unreadable = |change: &&ConfigChange| {
-        [old, new].iter().any(|cluster| cluster.report.value(&change.key) == Some(&ConfigValue::Unknown))
-    };
-    changes.iter().find(is_unreadable).map(|change| change.key.clone())
+/// What fails while the most pods of `sets` are down.
+fn worst_impact<'a>(
+    cluster: &DeployedCluster,
+    strategy: RolloutStrategy,
+    sets: impl Iterator<Item = &'a PodGroup>,
+) -> LossImpact {
+    let down = sets.enumerate().flat_map(|(index, set)| {
+        let ordinals = match strategy {
+            RolloutStrategy::Rolling => set.count.saturating_sub(1)..set.count,
+            RolloutStrategy::Operator if index == 0 => 0..cluster.operator_batch_size(set.count),
+            _ => 0..0,
+        };
+        ordinals.map(move |ordinal| format!("{}-{ordinal}", set.name))
+    });
+    let (down, mut members): (std::collections::BTreeSet<_>, _) = (down.collect(), cluster.members());
+    let while_stopped = cluster.build_rings(&members).impact_of_losing(|name, _| down.contains(name));
+    if !cluster.options.lifecycler.unregister_on_shutdown {
+        return while_stopped;
+    }
+    members.retain(|member| !down.contains(&member.name));
+    let mut impact = cluster.build_rings(&members).impact_of_losing(|_, _| false);
+    // Before it unregisters, an ingester that is flushing answers queries but rejects pushes.
+    if cluster.flushes_on_shutdown() {
+        impact.unwritable_share = impact.unwritable_share.max(while_stopped.unwritable_share);
+    }
+    impact
+}
+
+fn read_members(page: &RingPage) -> Result<Vec<RingMember>, PlanError> {
+    let members = page.desc.ingesters.as_slice().iter().map(|(id, instance)| {
+        let is_healthy = page.shown_state(id) == DisplayedState::ACTIVE;
+        RingMember::with_tokens(
+            id.to_string(),
+            instance.zone.to_string(),
+            instance.tokens.clone(),
+            is_healthy,
+        )
+    });
+    if members.clone().all(|it| it.tokens.is_empty()) {
+        Err(PlanError::NoTokens)
+    } else {
+        Ok(members.collect())
+    }
 }

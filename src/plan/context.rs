@@ -15,6 +15,10 @@ pub struct PlanContext {
     pub is_borrowed: bool,
     /// Files that also change, and may belong to the same cluster.
     pub other_files: Vec<String>,
+    /// The other files of a diff, which seem to have nothing to do with Loki.
+    pub unrelated_files: Vec<String>,
+    /// The names of the old and the new file.
+    pub names: [String; 2],
     /// A workload with which Loki doesn't start, and Loki's error.
     pub loki_error: Option<(String, String)>,
     /// What Loki couldn't check; `None` if it wasn't asked.

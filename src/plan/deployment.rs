@@ -7,27 +7,27 @@ use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
 use super::values::facts::AUTOSCALERS;
 use crate::base::text::plural_without_separators;
-use crate::cluster::endpoints::ring::RingPage;
 use crate::cluster::version::Version;
-use crate::doctor::config;
-use crate::doctor::config::ChartValues;
 use crate::doctor::config::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, DeploymentMode, EffectiveValue,
-    RequestPath, RolloutSettings, Severity, ValueOrigin, ZoneMigration,
+    self, ChartValues, ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue,
+    RequestPath, RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
 };
-use crate::dskit::ring::push_quorum;
-use crate::dskit::ring::{DisplayedState, InstanceDesc, RingConfig};
+use crate::dskit::ring::{RingConfig, push_quorum};
 use crate::sim::{Options, PodGroup, Target};
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
 pub(super) const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
+pub(super) const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 pub(super) const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
-/// A file, and the cluster that it deploys.
+/// The settings without which the ring isn't known.
+pub(super) const RING_KEYS: [&str; 4] =
+    [REPLICATION_FACTOR_KEY, ZONE_AWARENESS_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY];
+
+/// What a file installs: read from manifests, or estimated from values.
 #[derive(Debug, Clone)]
 pub(super) struct DeployedCluster {
-    pub(super) file_name: String,
     /// Empty for manifests, which no fix edits.
     pub(super) text: String,
     /// The Kubernetes objects; `None` unless the file is rendered manifests.
@@ -38,6 +38,32 @@ pub(super) struct DeployedCluster {
     /// Whether the file specifies the number of ingesters.
     pub(super) has_replica_count: bool,
     pub(super) request_path: RequestPath,
+    /// The chart's name for the component that runs the ingesters.
+    pub(super) component: &'static str,
+    pub(super) has_set_per_zone: bool,
+    /// During a migration to zones, the old ingesters without zones also run.
+    pub(super) migration: Option<ZoneMigration>,
+    /// Whether the ingesters' volumes outlive their pods; true if that is unknown.
+    pub(super) is_persistent: bool,
+    /// What a new pod template does to the ingesters.
+    pub(super) strategy: RolloutStrategy,
+    pub(super) strategy_source: Option<EffectiveValue>,
+    pub(super) batch_percent: usize,
+}
+
+/// How ingesters restart.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum RolloutStrategy {
+    /// The ingesters don't restart.
+    NoRestart,
+    /// Kubernetes restarts one pod of each StatefulSet at a time.
+    Rolling,
+    /// The rollout operator restarts zone after zone.
+    Operator,
+    /// The ingesters only restart when their pods are deleted manually.
+    Manual,
+    /// New StatefulSets replace the existing ones.
+    Replaced,
 }
 
 /// Analyzes `text` as values for the given chart version, unless the text names another version.
@@ -49,60 +75,92 @@ pub(super) fn examine_for_chart(
     annotated.and_then(|annotated| config::examine(&annotated).ok()).map_or_else(|| config::examine(text), Ok)
 }
 
-/// Spreads `count` ingesters over the groups that run them.
-fn assume_ingesters(options: &mut Options, count: Option<usize>) {
-    let Some(count) = count else { return };
-    let set_count = options.groups.iter().filter(|group| group.target.has_ingester()).count();
-    let ingester_groups = options.groups.iter_mut().filter(|group| group.target.has_ingester());
-    ingester_groups.for_each(|group| group.count = count.div_ceil(set_count.max(1)));
-}
-
 impl DeployedCluster {
-    /// Builds the cluster from a file and its report. `assumed_ingesters` is the number of ingesters to use
-    /// if the file doesn't specify it.
-    pub(super) fn new(
-        name: &str,
-        text: String,
+    /// The cluster that runs Loki with the settings in `report`, as far as nothing else is known about its pods.
+    pub(super) fn with_settings(report: ConfigReport, request_path: RequestPath) -> Result<Self, PlanError> {
+        Ok(Self {
+            text: String::new(),
+            installation: None,
+            options: config::build_scenario(&report)?.scenario.options,
+            report,
+            has_replica_count: false,
+            request_path,
+            component: "singleBinary",
+            has_set_per_zone: false,
+            migration: None,
+            is_persistent: true,
+            strategy: RolloutStrategy::Rolling,
+            strategy_source: None,
+            batch_percent: 33,
+        })
+    }
+
+    /// Estimates what values deploy. `ingesters` is their number if the file doesn't have it.
+    pub(super) fn estimate(
+        text: &str,
         report: ConfigReport,
-        assumed_ingesters: Option<usize>,
+        ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
-        let mut options = config::build_scenario(&report)?.scenario.options;
-        let topology = report.topology.as_ref();
-        let has_replica_count = topology.is_some_and(|topology| topology.ingesters.is_some());
-        if topology.is_some_and(|topology| topology.ingesters == Some(0)) {
-            options.groups.retain(|group| !group.target.has_ingester());
+        let request_path = RequestPath::read(text, &report);
+        let mut cluster = Self { text: text.to_owned(), ..Self::with_settings(report, request_path)? };
+        if let Some(topology @ Topology { updates, .. }) = &cluster.report.topology {
+            cluster.options.groups.retain(|it| topology.ingesters != Some(0) || !it.target.has_ingester());
+            cluster.has_replica_count = topology.ingesters.is_some();
+            cluster.component = topology.ingesters_key.trim_end_matches(".replicas");
+            cluster.has_set_per_zone = topology.has_zones;
+            cluster.migration = updates.migration;
+            cluster.is_persistent = updates.persistence.value != ConfigValue::Bool(false);
+            cluster.strategy = match (updates.strategy.value.as_text(), updates.operator.value.as_bool()) {
+                (Some("OnDelete"), Some(true)) if topology.has_zones => RolloutStrategy::Operator,
+                (Some("OnDelete"), _) => RolloutStrategy::Manual,
+                _ => RolloutStrategy::Rolling,
+            };
+            cluster.strategy_source = Some(updates.strategy.clone()).filter(|it| !it.key.is_empty());
+            cluster.batch_percent = updates.percent_at_once.value.as_int().unwrap_or(33).max(0) as usize;
         }
-        let request_path = RequestPath::read(&text, &report);
-        let file_name = name.to_owned();
-        let mut cluster =
-            Self { file_name, text, installation: None, report, options, has_replica_count, request_path };
-        if !has_replica_count {
-            let count = assumed_ingesters.or_else(|| cluster.autoscaler_minimum());
-            assume_ingesters(&mut cluster.options, count);
-        }
+        cluster.assume_ingesters(ingesters.or_else(|| cluster.autoscaler_minimum()));
         Ok(cluster)
+    }
+
+    /// Spreads `count` ingesters over the groups that run them, unless the file has their number.
+    pub(super) fn assume_ingesters(&mut self, count: Option<usize>) {
+        let Some(count) = count.filter(|_| !self.has_replica_count) else { return };
+        let per_set = count.div_ceil(self.stateful_sets().count().max(1));
+        self.options
+            .groups
+            .iter_mut()
+            .filter(|it| it.target.has_ingester())
+            .for_each(|it| it.count = per_set);
+    }
+
+    /// How many pods the rollout operator restarts at once in a zone with `pod_count` pods.
+    pub(super) fn operator_batch_size(&self, pod_count: usize) -> usize {
+        (pod_count * self.batch_percent.min(100)).div_ceil(100).max(1)
     }
 
     /// The fewest ingesters that the values let an autoscaler run. Each StatefulSet has its own.
     pub(super) fn autoscaler_minimum(&self) -> Option<usize> {
         let values = ChartValues::parse(&self.text)?;
-        let sections = AUTOSCALERS.map(|name| format!("{}.{name}", self.ingester_component()));
+        let sections = AUTOSCALERS.map(|name| format!("{}.{name}", self.component));
         let section = sections.iter().find(|section| values.is_truthy(&format!("{section}.enabled")))?;
         let minimum: u8 = values.text_at(&format!("{section}.minReplicas"))?.parse().ok()?;
         (minimum > 0).then(|| usize::from(minimum) * self.stateful_sets().count())
     }
 
+    /// Loki's own configuration doesn't.
+    pub(super) fn describes_pods(&self) -> bool {
+        self.installation.is_some() || self.report.topology.is_some()
+    }
+
     /// Whether pushes work while all ingesters are up; `None` if the file doesn't show it.
     pub(super) fn has_quorum(&self) -> Option<bool> {
-        let is_known = matches!(self.report.value(REPLICATION_FACTOR_KEY), Some(ConfigValue::Int(_)))
-            && self.rollout_settings().is_some()
-            && self.ingester_count() > 0
-            && is_whole(self);
-        let copies = if self.is_zoned() && self.migration().is_none() {
-            self.zone_count()
-        } else {
-            self.ingester_count()
-        };
+        let has_factor = matches!(self.report.value(REPLICATION_FACTOR_KEY), Some(ConfigValue::Int(_)));
+        let is_known = (has_factor || self.ingester_count() == 0)
+            && self.describes_pods()
+            && !is_excerpt(self)
+            && ChartValues::parse(&self.text).and_then(|values| values.blind_spot()).is_none();
+        let is_spread = self.is_zoned() && self.migration.is_none();
+        let copies = if is_spread { self.zone_count() } else { self.ingester_count() };
         let is_enough = copies >= push_quorum(self.options.replication_factor);
         // An autoscaler may run more.
         (is_known && (is_enough || self.has_replica_count)).then_some(is_enough)
@@ -116,32 +174,10 @@ impl DeployedCluster {
         }
     }
 
-    /// Builds the cluster from manifests. `assumed_ingesters` only applies if an autoscaler decides.
-    pub(super) fn from_installation(
-        name: &str,
-        installation: Installation,
-        assumed_ingesters: Option<usize>,
-    ) -> Result<Self, PlanError> {
-        let report = installation.to_report();
-        let mut options = installation.to_options(&report)?;
-        let has_replica_count = report.topology.as_ref().is_some_and(|topology| topology.ingesters.is_some());
-        assume_ingesters(&mut options, assumed_ingesters.filter(|_| !has_replica_count));
-        Ok(Self {
-            file_name: name.to_owned(),
-            text: String::new(),
-            request_path: installation.to_request_path(),
-            installation: Some(Arc::new(installation)),
-            report,
-            options,
-            has_replica_count,
-        })
-    }
-
     /// The cluster with another text or chart version, and the same assumed number of ingesters.
     pub(super) fn redeploy(&self, text: &str, chart_version: Option<&str>) -> Option<Self> {
-        let report = examine_for_chart(text, chart_version).ok()?;
         let assumed_ingesters = (!self.has_replica_count).then(|| self.ingester_count());
-        Self::new(&self.file_name, text.to_owned(), report, assumed_ingesters).ok()
+        Self::estimate(text, examine_for_chart(text, chart_version).ok()?, assumed_ingesters).ok()
     }
 
     /// The StatefulSets with ingesters that `other` doesn't have.
@@ -163,44 +199,20 @@ impl DeployedCluster {
         self.options.zone_awareness_enabled && self.stateful_sets().any(|set| !set.zones.is_empty())
     }
 
-    /// Whether each zone has its own StatefulSet.
-    pub(super) fn has_stateful_set_per_zone(&self) -> bool {
-        self.report.topology.as_ref().is_some_and(|topology| topology.has_zones)
-    }
-
     /// Whether both clusters have StatefulSets with the same names.
     pub(super) fn has_same_stateful_sets(&self, other: &Self) -> bool {
         self.stateful_sets().map(|set| &set.name).eq(other.stateful_sets().map(|set| &set.name))
     }
 
-    /// The state of the migration to zone-aware ingesters, if one is under way. During it, the old ingesters
-    /// without zones also run.
-    pub(super) fn migration(&self) -> Option<ZoneMigration> {
-        self.rollout_settings()?.migration
-    }
-
     /// Whether this ingester's entry stays in the ring when it stops.
     pub(super) fn keeps_entry_on_shutdown(&self, member: &RingMember) -> bool {
-        let is_pre_migration = self.migration().is_some() && member.zone == "zone-default";
+        let is_pre_migration = self.migration.is_some() && member.zone == "zone-default";
         !self.options.lifecycler.unregister_on_shutdown && !is_pre_migration
     }
 
-    pub(super) fn rollout_settings(&self) -> Option<&RolloutSettings> {
+    /// `None` unless the file has values.
+    pub(super) fn chart(&self) -> Option<&RolloutSettings> {
         self.report.topology.as_ref().map(|topology| &topology.updates)
-    }
-
-    /// The Helm chart's name for the component that runs the ingesters.
-    pub(super) fn ingester_component(&self) -> &'static str {
-        match self.report.topology.as_ref().map(|topology| topology.mode) {
-            Some(DeploymentMode::Distributed) => "ingester",
-            Some(DeploymentMode::SimpleScalable | DeploymentMode::Between) => "write",
-            Some(DeploymentMode::SingleBinary) | None => "singleBinary",
-        }
-    }
-
-    /// Whether the ingesters' volumes outlive their pods; true if that is unknown.
-    pub(super) fn is_persistent(&self) -> bool {
-        self.rollout_settings().is_none_or(|rollout| rollout.persistence.value != ConfigValue::Bool(false))
     }
 
     /// Whether an ingester flushes its logs to object storage before it stops.
@@ -208,19 +220,14 @@ impl DeployedCluster {
         self.options.ingester.flush_on_shutdown || !self.options.ingester.wal
     }
 
-    /// Whether an ingester gets new tokens when it restarts.
-    pub(super) fn restart_changes_tokens(&self) -> bool {
-        let lifecycler = &self.options.lifecycler;
-        lifecycler.unregister_on_shutdown && !lifecycler.persist_tokens
-    }
-
     /// The findings of the configuration's rules that need action.
     pub(super) fn blocking_findings(&self) -> impl Iterator<Item = &ConfigFinding> {
         self.report.findings.iter().filter(|finding| finding.severity == Severity::Act)
     }
 
-    pub(super) fn effective_value(&self, key: &str) -> Option<&EffectiveValue> {
-        self.report.get(key)
+    /// Helm refuses such values, so they aren't what runs.
+    pub(super) fn lacks_buckets(&self) -> bool {
+        self.blocking_findings().any(|finding| finding.rule == "CHART-BUCKETS")
     }
 
     /// The cluster's ingesters, named after their pods.
@@ -236,19 +243,18 @@ impl DeployedCluster {
 
     /// Builds the rings that distributors and queriers see for `members`, with this cluster's settings.
     pub(super) fn build_rings(&self, members: &[RingMember]) -> Rings {
+        let is_aware = self.options.zone_awareness_enabled;
         let config = RingConfig {
             replication_factor: self.options.replication_factor.max(1),
-            zone_awareness_enabled: self
-                .migration()
-                .map_or(self.options.zone_awareness_enabled, |migration| migration.pushes),
+            zone_awareness_enabled: self.migration.map_or(is_aware, |migration| migration.pushes),
             ..RingConfig::default()
         };
         let (mut members, always_expired) = (members.to_vec(), self.heartbeats_always_expire());
         members.iter_mut().for_each(|member| member.is_healthy &= !always_expired);
         let rings = Rings::new(&members, config, self.options.lifecycler.num_tokens);
-        match self.migration() {
-            Some(migration) if migration.pushes != migration.queries => {
-                rings.with_querier_view(migration.queries)
+        match self.migration {
+            Some(ZoneMigration { pushes, queries, .. }) if pushes != queries => {
+                rings.with_querier_view(queries)
             }
             _ => rings,
         }
@@ -264,12 +270,12 @@ impl DeployedCluster {
     /// A one-line description of the cluster, such as `chart 18.11.0 · Distributed · 6 ingesters in 3 zones`.
     pub(super) fn summary(&self) -> String {
         let mut parts = Vec::new();
-        match (&self.installation, self.report.flavour, self.rollout_settings()) {
-            (Some(installation), ..) => parts.extend(installation.summary_parts()),
+        match (&self.installation, self.report.flavour, self.chart()) {
+            (Some(installation), ..) => parts.push(installation.summary()),
             (None, ConfigFlavour::Helm, Some(rollout)) => {
                 let version = &rollout.release;
                 parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
-                parts.extend(self.effective_value("deploymentMode").map(|mode| mode.value.to_string()));
+                parts.extend(self.report.get("deploymentMode").map(|mode| mode.value.to_string()));
             }
             (None, flavour, _) => parts.push(flavour.title()),
         }
@@ -298,7 +304,7 @@ pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, Str
     let text = match origin {
         ValueOrigin::Given { .. } => format!("{key}: {value}"),
         _ if *origin == ValueOrigin::chart() => format!("{key}: {value}, from the chart"),
-        ValueOrigin::Derived { from, .. } if last_segment(from) == last_segment(key) => {
+        ValueOrigin::Derived { from, .. } if from.rsplit('.').next() == key.rsplit('.').next() => {
             format!("{from}: {value}")
         }
         ValueOrigin::Derived { from, .. } => format!("{key}: {value}, because of {from}"),
@@ -307,71 +313,42 @@ pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, Str
     (effective.line(), text)
 }
 
-fn last_segment(key: &str) -> &str {
-    key.rsplit('.').next().unwrap_or(key)
-}
-
-/// The ingesters in a `/ring` response.
-pub(super) fn members_from_page(page: &RingPage) -> Vec<RingMember> {
-    let to_member = |(id, instance): &(Arc<str>, InstanceDesc)| {
-        let is_healthy = page.shown_state(id) == DisplayedState::ACTIVE;
-        RingMember::with_tokens(
-            id.to_string(),
-            instance.zone.to_string(),
-            instance.tokens.clone(),
-            is_healthy,
-        )
-    };
-    page.desc.ingesters.as_slice().iter().map(to_member).collect()
-}
-
 /// Scales the members from `old_count` to `new_count` ingesters, evenly across StatefulSets. The highest
 /// ordinals are removed first.
 pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count: usize) -> Vec<RingMember> {
-    let set_name =
-        |name: &str| name.rsplit_once('-').map_or_else(|| name.to_owned(), |(set, _)| set.to_owned());
-    let mut sets = std::collections::BTreeMap::<String, Vec<&RingMember>>::new();
-    members.iter().for_each(|member| sets.entry(set_name(&member.name)).or_default().push(member));
-    let set_count = sets.len().max(1);
-    let mut resized = Vec::new();
-    for (name, mut set_members) in sets {
-        let ordinal =
-            |member: &&RingMember| member.name.rsplit('-').next().and_then(|last| last.parse::<usize>().ok());
-        set_members.sort_by_key(ordinal);
-        let new_size = (set_members.len() + new_count / set_count).saturating_sub(old_count / set_count);
-        resized.extend(set_members.iter().take(new_size).map(|member| (*member).clone()));
-        let zone = set_members.first().map(|member| member.zone.clone()).unwrap_or_default();
-        resized.extend(
-            (set_members.len()..new_size).map(|pod| RingMember::new(format!("{name}-{pod}"), zone.clone())),
-        );
+    let mut sets = std::collections::BTreeMap::<&str, Vec<_>>::new();
+    for member in members {
+        let (set, ordinal) = member.name.rsplit_once('-').unwrap_or((&member.name, ""));
+        sets.entry(set).or_default().push((ordinal.parse::<usize>().ok(), member));
+    }
+    let (set_count, mut resized) = (sets.len(), Vec::new());
+    for (name, mut pods) in sets {
+        pods.sort_by_key(|(ordinal, _)| *ordinal);
+        for index in 0..(pods.len() + new_count / set_count).saturating_sub(old_count / set_count) {
+            let added = || RingMember::new(format!("{name}-{index}"), pods[0].1.zone.clone());
+            resized.push(pods.get(index).map_or_else(added, |&(_, member)| member.clone()));
+        }
     }
     resized
 }
 
-/// The non-ingester pod groups that requests go through, each reduced to one pod. More pods would only slow
-/// down the simulation.
-pub(super) fn request_path_groups(cluster: &DeployedCluster) -> Vec<PodGroup> {
-    let serves_requests =
-        |group: &&PodGroup| matches!(group.target, Target::Distributor | Target::Querier | Target::Read);
-    // During a migration to zones, distributors become zone-aware before queriers do.
-    let zone_awareness = |group: &PodGroup| {
-        let migration = cluster.migration()?;
-        Some(if group.target == Target::Distributor { migration.pushes } else { migration.queries })
-    };
-    let single_pod = |group: &PodGroup| PodGroup {
-        count: 1,
-        zones: Vec::new(),
-        zone_awareness_enabled: zone_awareness(group),
-        ..group.clone()
-    };
-    cluster.options.groups.iter().filter(serves_requests).map(single_pod).collect()
+/// The options for simulating the ingesters in `sets`. The other rings, and more than one distributor or querier,
+/// would only slow it down.
+pub(super) fn simulation_options(cluster: &DeployedCluster, sets: Vec<PodGroup>) -> Options {
+    let mut options = Options { groups: sets, settled: true, ..cluster.options.clone() };
+    options.lifecycler.rings.clear();
+    for group in cluster.options.groups.iter().cloned() {
+        // During a migration to zones, distributors become zone-aware before queriers do.
+        let zone_awareness_enabled = match group.target {
+            Target::Distributor => cluster.migration.map(|migration| migration.pushes),
+            Target::Querier | Target::Read => cluster.migration.map(|migration| migration.queries),
+            _ => continue,
+        };
+        options.groups.push(PodGroup { count: 1, zones: Vec::new(), zone_awareness_enabled, ..group });
+    }
+    options
 }
 pub(super) fn is_excerpt(cluster: &DeployedCluster) -> bool {
-    let version = cluster.rollout_settings().and_then(|rollout| Version::parse(&rollout.release));
+    let version = cluster.chart().and_then(|rollout| Version::parse(&rollout.release));
     ChartValues::parse(&cluster.text).zip(version).is_some_and(|(values, version)| values.is_overlay(version))
-}
-
-/// Whether nothing suggests that the cluster has more values than the file.
-fn is_whole(cluster: &DeployedCluster) -> bool {
-    !is_excerpt(cluster) && ChartValues::parse(&cluster.text).and_then(|values| values.blind_spot()).is_none()
 }

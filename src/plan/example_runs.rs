@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::deployment::{DeployedCluster, request_path_groups};
+use super::deployment::{DeployedCluster, simulation_options};
 use crate::base::time::Instant;
 use crate::sim::{Command, GoDuration, Options, Scenario, TimedCommand};
 use crate::simulator::share::Permalink;
@@ -19,31 +19,23 @@ pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<Strin
     let lost: Vec<_> = if cluster.is_zoned() { zones.collect() } else { pods.collect() };
     let lost = lost.get(..count).filter(|lost| !lost.is_empty())?;
     let unit = if cluster.is_zoned() { "zones" } else { "ingesters" };
-    kill_link(cluster, format!("Before you merge: losing {unit}"), lost, 5)
+    kill_link(cluster, &format!("losing {unit}"), lost, 5)
 }
 
 /// A link to a simulation that kills one ingester. The link opens just after the ingester is marked as
 /// UNHEALTHY.
 pub(super) fn detection_link(cluster: &DeployedCluster, timeout: Duration) -> Option<String> {
     let pod = cluster.members().pop()?.name;
-    kill_link(cluster, "Before you merge: a dead ingester".into(), &[pod], timeout.as_secs().min(3_600) + 2)
+    kill_link(cluster, "a dead ingester", &[pod], timeout.as_secs().min(3_600) + 2)
 }
 
 /// A link to a simulation that kills the pods or zones in `targets`. The link opens `after_secs` after the
 /// kill.
-fn kill_link(
-    cluster: &DeployedCluster,
-    title: String,
-    targets: &[String],
-    after_secs: u64,
-) -> Option<String> {
+fn kill_link(cluster: &DeployedCluster, title: &str, targets: &[String], after_secs: u64) -> Option<String> {
     if cluster.ingester_count() > MAX_INGESTERS {
         return None;
     }
-    let mut options = Options { settled: true, ..cluster.options.clone() };
-    options.groups.retain(|group| group.target.has_ingester());
-    options.groups.extend(request_path_groups(cluster));
-    options.lifecycler.rings.clear();
+    let mut options = simulation_options(cluster, cluster.stateful_sets().cloned().collect());
     // A backoff of zero disables restarts, so killed pods stay down.
     options.deployment.restart_backoff = GoDuration::ZERO;
     let kill = |pod: &String| step_at(KILL_AT_SECS, Command::Kill { pod: pod.clone(), dark: false });
@@ -57,7 +49,8 @@ pub(super) fn step_at(secs: u64, command: Command) -> TimedCommand {
     TimedCommand { at: GoDuration::secs(secs), command, note: String::new() }
 }
 
-pub(super) fn new_scenario(title: String, options: Options, steps: Vec<TimedCommand>) -> Scenario {
+pub(super) fn new_scenario(title: &str, options: Options, steps: Vec<TimedCommand>) -> Scenario {
+    let title = format!("Before you merge: {title}");
     let (name, about, until) = ("before-you-merge".into(), String::new(), GoDuration::secs(600));
     Scenario { name, title, about, seed: 1, until, options, steps, watch: Vec::new(), expect: Vec::new() }
 }

@@ -50,8 +50,7 @@ use settings::PlanSettings;
 #[cfg(feature = "cli")]
 pub use values::derive::{ChartRelease, derive_chart_facts};
 
-use crate::cluster::endpoints::ring;
-use crate::cluster::endpoints::ring::PageError;
+use crate::cluster::endpoints::ring::{self, PageError};
 use crate::cluster::version::Version;
 use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour, ConfigReport};
 use crate::sim::OptionsError;
@@ -89,35 +88,44 @@ pub enum PlanVerdict {
 /// Why no plan can be made. Each message starts with the name of the input that is at fault.
 #[derive(Debug, thiserror::Error)]
 pub enum PlanError {
-    #[error("old: {0}")]
     Old(ConfigError),
-    #[error("new: {0}")]
     New(ConfigError),
-    #[error("new: {0}")]
     Patch(#[from] PatchError),
     /// The file configures a related product instead of Loki.
-    #[error("new: this is {0}; a plan needs Loki’s, or values of its Helm chart")]
     Sibling(String),
     /// The two files are of different kinds, such as Helm values and a Loki configuration.
-    #[error("new: this is {new}, and the old file is {old}; compare two files of one kind")]
-    Kinds { old: String, new: String },
+    Kinds {
+        old: String,
+        new: String,
+    },
     /// The `/ring` response can't be parsed.
-    #[error("ring: {0}")]
     Page(#[from] PageError),
-    #[error(
-        "ring: no instance has tokens, so this is not the ingesters’ ring; use the page /ring of a distributor"
-    )]
     NoTokens,
-    #[error("link: {0}")]
     Link(#[from] LinkError),
-    #[error("new: no such cluster can be simulated: {0}")]
     Options(#[from] OptionsError),
     /// A setting has an invalid value.
-    #[error("{name}: {value:?} is not allowed; it takes {allowed}")]
-    Value { name: &'static str, value: String, allowed: String },
+    Value {
+        name: &'static str,
+        value: String,
+        allowed: String,
+    },
     /// There is no setting with this name. `known` lists the valid names.
-    #[error("{name}: there is no such setting; there are {known}")]
-    Setting { name: String, known: String },
+    Setting {
+        name: String,
+        known: String,
+    },
+}
+
+impl PlanError {
+    fn above_limit(name: &'static str, limit: &str) -> Self {
+        Self::Value { name, value: format!("more than {limit}"), allowed: format!("at most {limit}") }
+    }
+}
+
+impl std::fmt::Display for PlanError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&PlanContext::describe_error(self, ["old", "new", "ring"]))
+    }
 }
 
 impl PlanRequest {
@@ -143,16 +151,12 @@ impl PlanRequest {
     /// Any other error is the user's to fix.
     fn review_unreadable(&self, error: PlanError, gate: &Gate) -> Result<PlanReview, PlanError> {
         let texts = self.resolve_diff().ok().filter(|texts| !texts.before.trim().is_empty());
-        let doubt = match (&error, texts) {
-            _ if self.has_manifest_diff() => Some(Doubt::ManifestDiff),
-            (PlanError::Old(cause), Some(texts)) => {
-                BlindSpot::of_unreadable(&texts.before, cause).map(Doubt::Blind)
-            }
-            (PlanError::New(cause), Some(texts)) => {
-                BlindSpot::of_unreadable(&texts.after, cause).map(Doubt::Blind)
-            }
+        let spot = match (&error, texts) {
+            (PlanError::Old(cause), Some(texts)) => BlindSpot::of_unreadable(&texts.before, cause),
+            (PlanError::New(cause), Some(texts)) => BlindSpot::of_unreadable(&texts.after, cause),
             _ => None,
         };
+        let doubt = if self.has_manifest_diff() { Some(Doubt::ManifestDiff) } else { spot.map(Doubt::Blind) };
         let question = doubt.as_ref().and_then(concerns::questions::to_question).ok_or(error)?;
         Ok(PlanReview::new(Plan::unanswered(&question, gate), question.steps.clone(), &[question], gate))
     }
@@ -171,8 +175,9 @@ impl PlanRequest {
     /// This request with the plan's fix applied to the new file; unchanged if there is no fix.
     fn with_fix(self) -> Result<Self, PlanError> {
         let comparison = self.build_comparison()?;
-        let Some(new) = remedy::fixed_text(&comparison) else { return Ok(self) };
-        Ok(Self { old: comparison.old.map(|old| old.text).unwrap_or_default(), new, ..self })
+        // The fix's patch won't do, because it leaves out comments.
+        let Some((_, fixed)) = remedy::find_fix(&comparison) else { return Ok(self) };
+        Ok(Self { old: fixed.old.map(|old| old.text).unwrap_or_default(), new: fixed.new.text, ..self })
     }
 
     /// The texts of the old and the new file. If one input is a diff, they are reconstructed from it.
@@ -182,21 +187,15 @@ impl PlanRequest {
 
     fn resolve_diff(&self) -> Result<Patched, PlanError> {
         let (old, new) = (&self.old, &self.new);
-        if let Some((name, _)) =
-            [("old", old), ("new", new)].into_iter().find(|(_, text)| text.len() > MAX_MANIFEST_BYTES)
-        {
-            let size = format!("{} MiB", MAX_MANIFEST_BYTES >> 20);
-            return Err(PlanError::Value {
-                name,
-                value: format!("more than {size}"),
-                allowed: format!("at most {size}"),
-            });
+        if old.len().max(new.len()) > MAX_MANIFEST_BYTES {
+            let name = if old.len() > MAX_MANIFEST_BYTES { "old" } else { "new" };
+            return Err(PlanError::above_limit(name, &format!("{} MiB", MAX_MANIFEST_BYTES >> 20)));
         }
-        let is_empty = |text: &String| text.trim().is_empty();
         match (patch::is_diff(old), patch::is_diff(new)) {
             _ if self.has_manifest_diff() => Err(PatchError::Shape { at: 1 }.into()),
-            (false, true) if is_empty(old) => Err(PatchError::Alone.into()),
-            (true, false) if is_empty(new) => Err(PatchError::Alone.into()),
+            (true, _) | (_, true) if old.trim().is_empty() || new.trim().is_empty() => {
+                Err(PatchError::Alone.into())
+            }
             (true, true) => Err(PatchError::Alone.into()),
             (false, true) => Ok(patch::apply(old, &self.old_name, new)?),
             (true, false) => Ok(patch::apply(new, &self.new_name, old)?),
@@ -211,54 +210,58 @@ impl PlanRequest {
     fn compare(&self, gate: &Gate, mut context: PlanContext) -> Result<ClusterComparison, PlanError> {
         let Patched { before, after, mut related_files, unrelated_files } = self.resolve_diff()?;
         related_files.append(&mut context.other_files);
-        let mut comparison = self.compare_texts(before, after)?;
+        let settings = PlanSettings::parse(&self.settings)?;
+        let page =
+            self.ring.as_deref().filter(|ring| !ring.trim().is_empty()).map(ring::parse).transpose()?;
+        let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
+        let (old, new) = match read_installations(&before, &after)? {
+            Some((old, new)) => (old.map(|old| old.into_cluster(ingesters)), new.into_cluster(ingesters)),
+            None => {
+                let (old, new) = examine_both(&before, &after, &settings)?;
+                let estimate = |text, report| DeployedCluster::estimate(text, report, ingesters);
+                (old.map(|old| estimate(&before, old)), estimate(&after, new))
+            }
+        };
+        let mut comparison = ClusterComparison::new(old.transpose()?, new?, settings, page)?;
         comparison.gate = gate.clone();
         comparison.doubts = find_doubts(&comparison);
-        let version_doubt = find_version_doubt(&comparison);
-        comparison.doubts.extend(version_doubt);
+        comparison.doubts.extend(find_version_doubt(&comparison));
         comparison.doubts.extend((!related_files.is_empty()).then_some(Doubt::OtherFiles(related_files)));
-        Ok(ClusterComparison { context, unrelated_files, ..comparison })
-    }
-
-    fn compare_texts(&self, old: String, new: String) -> Result<ClusterComparison, PlanError> {
-        let settings = PlanSettings::parse(&self.settings)?;
-        let page = self.ring.as_deref().filter(|ring| !ring.trim().is_empty());
-        let page = page.map(ring::parse).transpose()?;
-        let name = |preferred: &str, fallback: &str| {
-            let name = [preferred, fallback].into_iter().find(|name| !name.is_empty());
-            name.unwrap_or("values.yaml").to_owned()
-        };
-        let (old_name, new_name) =
-            (name(&self.old_name, &self.new_name), name(&self.new_name, &self.old_name));
-        let assumed_ingesters =
-            settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
-        if let Some((old, new)) = read_installations(&old, &new)? {
-            let old = old.map(|old| DeployedCluster::from_installation(&old_name, old, assumed_ingesters));
-            let new = DeployedCluster::from_installation(&new_name, new, assumed_ingesters)?;
-            return ClusterComparison::new(old.transpose()?, new, settings, page);
-        }
-        let mut new_report = examine_with_settings(&new, "chart", &settings, PlanError::New)?;
-        if old.trim().is_empty() {
-            reject_other_products(&new_report)?;
-            let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
-            return ClusterComparison::new(None, new, settings, page);
-        }
-        let mut old_report = examine_with_settings(&old, "old_chart", &settings, PlanError::Old)?;
-        align_chart_versions([(&*old, &mut old_report), (&*new, &mut new_report)]);
-        reject_other_products(&new_report)?;
-        if old_report.flavour != new_report.flavour {
-            return Err(PlanError::Kinds {
-                old: old_report.flavour.title(),
-                new: new_report.flavour.title(),
-            });
-        }
-        let old = DeployedCluster::new(&old_name, old, old_report, assumed_ingesters)?;
-        let new = DeployedCluster::new(&new_name, new, new_report, assumed_ingesters)?;
-        ClusterComparison::new(Some(old), new, settings, page)
+        let given = || [&self.old_name, &self.new_name].into_iter().filter(|name| !name.is_empty()).cloned();
+        let names = [given().next(), given().next_back()].map(|name| name.unwrap_or("values.yaml".into()));
+        Ok(ClusterComparison { context: PlanContext { unrelated_files, names, ..context }, ..comparison })
     }
 }
 
 impl PlanContext {
+    /// The error's message, with these names for the inputs.
+    pub fn describe_error(error: &PlanError, [old, new, ring]: [&str; 3]) -> String {
+        match error {
+            PlanError::Old(cause) => format!("{old}: {cause}"),
+            PlanError::New(cause) => format!("{new}: {cause}"),
+            PlanError::Patch(cause) => format!("{new}: {cause}"),
+            PlanError::Sibling(kind) => {
+                format!("{new}: this is {kind}; a plan needs Loki’s, or values of its Helm chart")
+            }
+            PlanError::Kinds { old: was, new: is } => {
+                format!("{new}: this is {is}, and the old file is {was}; compare two files of one kind")
+            }
+            PlanError::Page(cause) => format!("{ring}: {cause}"),
+            PlanError::NoTokens => format!(
+                "{ring}: no instance has tokens, so this is not the ingesters’ ring; use the page /ring of a distributor"
+            ),
+            PlanError::Link(cause) => format!("link: {cause}"),
+            PlanError::Options(cause) => format!("{new}: no such cluster can be simulated: {cause}"),
+            PlanError::Value { name, value, allowed } => {
+                let file = [("old", old), ("new", new)].into_iter().find(|(side, _)| side == name);
+                format!("{}: {value:?} is not allowed; it takes {allowed}", file.map_or(*name, |it| it.1))
+            }
+            PlanError::Setting { name, known } => {
+                format!("{name}: there is no such setting; there are {known}")
+            }
+        }
+    }
+
     pub fn review(self, request: &PlanRequest, gate: &Gate) -> Result<PlanReview, PlanError> {
         let mut comparison = match request.compare(gate, self) {
             Ok(comparison) => comparison,
@@ -266,9 +269,7 @@ impl PlanContext {
         };
         comparison.simulate();
         let mut concerns = concerns::find_concerns(&comparison);
-        // A fix is an edit of the user's file, which manifests aren't.
-        let wants_fix = !concerns.is_empty() && comparison.new.installation.is_none();
-        let remedy = wants_fix.then(|| remedy::find_remedy(&comparison)).flatten();
+        let remedy = remedy::find_remedy(&comparison);
         let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
         let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
         let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
@@ -277,11 +278,34 @@ impl PlanContext {
     }
 }
 
-fn reject_other_products(report: &ConfigReport) -> Result<(), PlanError> {
-    match report.flavour {
-        ConfigFlavour::Sibling(_) => Err(PlanError::Sibling(report.flavour.title())),
-        ConfigFlavour::Helm | ConfigFlavour::Loki => Ok(()),
+/// Analyzes both texts, each as values for the chart version in `settings`.
+fn examine_both(
+    old: &str,
+    new: &str,
+    settings: &PlanSettings,
+) -> Result<(Option<ConfigReport>, ConfigReport), PlanError> {
+    let examine = |text, name: &'static str, to_error: fn(ConfigError) -> PlanError| {
+        let version = settings.chart_versions.get(name);
+        let report = examine_for_chart(text, version.map(String::as_str)).map_err(to_error)?;
+        match version.cloned().zip(report.topology.as_ref().map(|topology| &topology.updates.release)) {
+            Some((value, named)) if value != *named => {
+                Err(PlanError::Value { name, value, allowed: format!("{named}, as the file says") })
+            }
+            _ => Ok(report),
+        }
+    };
+    let mut after = examine(new, "chart", PlanError::New)?;
+    if matches!(after.flavour, ConfigFlavour::Sibling(_)) {
+        return Err(PlanError::Sibling(after.flavour.title()));
+    } else if old.trim().is_empty() {
+        return Ok((None, after));
     }
+    let mut before = examine(old, "old_chart", PlanError::Old)?;
+    align_chart_versions([(old, &mut before), (new, &mut after)]);
+    if before.flavour != after.flavour {
+        return Err(PlanError::Kinds { old: before.flavour.title(), new: after.flavour.title() });
+    }
+    Ok((Some(before), after))
 }
 
 /// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named,
@@ -305,41 +329,17 @@ fn align_chart_versions(files: [(&str, &mut ConfigReport); 2]) {
     }
 }
 
-/// Analyzes `text` as values for the chart version in the plan setting `name`, unless it names another.
-fn examine_with_settings(
-    text: &str,
-    name: &'static str,
-    settings: &PlanSettings,
-    to_error: fn(ConfigError) -> PlanError,
-) -> Result<ConfigReport, PlanError> {
-    let version = settings.chart_version(name);
-    let report = examine_for_chart(text, version).map_err(to_error)?;
-    match (version, &report.topology) {
-        (Some(version), Some(topology)) if topology.updates.release != version => Err(PlanError::Value {
-            name,
-            value: version.to_owned(),
-            allowed: format!("{}, as the file says", topology.updates.release),
-        }),
-        _ => Ok(report),
-    }
-}
-
 impl ClusterComparison {
     /// Simulates the upgrade, unless a concern makes the simulation pointless or misleading.
     pub(super) fn simulate(&mut self) {
-        if !concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
-            return;
+        if concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
+            self.simulation = self.run_rollout();
         }
-        let unwritable_share = self.worst_impact_during_upgrade(&self.new).unwritable_share;
-        self.simulation = self.upgrade.simulate(self.current(), &self.new, &self.settings, unwritable_share);
     }
 
-    /// Repeats the comparison with a different new file; `None` if that file can't be parsed.
-    fn with_new_file(&self, text: &str) -> Option<Self> {
-        let chart_version = self.new.rollout_settings().map(|rollout| rollout.release.as_str());
-        let new = self.new.redeploy(text, chart_version)?;
-        let comparison =
-            Self::new(self.old.clone(), new, self.settings.clone(), self.ring_page.clone()).ok()?;
+    /// Repeats the comparison for other clusters.
+    fn with_clusters(&self, old: Option<DeployedCluster>, new: DeployedCluster) -> Option<Self> {
+        let comparison = Self::new(old, new, self.settings.clone(), self.ring_page.clone()).ok()?;
         Some(Self { doubts: find_doubts(&comparison), ..comparison })
     }
 }

@@ -4,16 +4,13 @@
 use serde::Serialize;
 
 use super::comparison::ClusterComparison;
-use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY};
+use super::concerns;
+use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, RolloutStrategy};
 use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
-use super::report::verdict::evaluate_plan;
-use super::rollout::RolloutStrategy;
-use super::{PlanVerdict, concerns};
 use crate::base::time::DurationStyle;
-use crate::doctor::config;
-use crate::doctor::config::{ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
+use crate::doctor::config::{self, ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
 const MAX_CANDIDATES: usize = 3;
@@ -33,28 +30,18 @@ pub struct Remedy {
     pub order: Vec<String>,
 }
 
-pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
-    find_fix(comparison).map(|(fix, with_fix)| build_remedy(comparison, &with_fix, &fix))
-}
-
-/// The new file with the fix applied. The fix's patch can't be used for this, because it leaves out comments.
-pub(super) fn fixed_text(comparison: &ClusterComparison) -> Option<String> {
-    find_fix(comparison).map(|(_, with_fix)| with_fix.new.text)
-}
-
 /// Tries the candidate fixes, and returns the first that resolves all concerns, with its result.
-fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> {
-    if ring_concerns(comparison).is_empty() {
+pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> {
+    let is_unsure = comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Restart));
+    // A fix is an edit of the user's file, which manifests aren't.
+    if is_unsure || comparison.new.installation.is_some() || ring_concerns(comparison).is_empty() {
         return None;
     }
-    if comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Restart)) {
-        return None;
-    }
-    let text = &comparison.new.text;
+    let (new, version) = (&comparison.new, comparison.new.chart().map(|chart| chart.release.as_str()));
     candidate_fixes(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
-        let changed = fix.apply(text);
-        let mut with_fix = comparison.with_new_file(&changed)?;
-        let is_safe = evaluate_plan(&with_fix, &ring_concerns(&with_fix)).0 == PlanVerdict::Safe;
+        let fixed = new.redeploy(&fix.apply(&new.text), version)?;
+        let mut with_fix = comparison.with_clusters(comparison.old.clone(), fixed)?;
+        let is_safe = ring_concerns(&with_fix).iter().all(|it| with_fix.old.is_none() && !it.is_fatal);
         let reverts_change = with_fix.old.is_some() && with_fix.transition.changes.is_empty();
         if reverts_change || !is_safe {
             return None;
@@ -73,19 +60,14 @@ fn ring_concerns(comparison: &ClusterComparison) -> Vec<concerns::Concern> {
 }
 
 fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.ingester_counts;
     if new_count + 1 < old_count
-        && comparison.upgrade.strategy == RolloutStrategy::NoRestart
-        && !comparison.new.has_stateful_set_per_zone()
+        && comparison.strategy == RolloutStrategy::NoRestart
+        && !comparison.new.has_set_per_zone
     {
         // Removing ingesters one at a time leaves enough replicas.
-        return config::build_setting_fix(
-            &comparison.new.text,
-            comparison.replicas_key(),
-            &(old_count - 1).to_string(),
-        )
-        .into_iter()
-        .collect();
+        let (key, count) = (comparison.replicas_key(), (old_count - 1).to_string());
+        return Vec::from_iter(config::build_setting_fix(&comparison.new.text, key, &count));
     }
     let is_helpful =
         |finding: &&ConfigFinding| finding.severity == Severity::Act || HELPFUL_RULES.contains(&finding.rule);
@@ -95,7 +77,7 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     {
         // Four periods allow a few heartbeats to be late.
         let timeout_value = crate::base::go::duration::format(*period * 4);
-        let key = match comparison.new.effective_value(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
+        let key = match comparison.new.report.get(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
             Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
             _ => HEARTBEAT_TIMEOUT_KEY,
         };
@@ -106,14 +88,15 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     fixes
 }
 
-fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fix: &Fix) -> Remedy {
+pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
+    let (fix, with_fix) = &find_fix(comparison)?;
     let (old, new) = (&comparison.new, &with_fix.new);
     let fix_changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
     let format_change = |change: &config::ConfigChange| {
         format!("{}: {}", change.key, change.is.as_deref().unwrap_or("(removed)"))
     };
     let lines: Vec<_> = fix_changes.iter().map(format_change).collect();
-    let patch = fix.diff(&old.file_name);
+    let patch = fix.diff(&comparison.context.names[1]);
     let fails_without_fix = comparison.simulation.as_ref().is_none_or(|run| !run.outcome.failing.is_empty());
     let is_timeout_short =
         table::tolerated_pause_if_short(&comparison.new).is_some_and(|pause| !pause.is_zero());
@@ -134,9 +117,9 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
         (None, None) => "With this fix, nothing gets worse.".to_owned(),
     };
     let mut manual_steps = Vec::new();
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
-    if comparison.upgrade.strategy == RolloutStrategy::NoRestart
-        && new_count < with_fix.upgrade.ingester_counts.1
+    let (old_count, new_count) = comparison.ingester_counts;
+    if comparison.strategy == RolloutStrategy::NoRestart
+        && new_count < with_fix.ingester_counts.1
         && new_count < old_count
     {
         let flush_hint = if comparison.current().flushes_on_shutdown() {
@@ -148,20 +131,18 @@ fn build_remedy(comparison: &ClusterComparison, with_fix: &ClusterComparison, fi
             "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}."
         ));
     }
-    if with_fix.upgrade.strategy == RolloutStrategy::Operator
-        && comparison.upgrade.strategy != RolloutStrategy::Operator
-    {
+    if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {
         manual_steps.push(
             "Apply the rollout operator’s custom resource definitions before you merge, because Helm doesn’t apply them during an upgrade."
                 .to_owned(),
         );
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);
-        let batch_size = super::rollout::operator_batch_size(new, zone_size);
+        let batch_size = new.operator_batch_size(zone_size);
         if zone_size > 1 {
             manual_steps.push(format!(
             "The operator then restarts the zones in turn, and takes down {batch_size} of a zone’s {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
         ));
         }
     }
-    Remedy { headline, lines, patch, order: manual_steps }
+    Some(Remedy { headline, lines, patch, order: manual_steps })
 }

@@ -22,7 +22,7 @@ pub(super) const EXCERPT_SETTING: &str = "excerpt";
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct PlanSettings {
     numbers: BTreeMap<&'static str, f64>,
-    chart_versions: BTreeMap<&'static str, String>,
+    pub(super) chart_versions: BTreeMap<&'static str, String>,
     /// The StatefulSets, by name or component, that a job recreates when an immutable field changes.
     pub(super) recreated: Vec<String>,
     /// Whether an excerpt of values is completed with the chart's defaults, which no gate may do.
@@ -73,9 +73,5 @@ impl PlanSettings {
     /// A numeric setting as a whole number.
     pub(super) fn count(&self, name: &str) -> Option<usize> {
         self.number(name).map(|number| number as usize)
-    }
-
-    pub(super) fn chart_version(&self, name: &str) -> Option<&str> {
-        self.chart_versions.get(name).map(String::as_str)
     }
 }

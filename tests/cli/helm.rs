@@ -158,7 +158,11 @@ fn helm_only_downloads_when_it_is_asked_for() {
 #[test]
 #[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn a_repair_of_values_that_helm_refuses_passes_unless_the_new_ones_fail() {
-    for (new, status, phrase) in [("copies: 3", 0, "This repairs"), ("replicas: 1", 1, "all pushes fail")] {
+    for (new, status, phrase) in [
+        ("copies: 3", 0, "This repairs"),
+        ("replicas: 1", 1, "all pushes fail"),
+        ("replicas: 0", 1, "all pushes fail"),
+    ] {
         let folder = folder_with("repair", &[("old.yaml", "copies: 7"), ("new.yaml", new)]);
         assert_answer(&mut plan(&folder, &["--chart", CHART]), status, phrase);
     }
@@ -176,10 +180,17 @@ fn a_change_in_any_layer_is_found_in_the_base_and_never_called_nothing_without_i
     fs::create_dir_all(folder.join("logs/charts")).unwrap();
     std::os::unix::fs::symlink(CHART, folder.join("logs/charts/loki")).unwrap();
     fs::write(folder.join("logs/Chart.yaml"), "{apiVersion: v2, name: logs, version: 1.0.0}").unwrap();
+    let wrapper =
+        "{apiVersion: v2, name: logs, version: 1.0.0, dependencies: [{name: loki, version: 1.0.0}]}";
+    let application = "{apiVersion: v1, kind: Application, spec: {sources: [{chart: loki, helm: {valueFiles: [values.yaml, $git/named.yaml]}}]}}";
+    fs::create_dir(folder.join("apps")).unwrap();
+    fs::write(folder.join("apps/Chart.yaml"), wrapper).unwrap();
+    fs::write(folder.join("apps/argo.yaml"), application).unwrap();
     let write_layers = |setting: &str| {
         fs::write(folder.join("layer.yaml"), setting).unwrap();
         fs::write(folder.join("named.yaml"), setting).unwrap();
         fs::write(folder.join("logs/values.yaml"), format!("loki: {{{setting}}}")).unwrap();
+        fs::copy(folder.join("logs/values.yaml"), folder.join("apps/values.yaml")).unwrap();
     };
     let ask = |line: &str, status, phrase| {
         let arguments = line.split(' ').map(|word| if word == "CHART" { CHART } else { word });
@@ -197,6 +208,8 @@ fn a_change_in_any_layer_is_found_in_the_base_and_never_called_nothing_without_i
         ask("values.yaml --base HEAD --chart CHART -f layer.yaml", 1, phrase);
         ask("kustomization.yaml --base HEAD --chart CHART", 1, phrase);
         ask("logs/values.yaml --base HEAD --chart ./logs", 1, phrase);
+        ask("apps/Chart.yaml --base HEAD --chart CHART", 1, phrase);
+        ask("apps/argo.yaml --base HEAD --chart CHART", 1, phrase);
         ask("before.yaml logs/values.yaml --chart ./logs", 1, phrase);
     }
     assert_eq!(ask("values.yaml --base HEAD --chart CHART", 0, ""), "");

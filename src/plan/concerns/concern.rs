@@ -32,14 +32,13 @@ pub(in crate::plan) fn regression(
     summary: impl Into<String>,
     explanation: impl Into<String>,
 ) -> Concern {
-    let (summary, explanation) = (summary.into(), explanation.into());
     Concern {
         key,
         scope: Scope::Change,
         verdict: PlanVerdict::Worse,
-        summary,
+        summary: summary.into(),
         is_summary_a_sentence: false,
-        explanation,
+        explanation: explanation.into(),
         steps: Vec::new(),
         can_simulate: true,
         is_unavoidable: false,
@@ -59,8 +58,8 @@ pub(in crate::plan) fn open_question(
 impl Concern {
     /// Marks this as a cost of every restart. It gets a key of its own, so that accepting the cost doesn't
     /// accept a change that causes the same.
-    pub(in crate::plan) fn on_every_restart(self, key: &'static str) -> Self {
-        Self { key, scope: Scope::Restart, ..self }
+    pub(in crate::plan) fn usual_if(self, is_usual: bool, key: &'static str) -> Self {
+        if is_usual { Self { key, scope: Scope::Restart, ..self } } else { self }
     }
 
     pub(in crate::plan) fn with_step(mut self, step: Step) -> Self {

@@ -23,7 +23,7 @@ pub(in crate::plan) enum Doubt {
     GuessedVersion(Version, Scope),
     /// The chart's templates may change in ways that the plan doesn't know.
     ChartUpgrade,
-    /// Only the chart version changes, and its pod templates may be the same.
+    /// The pod templates may be the same with the new chart version, or the chart may ignore the changed key.
     MayNotRestart,
     /// These keys changed, and their effect isn't known.
     UnknownKeys(Vec<String>),

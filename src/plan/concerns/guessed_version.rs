@@ -2,19 +2,18 @@
 
 use super::find_concerns;
 use super::questions::to_question;
-use super::values_alone::{find_doubts, touches_loki};
+use super::values_alone::touches_loki;
 use crate::doctor::config::ChartValues;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
-use crate::plan::deployment::DeployedCluster;
-use crate::plan::deployment::is_excerpt;
+use crate::plan::deployment::{DeployedCluster, is_excerpt};
 use crate::plan::gate::Scope;
 use crate::plan::values::ValueEffects;
 
 /// Repeats the comparison, without a simulation, for each chart version that the cluster may run.
 pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt> {
     let (old, new) = (comparison.old_values()?, &comparison.new);
-    let is_guessed = !old.rollout_settings()?.is_named && !new.rollout_settings()?.is_named;
+    let is_guessed = !old.chart()?.is_named && !new.chart()?.is_named;
     let is_open = |doubt: &Doubt| to_question(doubt).is_none_or(|it| !comparison.gate.accepts(it.key));
     if !is_guessed
         || is_excerpt(old)
@@ -41,13 +40,8 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
             continue;
         }
         compared.push(behaviour);
-        let Ok(mut other) =
-            ClusterComparison::new(Some(old), new, comparison.settings.clone(), comparison.ring_page.clone())
-        else {
-            continue;
-        };
+        let Some(mut other) = comparison.with_clusters(Some(old), new) else { continue };
         other.gate = comparison.gate.clone();
-        other.doubts = find_doubts(&other);
         let (is_change_safe, is_safe) = safety(&other);
         if is_change_safe != assumed.0 {
             return Some(Doubt::GuessedVersion(version, Scope::Change));
@@ -71,7 +65,7 @@ fn behaviour(old: &DeployedCluster, new: &DeployedCluster, effects: ValueEffects
     let sides = [old, new].map(|cluster| {
         (
             cluster.options.clone(),
-            cluster.rollout_settings().map(|rollout| rollout.strategy.clone()),
+            cluster.strategy_source.clone(),
             cluster.blocking_findings().map(|finding| finding.rule).collect::<Vec<_>>(),
         )
     });

@@ -2,17 +2,14 @@
 
 use super::concern::{Concern, open_question, regression};
 use crate::base::text::format_short_list;
-use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::ZoneMigration;
-use crate::dskit::ring::DisplayedState;
 use crate::plan::comparison::ClusterComparison;
-use crate::plan::deployment::DeployedCluster;
-use crate::plan::rollout::RolloutStrategy;
+use crate::plan::deployment::{DeployedCluster, RolloutStrategy};
 use crate::sim::Target;
 
 /// New StatefulSets replace the existing ones.
 pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {
-    let old = comparison.old.as_ref().filter(|_| comparison.upgrade.strategy == RolloutStrategy::Replaced)?;
+    let old = comparison.old.as_ref().filter(|_| comparison.strategy == RolloutStrategy::Replaced)?;
     let new = &comparison.new;
     let names = |cluster: &DeployedCluster| {
         format_short_list(&cluster.stateful_sets().map(|set| set.name.as_str()).collect::<Vec<_>>(), 3)
@@ -39,13 +36,10 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     let explanation = format!(
         "{replacement} Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}"
     );
-    let adds_zones = new.has_stateful_set_per_zone()
-        && new.ingester_component() == "ingester"
-        && old.ingester_component() == "ingester";
-    let steps: &[&str] = match (old.ingester_component(), new.ingester_component()) {
+    let steps: &[&str] = match (old.component, new.component) {
         ("write", "singleBinary") => &TO_MONOLITHIC_STEPS,
         ("write", "ingester") => &TO_DISTRIBUTED_STEPS,
-        _ if adds_zones && !old.has_stateful_set_per_zone() => &ZONE_MIGRATION_STEPS,
+        ("ingester", "ingester") if new.has_set_per_zone && !old.has_set_per_zone => &ZONE_MIGRATION_STEPS,
         _ => &[],
     };
     Some(
@@ -75,12 +69,11 @@ const TO_DISTRIBUTED_STEPS: [&str; 4] = [
 /// Ingesters with and without zones in one ring, outside the chart's own migration to zones.
 pub(super) fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
     let is_mixed = |cluster: &DeployedCluster| {
-        cluster.has_stateful_set_per_zone()
+        cluster.has_set_per_zone
             && cluster.stateful_sets().any(|set| set.target == Target::Ingester)
             && cluster.stateful_sets().any(|set| set.target != Target::Ingester)
     };
-    let touches_ingesters = comparison.upgrade.strategy != RolloutStrategy::NoRestart
-        || comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1;
+    let touches_ingesters = comparison.strategy != RolloutStrategy::NoRestart || comparison.is_resized();
     (touches_ingesters && (is_mixed(&comparison.new) || is_mixed(comparison.current()))).then(|| {
         open_question(
             "mixed-zones",
@@ -102,11 +95,11 @@ const ZONE_MIGRATION_STEPS: [&str; 3] = [
 /// A step of the migration to zones that is too large, or whose precondition the files can't show.
 pub(super) fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    old.migration().or(new.migration())?;
+    old.migration.or(new.migration)?;
     // The stage of the migration: 0 before it, 1 enabled, 2 with the write path, 3 with the read path as
     // well, 4 finished. `None` if the read path is on without the write path.
-    let migration_stage = |cluster: &DeployedCluster| match cluster.migration() {
-        None if cluster.has_stateful_set_per_zone() => Some(4),
+    let migration_stage = |cluster: &DeployedCluster| match cluster.migration {
+        None if cluster.has_set_per_zone => Some(4),
         None => Some(0),
         Some(ZoneMigration { pushes: false, queries: true, .. }) => None,
         Some(migration) => Some(1 + u8::from(migration.pushes) + u8::from(migration.queries)),
@@ -115,17 +108,14 @@ pub(super) fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Co
         |summary: &str, explanation: &str| open_question("zone-step-unknown", summary, explanation);
     match (migration_stage(old), migration_stage(new)) {
         (Some(1), Some(2)) => {
-            let are_all_active = |ring_response: &RingPage| {
-                let mut ids = ring_response.desc.ingesters.keys();
-                ids.len() == old.ingester_count() && ids.all(|id| ring_response.shown_state(id) == DisplayedState::ACTIVE)
-            };
+            let is_complete = comparison.ring_page.as_ref().map(|it| it.desc.ingesters.len()) == Some(old.ingester_count());
             let concern = unknown_concern(
                 "the files don’t show whether the new ingesters are ACTIVE",
                 "Distributors restart, and then spread the copies of each stream over the zones. Pushes fail if too few \
                  zones have an ingester.",
             );
             let steps = ["Wait until the page /ring shows all ingesters as ACTIVE.", "Merge."];
-            (!comparison.ring_page.as_ref().is_some_and(are_all_active)).then(|| concern.with_steps(&steps))
+            (!is_complete || !comparison.inactive_ingesters()?.is_empty()).then(|| concern.with_steps(&steps))
         }
         (Some(2), Some(3)) => Some(
             unknown_concern(

@@ -19,19 +19,17 @@ use outages::{mixed_settings_fail, requests_interrupted};
 
 use super::comparison::ClusterComparison;
 use super::deployment::{
-    DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
+    DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
 };
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
-use super::rollout::RolloutStrategy;
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
-use crate::doctor::config::{ConfigChange, ConfigFinding, ConfigValue, compare};
-use crate::dskit::ring::DisplayedState;
+use crate::doctor::config::{ConfigFinding, compare};
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
-    questions::apply_doubts(&mut concerns, &comparison.doubts, |key| comparison.gate.accepts(key));
+    questions::apply_doubts(&mut concerns, &comparison.doubts, &comparison.gate);
     // What wasn't read stays a question, however little is known about the rest.
     if !concerns.iter().any(|concern| concern.key == "template") || comparison.gate.accepts("template") {
         concerns.extend(unanalyzed_difference(comparison));
@@ -43,13 +41,9 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
 fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     // If the upgrade is rejected, nothing else happens to the cluster. An accepted finding must not hide
     // the others, though.
-    let mut found = Vec::new();
-    for concern in blocking_findings(comparison) {
-        let is_accepted = comparison.gate.accepts(concern.key);
-        found.push(concern);
-        if !is_accepted {
-            return found;
-        }
+    let mut found = blocking_findings(comparison);
+    if let Some(first) = found.iter().position(|concern| !comparison.gate.accepts(concern.key)) {
+        return found[..=first].to_vec();
     }
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
@@ -106,30 +100,28 @@ fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
 
 /// Requests fail even while all ingesters are up.
 fn no_quorum(comparison: &ClusterComparison) -> Option<Concern> {
-    let new = &comparison.new;
+    let (old, new) = (comparison.old.as_ref(), &comparison.new);
     // The configuration's rules may have said it in their own words.
-    if new.has_quorum()? || !blocking_findings(comparison).is_empty() {
+    if !blocking_findings(comparison).is_empty() {
         return None;
     }
-    let ingesters = plural_without_separators(new.ingester_count(), "ingester");
-    let explanation = format!(
-        "With {ingesters} and replication factor {}, no quorum is reached.",
-        new.options.replication_factor
-    );
-    Some(match comparison.old.as_ref().and_then(DeployedCluster::has_quorum) {
-        Some(false) => regression("", "all pushes fail, as they do today", explanation)
-            .on_every_restart("still-no-quorum"),
-        _ => regression("no-quorum", "afterwards, all pushes fail", explanation).fatal(),
-    })
+    if new.has_quorum() != Some(false) {
+        let question = open_question("no-quorum", "pushes seem to fail", "The file alone doesn’t settle it.");
+        return (old.is_none() && comparison.rings_after.push_tolerance().is_none())
+            .then(|| question.fatal());
+    }
+    let (ingesters, factor) = (new.describe_ingesters(), new.options.replication_factor);
+    let explanation = format!("With {ingesters} and replication factor {factor}, no quorum is reached.");
+    let running = old.filter(|old| !old.lacks_buckets() || new.lacks_buckets());
+    let is_usual = running.is_some_and(|old| old.has_quorum() == Some(false));
+    let summary = if is_usual { "all pushes fail, as they do today" } else { "afterwards, all pushes fail" };
+    Some(regression("no-quorum", summary, explanation).fatal().usual_if(is_usual, "still-no-quorum"))
 }
 
 /// Ingesters that are already unhealthy before the upgrade.
 fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
-    let ring_response = comparison.ring_page.as_ref()?;
-    let ids = ring_response.desc.ingesters.keys();
-    let inactive_ids: Vec<_> =
-        ids.filter(|id| ring_response.shown_state(id) != DisplayedState::ACTIVE).collect();
-    if inactive_ids.is_empty() || comparison.upgrade.strategy == RolloutStrategy::NoRestart {
+    let inactive_ids = comparison.inactive_ingesters()?;
+    if inactive_ids.is_empty() || comparison.strategy == RolloutStrategy::NoRestart {
         return None;
     }
     let (names, verb) = (format_short_list(&inactive_ids, 3), is_or_are(inactive_ids.len()));
@@ -149,7 +141,7 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
 fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
     // The only pod stops before its successor starts.
-    if new.ingester_component() == "singleBinary" && comparison.upgrade.ingester_counts == (1, 1) {
+    if new.component == "singleBinary" && comparison.ingester_counts == (1, 1) {
         return None;
     }
     let findings = compare(&[("old", &old.report), ("new", &new.report)]);
@@ -178,13 +170,11 @@ fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Zone-aware ingesters that are removed leave stale entries in the ring.
 fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.ingester_counts;
     let old = comparison.old.as_ref().filter(|_| new_count < old_count)?;
     let stale_count =
         comparison.removed_members.iter().filter(|member| old.keeps_entry_on_shutdown(member)).count();
-    let is_removed =
-        |name: &str, _: &str| comparison.removed_members.iter().any(|member| member.name == name);
-    let loss = comparison.rings_before.impact_of_losing(is_removed);
+    let loss = comparison.rings_before.impact_of_losing(|name, _| comparison.is_removed(name));
     let (subject, entries_text) = match stale_count {
         0 => return None,
         1 => ("the removed ingester stops", "its entry".to_owned()),
@@ -210,21 +200,15 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
     let tolerances = |rings: &super::tolerance::Rings| [rings.push_tolerance(), rings.query_tolerance()];
     let (before, after) = (tolerances(&comparison.rings_before), tolerances(&comparison.rings_after));
-    let is_weaker = before
-        .iter()
-        .zip(&after)
-        .any(|(before, after)| table::tolerance_rank(*after, new) < table::tolerance_rank(*before, old));
-    if !is_weaker {
+    if (0..2).all(|kind| table::tolerance_rank(after[kind], new) >= table::tolerance_rank(before[kind], old))
+    {
         return None;
     }
-    let (unit, first_lost) = if new.is_zoned() {
-        ("zone", new.stateful_sets().flat_map(|set| &set.zones).next().cloned()?)
-    } else {
-        ("ingester", new.members().pop()?.name)
-    };
-    let loss = new.build_rings(&new.members()).impact_of_losing(|name, zone| {
-        if new.is_zoned() { *zone == first_lost } else { *name == first_lost }
-    });
+    let (unit, members) = (if new.is_zoned() { "zone" } else { "ingester" }, new.members());
+    let (first, last) = (members.first()?, members.last()?);
+    let is_lost =
+        |name: &str, zone: &str| if new.is_zoned() { zone == first.zone } else { name == last.name };
+    let loss = new.build_rings(&members).impact_of_losing(is_lost);
     let cause = comparison.tolerance_setting().map(|cause| super::deployment::describe_origin(cause).1);
     let explanation = cause.map_or_else(String::new, |cause| format!("The reason is {cause}."));
     let summary = match describe_loss(loss) {
@@ -240,28 +224,21 @@ fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// A heartbeat timeout so short that one late heartbeat exceeds it.
 fn heartbeat_timeout_too_short(comparison: &ClusterComparison) -> Option<Concern> {
-    let max_tolerated_pause = table::tolerated_pause_if_short(&comparison.new)?;
+    let pause = DurationStyle::Words.format(table::tolerated_pause_if_short(&comparison.new)?);
     if comparison.old.as_ref().is_some_and(|old| table::tolerated_pause_if_short(old).is_some()) {
         return None;
     }
-    let format_value = |key| {
-        comparison.new.effective_value(key).map(|effective| effective.value.to_string()).unwrap_or_default()
-    };
-    let is_timeout = |change: &&ConfigChange| change.key.ends_with("heartbeat_timeout");
-    let changed_key = comparison.transition.changes.iter().find(is_timeout).map(|change| change.key.as_str());
-    Some(regression(
-        "short-timeout",
-        format!(
-            "an ingester that hangs for more than {} can count as dead",
-            DurationStyle::Words.format(max_tolerated_pause)
-        ),
-        format!(
-            "{} is {}, and a heartbeat comes every {}. Two ingesters that are late at the same time stop all queries.",
-            changed_key.unwrap_or("heartbeat_timeout"),
-            format_value(HEARTBEAT_TIMEOUT_KEY),
-            format_value(HEARTBEAT_PERIOD_KEY)
-        ),
-    ))
+    let (timeout, period) = (
+        comparison.new.report.value(HEARTBEAT_TIMEOUT_KEY)?,
+        comparison.new.report.value(HEARTBEAT_PERIOD_KEY)?,
+    );
+    let mut keys = comparison.transition.changes.iter().map(|change| change.key.as_str());
+    let key = keys.find(|key| key.ends_with("heartbeat_timeout")).unwrap_or("heartbeat_timeout");
+    let summary = format!("an ingester that hangs for more than {pause} can count as dead");
+    let explanation = format!(
+        "{key} is {timeout}, and a heartbeat comes every {period}. Two ingesters that are late at the same time stop all queries."
+    );
+    Some(regression("short-timeout", summary, explanation))
 }
 
 /// The `/ring` response has a different number of ingesters than the file deploys.
@@ -284,10 +261,7 @@ fn ring_mismatch(comparison: &ClusterComparison) -> Option<Concern> {
 fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let keys = comparison.templated_keys();
     let key = keys.first().filter(|_| comparison.new.installation.is_none())?;
-    let is_changed = comparison
-        .old
-        .as_ref()
-        .is_none_or(|old| old.effective_value(key).is_some_and(|old| old.value != ConfigValue::Unknown));
+    let is_changed = comparison.old.is_none() || comparison.is_changed(key);
     (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| {
         let summary = format!("a template decides {key}");
         open_question("template", summary, "Give the values as Helm gets them, with all variables replaced.")

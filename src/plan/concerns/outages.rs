@@ -8,9 +8,10 @@ use crate::base::time::DurationStyle;
 use crate::cluster::platform::safe_name_or;
 use crate::plan::DEFAULT_STREAMS_PER_PUSH;
 use crate::plan::comparison::ClusterComparison;
+use crate::plan::deployment::RolloutStrategy;
 use crate::plan::report::format::{describe_failing_requests, describe_share};
 use crate::plan::report::{side_effects, table};
-use crate::plan::rollout::{RolloutStrategy, service_gaps};
+use crate::plan::rollout::service_gaps;
 use crate::plan::step::Step;
 use crate::plan::tolerance::LossImpact;
 use crate::sim::experiment::rolling_update::RequestKind;
@@ -27,7 +28,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
             };
             (failures_of(RequestKind::Queries), failures_of(RequestKind::Pushes))
         }
-        None if comparison.upgrade.restarts_pods() => {
+        None if comparison.restarts_pods() => {
             let LossImpact { unwritable_share, queries_fail } = comparison.worst_impact_during_upgrade(new);
             ((f64::from(u8::from(queries_fail)), 0), (unwritable_share, 0))
         }
@@ -38,15 +39,13 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
     }
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let (summary, extra_note) = describe_interruption(comparison, query_failures, stream_failures);
-    let (old_count, new_count) = comparison.upgrade.ingester_counts;
+    let (old_count, new_count) = comparison.ingester_counts;
     let removed_set = comparison.current().sets_missing_from(new).find(|set| set.count > 1);
-    let cause = match comparison.upgrade.strategy {
-        _ if removed_set.is_some() => "All ingesters that go away stop at the same time.",
-        RolloutStrategy::NoRestart if new_count < old_count => {
-            "All ingesters that go away stop at the same time."
-        }
+    let only_shrinks = comparison.strategy == RolloutStrategy::NoRestart && new_count < old_count;
+    let cause = match comparison.strategy {
+        _ if removed_set.is_some() || only_shrinks => "All ingesters that go away stop at the same time.",
         RolloutStrategy::Rolling if new.ingester_count() == 1 => "There is only 1 ingester.",
-        RolloutStrategy::Rolling if new.has_stateful_set_per_zone() => {
+        RolloutStrategy::Rolling if new.has_set_per_zone => {
             "One ingester in each zone restarts at the same time."
         }
         _ if new.options.replication_factor == 1 => {
@@ -58,7 +57,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         _ => "There is no spare ingester while one restarts.",
     };
     // A single ingester can't be restarted without an outage.
-    let is_unavoidable = comparison.upgrade.ingester_counts == (1, 1);
+    let is_unavoidable = comparison.ingester_counts == (1, 1);
     let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
     let concern = Concern {
         is_unavoidable,
@@ -71,11 +70,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         }),
         ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
     };
-    Some(if comparison.fails_like_any_restart() {
-        concern.on_every_restart("restart-outage")
-    } else {
-        concern
-    })
+    Some(concern.usual_if(comparison.fails_like_any_restart(), "restart-outage"))
 }
 
 /// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing
@@ -124,11 +119,7 @@ pub(in crate::plan) fn pods_unreachable(comparison: &ClusterComparison) -> Optio
         format!("{upgrade_phrase} stops {}", side_effects::describe_gaps(&gaps, DurationStyle::Words)?);
     let concern =
         Concern { is_unavoidable: true, ..regression("pod-gap", summary, side_effects::explain_gaps(&gaps)) };
-    Some(if gaps.iter().all(|gap| gap.is_usual) {
-        concern.on_every_restart("restart-pod-gap")
-    } else {
-        concern
-    })
+    Some(concern.usual_if(gaps.iter().all(|gap| gap.is_usual), "restart-pod-gap"))
 }
 
 /// Requests that fail only while some pods still have the old settings.

@@ -7,7 +7,7 @@ use crate::base::text::format_short_list;
 use crate::doctor::config::BlindSpot;
 use crate::plan::PlanVerdict;
 use crate::plan::concerns::doubt::Doubt;
-use crate::plan::gate::Scope;
+use crate::plan::gate::{Gate, Scope};
 use crate::plan::step::Step;
 
 pub(in crate::plan) const OTHER_FILES_KEY: &str = "other-files";
@@ -27,37 +27,27 @@ pub(super) const WITH_MANIFESTS: Step = Step::Command {
 };
 
 /// Replaces the concerns that the doubts undermine, and adds the doubts themselves.
-pub(super) fn apply_doubts(
-    concerns: &mut Vec<Concern>,
-    doubts: &[Doubt],
-    is_accepted: impl Fn(&str) -> bool,
-) {
+pub(super) fn apply_doubts(concerns: &mut Vec<Concern>, doubts: &[Doubt], gate: &Gate) {
     let mut questions = Vec::new();
     for doubt in doubts {
-        match to_question(doubt) {
-            // A user who accepts the doubt gets the estimate.
-            Some(question) if is_accepted(question.key) => questions.push(question),
-            Some(question) => {
-                concerns.retain(|concern| !doubt.undermines(concern.scope));
-                questions.push(Concern { can_simulate: !doubt.undermines(Scope::Restart), ..question });
-                // The others can wait until this one is settled or accepted.
-                if doubt.hides_cluster() {
-                    break;
-                }
+        let Some(question) = to_question(doubt) else {
+            for concern in concerns.iter_mut().filter(|concern| concern.scope == Scope::Restart) {
+                concern.verdict = PlanVerdict::Unknown;
+                concern.summary = format!("if the chart restarts the pods, {}", concern.summary);
+                concern.steps = vec![WITH_HELM];
             }
-            None => concerns
-                .iter_mut()
-                .filter(|concern| concern.scope == Scope::Restart)
-                .for_each(make_conditional),
+            continue;
+        };
+        // A user who accepts the doubt gets the estimate.
+        let is_open = !gate.accepts(question.key);
+        concerns.retain(|concern| !(is_open && doubt.undermines(concern.scope)));
+        questions.push(Concern { can_simulate: !(is_open && doubt.undermines(Scope::Restart)), ..question });
+        // The others can wait until this one is settled or accepted.
+        if is_open && doubt.hides_cluster() {
+            break;
         }
     }
     concerns.extend(questions);
-}
-
-fn make_conditional(concern: &mut Concern) {
-    concern.verdict = PlanVerdict::Unknown;
-    concern.summary = format!("if this chart version restarts the ingesters, {}", concern.summary);
-    concern.steps = vec![WITH_HELM];
 }
 
 /// `None` for a doubt that only weakens other concerns.
@@ -136,10 +126,9 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
         ),
     };
     let question = open_question(key, summary, explanation).with_step(command);
-    Some(match doubt {
-        Doubt::GuessedVersion(_, Scope::Restart) => question.on_every_restart("restart-chart-version"),
-        _ => question,
-    })
+    Some(
+        question.usual_if(matches!(doubt, Doubt::GuessedVersion(_, Scope::Restart)), "restart-chart-version"),
+    )
 }
 
 fn describe_blind_spot(spot: BlindSpot) -> (&'static str, String, &'static str, Step) {

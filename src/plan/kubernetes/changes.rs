@@ -60,14 +60,9 @@ pub(super) fn object_changes(old: &Installation, new: &Installation, ids: &[&Obj
                 diff(&format!("{id}, annotations"), before, after, &mut changes);
             }
             _ => {
-                let state = |text: &str| Some(if before.is_some() { "…" } else { text }.to_owned());
-                let (was, is) = (before.and(state("")), after.and(state("added")));
-                changes.push(ConfigChange {
-                    key: id.to_string(),
-                    was,
-                    is,
-                    line: after.map(|after| after.line),
-                });
+                let was = before.map(|_| "…".to_owned());
+                let is = after.map(|_| was.clone().unwrap_or("added".into()));
+                changes.push(ConfigChange { key: id.to_string(), was, is, line: after.map(|it| it.line) });
             }
         }
     }

@@ -30,7 +30,7 @@ pub struct HelmInput {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ValuesLayer {
     Yaml(String),
-    /// A path, relative to the input with this index.
+    /// A path, relative to the input with this index. Argo CD's `$NAME/` stands for the root of a repository.
     File {
         path: String,
         input: usize,
@@ -202,7 +202,7 @@ impl<'a> Reader<'a> {
     }
 
     fn add_named_file(&mut self, path: &str, input: usize) {
-        let is_local = !path.starts_with(['$', '/']) && !path.contains("://");
+        let is_local = !path.starts_with('/') && !path.contains("://");
         if is_local && self.spare_layers == 0 {
             self.input.layers.push(ValuesLayer::File { path: path.to_owned(), input });
         } else {
@@ -289,7 +289,11 @@ impl<'a> Reader<'a> {
         self.input.release_name =
             text_of(helm.get("releaseName")).or(text_of(application.at("metadata.name")));
         self.input.namespace = text_of(application.at("spec.destination.namespace"));
-        for path in helm.get("valueFiles").items().iter().filter_map(Node::text) {
+        let files = helm.get("valueFiles").items();
+        // Beside files from another source, this one is the chart's own.
+        let is_defaults =
+            |path: &&str| *path == "values.yaml" && helm.get("valueFiles").to_yaml().contains('$');
+        for path in files.iter().filter_map(Node::text).skip_while(is_defaults) {
             self.add_named_file(path, index);
         }
         match helm.get("values").text() {
@@ -302,11 +306,8 @@ impl<'a> Reader<'a> {
             let assignment =
                 format!("{}={}", parameter.text_at("name"), parameter.text_at("value").replace(',', "\\,"));
             let is_string = parameter.text_at("forceString") == "true";
-            self.input.layers.push(if is_string {
-                ValuesLayer::SetString(assignment)
-            } else {
-                ValuesLayer::Set(assignment)
-            });
+            let layer = if is_string { ValuesLayer::SetString } else { ValuesLayer::Set };
+            self.input.layers.push(layer(assignment));
         }
         if !helm.get("fileParameters").items().is_empty() {
             self.input.missing.push(MissingInput::Values("fileParameters".to_owned()));

@@ -1,17 +1,14 @@
-//! Translates an installation into the terms of the simulation: pod groups, options and a topology.
+//! Translates an installation into the terms of the simulation.
 
 use super::installation::Installation;
-use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload};
-use crate::base::text::plural_without_separators;
+use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload, has_frontend};
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::{
-    self, ConfigReport, ConfigValue, DeploymentMode, EffectiveValue, RequestPath, RolloutSettings,
-    ServingComponent, Topology, ValueOrigin, ZoneMigration,
+    ConfigReport, ConfigValue, EffectiveValue, RequestPath, ServingComponent, ValueOrigin, ZoneMigration,
 };
-use crate::sim::{Options, OptionsError, PodGroup, Target};
-
-const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-const REPLICAS_KEY: &str = "spec.replicas";
+use crate::plan::PlanError;
+use crate::plan::deployment::{DeployedCluster, RolloutStrategy, ZONE_AWARENESS_KEY};
+use crate::sim::{GoDuration, Options, PodGroup, Target};
 
 /// The targets that requests pass, each with the chart's name for it.
 const SERVING_TARGETS: [(Target, &str); 6] = [
@@ -23,176 +20,136 @@ const SERVING_TARGETS: [(Target, &str); 6] = [
     (Target::QueryFrontend, "queryFrontend"),
 ];
 
-fn manifest_value(key: &str, value: ConfigValue, line: Option<usize>) -> EffectiveValue {
-    let origin = line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
-    EffectiveValue { key: key.to_owned(), value, origin, note: String::new() }
-}
-
-fn int(count: usize) -> ConfigValue {
-    ConfigValue::Int(i64::try_from(count).unwrap_or(i64::MAX))
-}
-
 impl Installation {
-    /// The ingesters' settings with the topology of the workloads. It has no fixes, which would quote the file.
-    pub(crate) fn to_report(&self) -> ConfigReport {
+    /// Where the ingesters' workloads differ, the one that is worst for a rollout counts. `ingesters` is their
+    /// number if an autoscaler decides.
+    pub(in crate::plan) fn into_cluster(
+        self,
+        ingesters: Option<usize>,
+    ) -> Result<DeployedCluster, PlanError> {
+        let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
+        let batch_percent =
+            |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
+        let is_aware = |has_role| self.running(has_role).all(|pods| self.is_zone_aware(pods));
+        let is_unzoned =
+            |set: &&Workload| set.zone().is_none() && set.main_target() == Some(Target::Ingester);
+        let strategy = self.rollout_strategy();
+        let name = if strategy == RolloutStrategy::Rolling { "RollingUpdate" } else { "OnDelete" };
+        let mut cluster = DeployedCluster {
+            has_replica_count: self.ingesters().all(|set| set.pod_count() == set.max_pod_count()),
+            component: [(Target::All, "singleBinary"), (Target::Ingester, "ingester")]
+                .into_iter()
+                .find(|(target, _)| is_all(*target))
+                .map_or("write", |(_, name)| name),
+            has_set_per_zone: self.has_zones(),
+            migration: self.ingesters().find(is_unzoned).filter(|_| self.has_zones()).map(|set| {
+                ZoneMigration {
+                    old: Some(set.pod_count()),
+                    pushes: is_aware(Target::has_distributor),
+                    queries: is_aware(Target::has_querier),
+                }
+            }),
+            is_persistent: self.ingesters().all(|set| self.wal_volume(set).is_some()),
+            strategy,
+            strategy_source: Some(self.field("spec.updateStrategy.type", ConfigValue::Text(name.into()))),
+            batch_percent: self.ingesters().map(batch_percent).max().unwrap_or(0),
+            ..DeployedCluster::with_settings(self.to_report(), self.to_request_path())?
+        };
+        self.set_pods(&mut cluster.options);
+        if !cluster.options.groups.is_empty() {
+            cluster.options.check()?;
+        }
+        cluster.assume_ingesters(ingesters);
+        Ok(DeployedCluster { installation: Some(self.into()), ..cluster })
+    }
+
+    pub(super) fn is_zone_aware(&self, workload: &Workload) -> bool {
+        self.setting_of(workload, ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true))
+    }
+
+    /// A field of the ingesters' workloads, with the line that sets it.
+    fn field(&self, path: &str, value: ConfigValue) -> EffectiveValue {
+        let line = self.ingesters().map(|set| self.object(&set.id).at(path).line).find(|line| *line > 0);
+        let origin = line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
+        EffectiveValue { key: path.to_owned(), value, origin, note: String::new() }
+    }
+
+    /// The ingesters' settings. It has no fixes, which would quote the file.
+    fn to_report(&self) -> ConfigReport {
         let mut report = self.report.clone();
         report.findings.iter_mut().for_each(|finding| finding.fix = None);
         // Zone awareness is a setting of the ring's clients, and the chart only gives it to them.
-        let distributors = self.running(Target::has_distributor).next();
-        let awareness = distributors.and_then(|pods| self.setting_of(pods, ZONE_AWARENESS_KEY));
-        let own_awareness = report.effective.iter_mut().find(|value| value.key == ZONE_AWARENESS_KEY);
-        if let Some((own, awareness)) =
-            own_awareness.zip(awareness).filter(|(own, awareness)| own.value != **awareness)
+        if let Some(distributors) = self.running(Target::has_distributor).next()
+            && let Some(awareness) = self.setting_of(distributors, ZONE_AWARENESS_KEY)
+            && let Some(own) = report.effective.iter_mut().find(|value| value.key == ZONE_AWARENESS_KEY)
+            && own.value != *awareness
         {
             own.value = awareness.clone();
             own.origin = ValueOrigin::derived("a flag of the distributors", None);
         }
-        let first = self.ingesters().next();
-        let replicas =
-            first.map(|set| manifest_value(REPLICAS_KEY, int(set.pod_count()), Some(set.replicas_line)));
-        report.effective.extend(replicas);
-        report.topology = Some(self.to_topology(&report));
+        let fixed = self.ingesters().find(|set| set.autoscaler.is_none());
+        let replicas = fixed.and_then(|set| set.pod_count().try_into().ok());
+        report.effective.extend(replicas.map(|count| self.field("spec.replicas", ConfigValue::Int(count))));
         report
     }
 
-    fn to_topology(&self, report: &ConfigReport) -> Topology {
-        let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
-        let modes = [
-            (Target::All, DeploymentMode::SingleBinary),
-            (Target::Write, DeploymentMode::SimpleScalable),
-            (Target::Ingester, DeploymentMode::Distributed),
-        ];
-        let mode = modes.into_iter().find(|(target, _)| is_all(*target));
-        let is_autoscaled = self.ingesters().any(|set| set.pod_count() < set.max_pod_count());
-        Topology {
-            mode: mode.map_or(DeploymentMode::Between, |(_, mode)| mode),
-            mode_line: None,
-            pods: Vec::new(),
-            ingesters: (!is_autoscaled).then(|| self.ingester_count()),
-            ingesters_key: REPLICAS_KEY,
-            has_zones: self.has_zones(),
-            publish_not_ready: self.gossip_service().map(|service| service.publishes_unready),
-            version: self.ingesters().find_map(|set| set.loki.as_ref()?.version),
-            updates: self.to_rollout_settings(report),
+    fn rollout_strategy(&self) -> RolloutStrategy {
+        let group = |set: &Workload| self.object(&set.id).at("metadata.labels.rollout-group").text();
+        let groups = || self.ingesters().filter_map(group);
+        let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete);
+        match (is_on_delete, self.ingesters().any(|set| self.is_run_by_operator(set))) {
+            (true, false) => RolloutStrategy::Manual,
+            (true, true) if self.has_zones() && groups().min() == groups().max() => RolloutStrategy::Operator,
+            // Without zones, or in separate rollout groups, the operator restarts pods as Kubernetes would.
+            _ => RolloutStrategy::Rolling,
         }
     }
 
-    /// Where the ingesters' workloads differ, the one that is worst for a rollout counts.
-    fn to_rollout_settings(&self, report: &ConfigReport) -> RolloutSettings {
-        let has_operator = self.ingesters().any(|set| self.is_run_by_operator(set));
-        // Without zones, the operator restarts pods as Kubernetes would. So it does in separate rollout groups.
-        let groups =
-            self.ingesters().map(|set| self.objects[&set.id].text_at("metadata.labels.rollout-group"));
-        let groups = groups.filter(|group| !group.is_empty());
-        let is_coordinated = self.has_zones() && groups.clone().min() == groups.max();
-        let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete)
-            && (is_coordinated || !has_operator);
-        let strategy = ConfigValue::Text(if is_on_delete { "OnDelete" } else { "RollingUpdate" }.to_owned());
-        let batch_percent =
-            |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
-        let is_persistent = self.ingesters().all(|set| self.wal_volume(set).is_some());
-        let grace_seconds = self.ingesters().map(|set| set.grace_seconds).min().unwrap_or(30);
-        let is_aware = |has_role| {
-            self.running(has_role)
-                .all(|pods| self.setting_of(pods, ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true)))
-        };
-        let unzoned =
-            self.ingesters().find(|set| set.zone().is_none() && set.main_target() == Some(Target::Ingester));
-        let strategy_line = self.ingesters().find_map(|set| set.strategy_line);
-        RolloutSettings {
-            release: String::new(),
-            is_named: true,
-            prefix: String::new(),
-            strategy: manifest_value("spec.updateStrategy.type", strategy, strategy_line),
-            operator: manifest_value("", ConfigValue::Bool(has_operator), None),
-            zones: report.get(ZONE_AWARENESS_KEY).cloned().unwrap_or(manifest_value(
-                ZONE_AWARENESS_KEY,
-                ConfigValue::Unknown,
-                None,
-            )),
-            percent_at_once: manifest_value(
-                "",
-                int(self.ingesters().map(batch_percent).max().unwrap_or(0)),
-                None,
-            ),
-            persistence: manifest_value("", ConfigValue::Bool(is_persistent), None),
-            grace_seconds: manifest_value("terminationGracePeriodSeconds", int(grace_seconds), None),
-            migration: unzoned.filter(|_| self.has_zones()).map(|set| ZoneMigration {
-                old: Some(set.pod_count()),
-                pushes: is_aware(Target::has_distributor),
-                queries: is_aware(Target::has_querier),
-            }),
-        }
-    }
-
-    /// The simulator's options for `report`, with a pod group for each workload that uses the ring.
-    pub(crate) fn to_options(&self, report: &ConfigReport) -> Result<Options, OptionsError> {
-        let mut options = config::build_scenario(report)?.scenario.options;
+    /// Gives `options` a pod group for each workload that uses the ring.
+    fn set_pods(&self, options: &mut Options) {
         let has_zones = self.has_zones();
-        let to_group = |workload: &Workload| {
-            let target = workload.main_target()?;
+        let clients = self.running(|target| target.has_distributor() || target.has_querier());
+        options.groups.clear();
+        for workload in self.ingesters().chain(clients) {
+            let (name, count) = (workload.id.safe_name().to_owned(), workload.pod_count());
+            // Names only repeat across roles, and across namespaces or kinds, which is a hazard of its own.
+            let is_new = options.groups.iter().all(|other| other.name != name);
+            let Some(target) = workload.main_target().filter(|_| is_new) else { continue };
             let zone = safe_name_or(workload.zone().unwrap_or(DEFAULT_ZONE), DEFAULT_ZONE);
             let zones = (has_zones && target.has_ingester()).then(|| zone.to_owned()).into_iter().collect();
-            let name = workload.id.safe_name().to_owned();
-            Some(PodGroup { name, target, count: workload.pod_count(), zones, ..PodGroup::default() })
-        };
-        let clients = self.running(|target| target.has_distributor() || target.has_querier());
-        let clients = clients.filter(|workload| !workload.runs(Target::has_ingester));
-        options.groups.clear();
-        for group in self.ingesters().chain(clients).filter_map(to_group) {
-            // Names only repeat across namespaces or kinds, which is a hazard of its own.
-            if options.groups.iter().all(|other| other.name != group.name) {
-                options.groups.push(group);
-            }
+            options.groups.push(PodGroup { name, target, count, zones, ..PodGroup::default() });
         }
-        let has_hook = |set: &Workload| set.loki.as_ref().is_some_and(|loki| loki.has_shutdown_hook);
-        if self.ingesters().all(has_hook) {
+        if self.ingesters().flat_map(|set| &set.loki).all(|loki| loki.has_shutdown_hook) {
             (options.ingester.flush_on_shutdown, options.lifecycler.unregister_on_shutdown) = (true, true);
         }
-        if !options.groups.is_empty() {
-            options.check()?;
-        }
-        Ok(options)
+        let grace_seconds = self.ingesters().map(|set| set.grace_seconds).min().unwrap_or(30);
+        options.deployment.termination_grace_period = GoDuration::secs(grace_seconds);
+        options.dns.publish_not_ready_addresses = self.gossip_service().is_none_or(|it| it.publishes_unready);
     }
 
-    pub(crate) fn to_request_path(&self) -> RequestPath {
+    fn to_request_path(&self) -> RequestPath {
+        let eager =
+            self.services.values().filter(|service| service.publishes_unready && !service.is_headless);
+        let eager: std::collections::BTreeSet<_> = eager.flat_map(|service| &service.backends).collect();
         let to_component = |(target, name): (Target, &'static str)| {
-            let workloads = self.running(|_| true).filter(|workload| workload.main_target() == Some(target));
-            let workloads: Vec<_> = workloads.collect();
-            let is_backend =
-                |backends: &[_]| workloads.iter().any(|workload| backends.contains(&workload.id));
-            let mut services =
-                self.services.values().filter(|service| service.publishes_unready && !service.is_headless);
-            (!workloads.is_empty()).then(|| ServingComponent {
+            let workloads = || self.running(|_| true).filter(|it| it.main_target() == Some(target));
+            Some(ServingComponent {
                 name,
                 target,
-                pod_count: Some(
-                    workloads.iter().map(|workload| workload.pod_count()).fold(0, usize::saturating_add),
-                ),
+                pod_count: Some(workloads().map(Workload::pod_count).reduce(usize::saturating_add)?),
                 // Queriers fetch their work from a queue.
                 gets_requests_while_unready: target != Target::Querier
-                    && services.any(|service| is_backend(&service.backends)),
-                waits_for_successor: workloads.iter().all(|workload| workload.down_at_once() == 0),
+                    && workloads().any(|workload| eager.contains(&workload.id)),
+                waits_for_successor: workloads().all(|workload| workload.down_at_once() == 0),
             })
         };
-        let components: Vec<_> = SERVING_TARGETS.into_iter().filter_map(to_component).collect();
-        let has_frontend = components
-            .iter()
-            .any(|pods| matches!(pods.target, Target::All | Target::Read | Target::QueryFrontend));
         let has_retry_flag =
             self.workloads.values().any(|pods| pods.flag("querier.max-retries-per-request").is_some());
-        let file = self.config.as_ref().filter(|_| has_frontend && !has_retry_flag);
+        let file = self.config.as_ref().filter(|_| self.has(has_frontend) && !has_retry_flag);
         let query_tries = file.map_or(1, |(_, file)| RequestPath::read(&file.text, &file.report).query_tries);
-        RequestPath { query_tries, components }
-    }
-
-    fn ingester_count(&self) -> usize {
-        self.ingesters().map(Workload::pod_count).fold(0, usize::saturating_add)
-    }
-
-    /// The first parts of a cluster's summary, such as `loki-18.11.0` and `41 objects`.
-    pub(crate) fn summary_parts(&self) -> impl Iterator<Item = String> {
-        let objects = plural_without_separators(self.objects.len(), "object");
-        self.chart_label().map(str::to_owned).into_iter().chain([objects])
+        RequestPath {
+            query_tries,
+            components: SERVING_TARGETS.into_iter().filter_map(to_component).collect(),
+        }
     }
 }

@@ -1,9 +1,10 @@
 //! Estimates from values what Kubernetes will do. From here on, values take the same way as manifests.
 
-use super::hazard::{Hazard, Refusal};
+use super::hazard::{Hazard, Refusal, UnknownRing};
+use super::installation::Installation;
 use super::object::ObjectId;
 use super::transition::Transition;
-use super::validation::check_values;
+use super::validation::{check_object, check_values};
 use crate::doctor::config::{CHART_KEY, ChartValues, ConfigChange};
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::values::ValueEffects;
@@ -13,10 +14,16 @@ use crate::sim::Target;
 impl Transition {
     /// All pods restart, and nothing else changes.
     pub(in crate::plan) fn restart(cluster: &DeployedCluster) -> Self {
+        let mut hazards = Vec::new();
+        if let Some(Installation { repeated, objects, .. }) = cluster.installation.as_deref() {
+            hazards.extend(repeated.clone().map(UnknownRing::Repeated).map(Hazard::UnknownRing));
+            hazards.extend(objects.iter().filter_map(|(id, object)| check_object(id, object, object)));
+        }
         Self {
+            hazards,
             updated_sets: cluster.stateful_sets().map(|set| set.name.clone()).collect(),
             restarted_targets: Target::ALL.into(),
-            loses_wal: !cluster.is_persistent(),
+            loses_wal: !cluster.is_persistent,
             ..Self::default()
         }
     }
@@ -28,17 +35,13 @@ impl Transition {
         effects: &ValueEffects,
     ) -> Self {
         let mut lasting = &Self::restart(old).updated_sets & &Self::restart(new).updated_sets;
-        let is_migrating = old.migration().or(new.migration()).is_some();
+        let is_migrating = old.migration.or(new.migration).is_some();
         let replaces_ingesters = lasting.is_empty() && !is_migrating && old.ingester_count() > 0;
-        // Another version of the chart may change the pods of a feature that the table wasn't made with.
-        let restarts_ingesters =
-            effects.restarts(Target::has_ingester) || changes.iter().any(|change| change.key == CHART_KEY);
-        if !restarts_ingesters {
-            lasting.clear();
-        }
+        let is_upgrade = changes.iter().any(|change| change.key == CHART_KEY);
         let restarts = |target: &Target| {
-            target.has_ingester() && restarts_ingesters || effects.restarts(|other| other == *target)
+            is_upgrade && target.has_ingester() || effects.iter().any(|(_, it)| it.may_restart(*target))
         };
+        lasting.retain(|_| Target::ALL.iter().any(|target| target.has_ingester() && restarts(target)));
         let invalid = ChartValues::parse(&new.text)
             .and_then(|values| changes.iter().find_map(|change| check_values(change, &values)));
         let refusal = if replaces_ingesters { None } else { refusal(old, new, effects) };
@@ -48,7 +51,7 @@ impl Transition {
             restarted_targets: Target::ALL.into_iter().filter(restarts).collect(),
             restarts_any_pod: effects.iter().any(|(_, effect)| *effect > Effect::Nothing),
             replaces_ingesters,
-            loses_wal: !(old.is_persistent() && new.is_persistent()),
+            loses_wal: !(old.is_persistent && new.is_persistent),
             hazards: invalid.into_iter().chain(refusal).collect(),
             ..Self::default()
         }
@@ -59,7 +62,7 @@ fn refusal(old: &DeployedCluster, new: &DeployedCluster, effects: &ValueEffects)
     let (key, sets) = effects.refusal()?;
     let refusal = match key.rsplit('.').next()? {
         "enabled" | "volumeClaimsEnabled" | "claims" | "extraVolumeClaimTemplates"
-            if new.is_persistent() || !old.is_persistent() =>
+            if new.is_persistent || !old.is_persistent =>
         {
             Refusal::ClaimAdded
         }
@@ -68,7 +71,7 @@ fn refusal(old: &DeployedCluster, new: &DeployedCluster, effects: &ValueEffects)
         _ => Refusal::Immutable("volumeClaimTemplates"),
     };
     // The table has the names of a release that isn't renamed.
-    let is_renamed = old.rollout_settings()?.prefix != "loki";
+    let is_renamed = old.chart()?.prefix != "loki";
     let names = if is_renamed { vec!["STATEFULSET"] } else { sets.iter().map(String::as_str).collect() };
     let to_id =
         |name: &str| ObjectId { name: name.into(), kind: "StatefulSet".into(), namespace: String::new() };

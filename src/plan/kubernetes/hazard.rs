@@ -1,7 +1,7 @@
 //! What can go wrong between two installations, as data.
 
-use super::installation::RingProblem;
 use super::object::ObjectId;
+use crate::sim::Target;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Hazard {
@@ -15,8 +15,8 @@ pub(super) enum Hazard {
     PodsLackClaim(ObjectId),
     /// The image doesn't have the workload's target.
     TargetRemoved(ObjectId),
-    /// No pod is left that does this.
-    RoleGone(Role),
+    /// No pod is left that does the job of this target.
+    RoleGone(Target),
     /// A proxy sends requests to this Service, which loses all its pods.
     RouteBroken(ObjectId),
     /// `spec.replicas` goes away, so Kubernetes scales these ingesters to 1 pod each.
@@ -49,7 +49,9 @@ pub(super) enum Hazard {
 /// Why the ring can't be simulated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum UnknownRing {
-    Settings(RingProblem),
+    UnreadableConfig(ObjectId),
+    /// Two workloads belong to different installations, or disagree about the ring.
+    SeveralRings(ObjectId, ObjectId),
     NoIngesters,
     /// The manifests have two different objects with this identity.
     Repeated(ObjectId),
@@ -75,6 +77,8 @@ pub(super) enum Question {
     OtherVolume(ObjectId),
     /// The Service loses its pods or a port, although it may be in use.
     ServiceLost(ObjectId),
+    /// The Ingress loses a host, a path or a backend, or gets another class or certificate.
+    IngressChanged(ObjectId),
     /// Pods need this object, which goes away.
     StillUsed(ObjectId),
     /// Loki uses this workload, all of whose pods restart together.
@@ -96,6 +100,17 @@ pub(super) enum Refusal {
     ByRelease,
 }
 
+impl Refusal {
+    /// Whether a StatefulSet that is deleted without its pods and made again adopts them.
+    pub(super) fn allows_adoption(self, id: &ObjectId) -> bool {
+        id.kind == "StatefulSet"
+            && !matches!(
+                self,
+                Self::Immutable("selector") | Self::StrayRollingUpdate | Self::SelectorMismatch
+            )
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Flaw {
     RequestAboveLimit(&'static str),
@@ -105,11 +120,4 @@ pub(super) enum Flaw {
     TwoBudgets,
     /// The strategy becomes `Recreate`, and server-side apply keeps the default `rollingUpdate`.
     DefaultRollingUpdate,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
-    Ingester,
-    Distributor,
-    Querier,
 }

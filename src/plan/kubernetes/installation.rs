@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::hazard::UnknownRing;
 use super::object::{self, ObjectId, Objects};
 use super::settings::{ConfigFile, FileId, apply_flags, locate_config, unknown_report};
 use super::workload::{Autoscaler, Labels, Workload, read_labels};
 use super::yaml::Node;
+use crate::base::text::plural_without_separators;
 use crate::doctor::config::{ConfigError, ConfigReport, ConfigValue};
 use crate::plan::PlanError;
 use crate::sim::Target;
@@ -38,17 +40,7 @@ pub(crate) struct Installation {
     pub(super) report: ConfigReport,
     /// The same for each workload that uses the ring.
     ring_reports: BTreeMap<ObjectId, ConfigReport>,
-    pub(super) ring_problem: Option<RingProblem>,
-    /// The ConfigMaps and Secrets that hold a configuration of Loki.
-    pub(super) config_objects: BTreeSet<ObjectId>,
-}
-
-/// Why the manifests don't describe one ring with known settings.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum RingProblem {
-    UnreadableConfig(ObjectId),
-    /// Two workloads belong to different installations, or disagree about the ring.
-    SeveralRings(ObjectId, ObjectId),
+    pub(super) ring_problem: Option<UnknownRing>,
 }
 
 #[derive(Debug, Clone)]
@@ -100,8 +92,7 @@ pub(crate) fn read_installations(
 }
 
 fn too_many_workloads(side: &'static str) -> PlanError {
-    let value = format!("more than {MAX_WORKLOADS} workloads");
-    PlanError::Value { name: side, value, allowed: format!("at most {MAX_WORKLOADS}") }
+    PlanError::above_limit(side, &format!("{MAX_WORKLOADS} workloads"))
 }
 
 impl Installation {
@@ -118,9 +109,7 @@ impl Installation {
         let services = objects.iter().filter(|(id, _)| id.kind == "Service");
         let services =
             services.map(|(id, object)| (id.clone(), read_service(id, object, &workloads))).collect();
-        let config_files = workloads.values().filter_map(|workload| locate_config(workload, &objects));
         let mut installation = Self {
-            config_objects: config_files.map(|(id, _)| id).collect(),
             objects,
             repeated,
             workloads,
@@ -152,19 +141,15 @@ impl Installation {
                     files.entry(id.clone()).or_insert_with(|| ConfigFile::read(&id, &self.objects, version));
                 Some((id, file.clone()?))
             });
-            let report = match &file {
-                Some((_, file)) => apply_flags(file.report.clone(), workload),
-                None => {
-                    problems.push(RingProblem::UnreadableConfig(workload.id.clone()));
-                    unknown_report()?
-                }
-            };
+            problems.extend(file.is_none().then(|| UnknownRing::UnreadableConfig(workload.id.clone())));
+            let report = file.as_ref().map(|(_, file)| apply_flags(file.report.clone(), workload));
+            let report = report.map_or_else(unknown_report, Ok)?;
             if index == 0 {
                 (self.config, self.report) = (file, report.clone());
             } else if index + 1 == MAX_RING_WORKLOADS
                 || !share_ring((main, &self.report), (workload, &report))
             {
-                problems.push(RingProblem::SeveralRings(main.id.clone(), workload.id.clone()));
+                problems.push(UnknownRing::SeveralRings(main.id.clone(), workload.id.clone()));
             }
             self.ring_reports.insert(workload.id.clone(), report);
         }
@@ -179,6 +164,15 @@ impl Installation {
     /// The workloads with pods of a target that satisfies `has_role`.
     pub(super) fn running(&self, has_role: fn(Target) -> bool) -> impl Iterator<Item = &Workload> + Clone {
         self.workloads.values().filter(move |workload| workload.runs(has_role))
+    }
+
+    pub(super) fn has(&self, has_role: fn(Target) -> bool) -> bool {
+        self.running(has_role).next().is_some()
+    }
+
+    /// Null if there is no such object.
+    pub(super) fn object(&self, id: &ObjectId) -> &Node {
+        self.objects.get(id).unwrap_or(Node::null())
     }
 
     pub(super) fn ingesters(&self) -> impl Iterator<Item = &Workload> + Clone {
@@ -199,13 +193,8 @@ impl Installation {
     pub(super) fn gossip_service(&self) -> Option<&Service> {
         let members = self.config_at("memberlist.join_members").items().iter().filter_map(Node::text);
         let names: BTreeSet<_> = members.flat_map(|member| member.split(['+', '.', ':'])).collect();
-        let has_ingesters =
-            |service: &&Service| self.ingesters().any(|set| service.backends.contains(&set.id));
-        self.services
-            .iter()
-            .filter(|(id, _)| names.contains(&*id.name))
-            .map(|(_, service)| service)
-            .find(has_ingesters)
+        let mut named = self.services.iter().filter(|(id, _)| names.contains(&*id.name)).map(|(_, it)| it);
+        named.find(|service| self.ingesters().any(|set| service.backends.contains(&set.id)))
     }
 
     /// Whether a boolean setting is on for some workload of a role, by its flag or else in the configuration.
@@ -220,12 +209,9 @@ impl Installation {
     }
 
     /// Identifies the volume that keeps the workload's WAL when a pod is deleted; `None` if there is none.
-    pub(super) fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a str> {
-        let under_prefix = || {
-            let prefix =
-                workload.flag("common.path-prefix").or(self.config_at("common.path_prefix").text())?;
-            Some(format!("{}/wal", prefix.trim_end_matches('/')))
-        };
+    pub(super) fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a Node> {
+        let prefix = workload.flag("common.path-prefix").or(self.config_at("common.path_prefix").text());
+        let under_prefix = || Some(format!("{}/wal", prefix?));
         let configured = workload.flag("ingester.wal-dir").or(self.config_at("ingester.wal.dir").text());
         workload.loki.as_ref()?.persistent_volume(&configured.map(str::to_owned).or_else(under_prefix)?)
     }
@@ -248,13 +234,15 @@ impl Installation {
         workload.operator_batch.is_some() && self.workloads.values().any(is_operator)
     }
 
-    /// The version in the workloads' `helm.sh/chart` label.
-    pub(super) fn chart_label(&self) -> Option<&str> {
-        let object = self.objects.get(&self.ingesters().next()?.id)?;
-        let label = object.at("metadata.labels").get("helm.sh/chart").text()?;
-        Some(label).filter(|label| {
-            label.len() < 64 && label.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
-        })
+    /// Such as `loki-18.11.0 · 41 objects`.
+    pub(in crate::plan) fn summary(&self) -> String {
+        let labels = self.ingesters().map(|set| self.object(&set.id).at("metadata.labels"));
+        let is_plain = |text: &&str| {
+            text.len() < 64 && text.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
+        };
+        let chart = labels.filter_map(|labels| labels.get("helm.sh/chart").text()).find(is_plain);
+        let objects = plural_without_separators(self.objects.len(), "object");
+        chart.map_or(objects.clone(), |chart| format!("{chart} · {objects}"))
     }
 
     /// The first labels of all host names in the files that `workloads` mount, such as `loki-write`.
@@ -294,15 +282,10 @@ fn read_autoscaler((id, object): (&ObjectId, &Node)) -> Option<(ObjectId, Autosc
     };
     let (spec, target) = (object.get("spec"), object.at("spec.scaleTargetRef"));
     let min = spec.get(min_key).count().unwrap_or(1).max(1);
-    let autoscaler =
-        match object.at("metadata.annotations").get("autoscaling.keda.sh/paused-replicas").count() {
-            Some(count) => Autoscaler { min: count, max: count },
-            None => Autoscaler { min, max: spec.get(max_key).count().unwrap_or(100).max(min) },
-        };
-    Some((
-        id.sibling(target.get("kind").text().unwrap_or("Deployment"), target.get("name").text()?),
-        autoscaler,
-    ))
+    let max = spec.get(max_key).count().unwrap_or(100).max(min);
+    let paused = object.at("metadata.annotations").get("autoscaling.keda.sh/paused-replicas").count();
+    let workload = id.sibling(target.get("kind").text().unwrap_or("Deployment"), target.get("name").text()?);
+    Some((workload, Autoscaler { min: paused.unwrap_or(min), max: paused.unwrap_or(max) }))
 }
 
 fn read_service(id: &ObjectId, object: &Node, workloads: &BTreeMap<ObjectId, Workload>) -> Service {

@@ -44,13 +44,10 @@ pub(super) fn is_workload_kind(kind: &str) -> bool {
 
 /// Whether `text` may hold a workload. This spares values files a parser that doesn't know templates.
 pub(crate) fn mentions_workload(text: &str) -> bool {
-    let is_json = text.trim_start().starts_with('{');
-    let is_list = || text.lines().any(|line| line.trim_end() == "kind: List");
-    let has_top_level_workload = || {
-        let mut versions = text.lines().filter_map(|line| line.strip_prefix("apiVersion:"));
-        versions.any(|version| version.contains("apps/v1"))
+    let is_sign = |line: &str| {
+        line.starts_with("apiVersion:") && line.contains("apps/v1") || line.trim_end() == "kind: List"
     };
-    text.contains("apps/v1") && (is_json || has_top_level_workload() || is_list())
+    text.contains("apps/v1") && (text.trim_start().starts_with('{') || text.lines().any(is_sign))
 }
 
 /// Parses a stream of manifests, and unpacks its `List`s. `None` as soon as there are more than
@@ -93,25 +90,21 @@ pub(super) fn first_namespace(documents: &[Node]) -> Option<String> {
 /// Indexes the documents, without what the API server adds to them. Documents that aren't objects get the kind
 /// `Document`. Also returns an object of which there are two different manifests.
 pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> (Objects, Option<ObjectId>) {
-    const SERVER_METADATA: [&str; 6] =
-        ["namespace", "creationTimestamp", "generation", "managedFields", "resourceVersion", "uid"];
-
     let mut objects = Objects::new();
     let mut unnamed_count = 0;
     let mut repeated = None;
     for mut document in documents.into_iter().filter(|document| !hook_events(document).contains("test")) {
-        let name = document.at("metadata.name").text().map_or_else(
-            || {
-                unnamed_count += 1;
-                format!("unnamed-{unnamed_count}")
-            },
-            str::to_owned,
-        );
+        let name = document.at("metadata.name").text();
+        unnamed_count += usize::from(name.is_none());
+        let name = name.map_or_else(|| format!("unnamed-{unnamed_count}"), str::to_owned);
         let kind = document.get("kind").text().unwrap_or("Document").to_owned();
         let namespace = document.at("metadata.namespace").text().filter(|namespace| !namespace.is_empty());
         let namespace = namespace.unwrap_or(default_namespace).to_owned();
         document.take("status");
-        document.remove_from("metadata", &SERVER_METADATA);
+        for key in ["namespace", "creationTimestamp", "generation", "managedFields", "resourceVersion", "uid"]
+        {
+            document.take(&format!("metadata.{key}"));
+        }
         if is_workload_kind(&kind) || matches!(&*kind, "Service" | "ConfigMap" | "Secret" | "Job") {
             document.prune();
         }

@@ -36,7 +36,9 @@ pub(in crate::plan) fn observe(old: &str, new: &str, variation: Variation) -> Op
 }
 
 fn summarize(old: &Installation, new: &Installation, variation: Variation) -> Effect {
-    let transition = Transition::between(old, new, &[]);
+    let mut transition = Transition::between(old, new, &[]);
+    // The probes are made-up values, which Kubernetes needn't accept.
+    transition.hazards.retain(|it| variation == Variation::Release || !matches!(it, Hazard::Invalid(..)));
     // Services are named after the release, so only some values of a key change them.
     let is_certain = |refusal: &Refusal| match refusal {
         Refusal::ClaimAdded | Refusal::Immutable("volumeClaimTemplates" | "podManagementPolicy") => true,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::hazard::Refusal;
 use super::object::{ObjectId, hook_events, is_workload_kind};
-use super::workload::{command_words, read_labels};
+use super::workload::command_words;
 use super::yaml::Node;
 
 /// Why `new` can't be applied over `old`, if it can't. `old` is null for an object that is created.
@@ -16,11 +16,8 @@ pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refu
         if !is_rolling && !strategy.get("rollingUpdate").is_null() {
             return Some(Refusal::StrayRollingUpdate);
         }
-        let labels = read_labels(spec.at("template.metadata.labels"));
-        if read_labels(spec.at("selector.matchLabels"))
-            .iter()
-            .any(|(key, value)| labels.get(key) != Some(value))
-        {
+        let labels = spec.at("template.metadata.labels");
+        if spec.at("selector.matchLabels").entries().any(|(key, value)| labels.get(key) != value) {
             return Some(Refusal::SelectorMismatch);
         }
     }
@@ -30,15 +27,13 @@ pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refu
     }
     let changed =
         |field: &'static str| (old_spec.get(field) != spec.get(field)).then_some(Refusal::Immutable(field));
+    let is_parallel = |spec: &Node| spec.text_at("podManagementPolicy") == "Parallel";
     match &*id.kind {
         "StatefulSet" => changed("selector")
-            .or_else(|| claims_refusal(old, new))
-            .or_else(|| changed("serviceName"))
-            .or_else(|| {
-                let is_parallel = |spec: &Node| spec.text_at("podManagementPolicy") == "Parallel";
-                (is_parallel(old_spec) != is_parallel(spec))
-                    .then_some(Refusal::Immutable("podManagementPolicy"))
-            }),
+            .or(adds_claim(old, new).then_some(Refusal::ClaimAdded))
+            .or(changed("volumeClaimTemplates").filter(|_| claims(old) != claims(new)))
+            .or(changed("serviceName"))
+            .or(changed("podManagementPolicy").filter(|_| is_parallel(old_spec) != is_parallel(spec))),
         "Deployment" | "DaemonSet" => changed("selector"),
         "Job" => changed("template"),
         "Service" => {
@@ -49,13 +44,6 @@ pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refu
         }
         _ => None,
     }
-}
-
-fn claims_refusal(old: &Node, new: &Node) -> Option<Refusal> {
-    if adds_claim(old, new) {
-        return Some(Refusal::ClaimAdded);
-    }
-    (claims(old) != claims(new)).then_some(Refusal::Immutable("volumeClaimTemplates"))
 }
 
 pub(super) fn adds_claim(old: &Node, new: &Node) -> bool {

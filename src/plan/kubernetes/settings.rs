@@ -30,15 +30,12 @@ pub(super) fn locate_config(workload: &Workload, objects: &Objects) -> Option<Fi
         ["data", "stringData"].iter().any(|field| !object.get(field).get(key).is_null())
     };
     let loki = workload.loki.as_ref()?;
-    let candidates = match workload.flag("config.file") {
-        Some(path) => loki.file_sources(path),
-        None if workload.references.is_empty() => {
-            vec![(workload.id.sibling("ConfigMap", "loki"), "config.yaml".to_owned())]
-        }
-        // This is the default of Loki's image.
-        None => loki.file_sources("/etc/loki/local-config.yaml"),
-    };
-    candidates.into_iter().find(has_key)
+    if workload.flag("config.file").is_none() && workload.references.is_empty() {
+        return Some((workload.id.sibling("ConfigMap", "loki"), "config.yaml".to_owned())).filter(has_key);
+    }
+    // This is the default of Loki's image.
+    let path = workload.flag("config.file").unwrap_or("/etc/loki/local-config.yaml");
+    loki.file_sources(&workload.id, path)?.into_iter().find(has_key)
 }
 
 impl ConfigFile {
@@ -56,7 +53,7 @@ impl ConfigFile {
         let report = examine(&text).ok().filter(|report| report.flavour == ConfigFlavour::Loki)?;
         let root = parse_documents(&without_variable_braces(&text)).ok()?.pop()?;
         let first_line = node.line.saturating_sub(blank_lines);
-        let mut file = Self { text, root, report, first_line, is_verbatim };
+        let file = Self { text, root, report, first_line, is_verbatim };
         let mut report = file.report.clone();
         for value in &mut report.effective {
             if let ValueOrigin::Given { line } | ValueOrigin::Derived { line: Some(line), .. } =
@@ -65,8 +62,7 @@ impl ConfigFile {
                 *line = file.manifest_line(*line);
             }
         }
-        file.report = report;
-        Some(file)
+        Some(Self { report, ..file })
     }
 
     pub(super) fn manifest_line(&self, line: usize) -> usize {

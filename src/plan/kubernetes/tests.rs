@@ -568,12 +568,53 @@ fn no_change_of_replicas_zones_copies_ordinals_or_volumes_is_called_nothing() {
         }
     }
     for (old, changes) in forms {
-        for subset in (0..changes.len()).map(|index| 1_u32 << index).chain([(1 << changes.len()) - 1]) {
+        for subset in 1..1_u32 << changes.len() {
             let chosen = changes.iter().enumerate().filter(|(index, _)| subset >> index & 1 == 1);
             let new = edit(&old, &chosen.map(|(_, change)| *change).collect::<Vec<_>>());
             let (from, to) = if subset.count_ones() % 2 == 0 { (&new, &old) } else { (&old, &new) };
             let plan = request(from, to).preliminary_plan().unwrap();
             assert!(!plan.headline.contains("nothing changes"), "{from}\n{to}");
         }
+    }
+}
+
+#[test]
+fn pods_that_already_restart_together_are_a_cost_of_every_restart() {
+    let gate = crate::plan::Gate::new(crate::plan::FailOn::Worse, Vec::new());
+    let together =
+        edit(&base(), &[("replicas: 2", "replicas: 2\n  strategy: {rollingUpdate: {maxUnavailable: 2}}")]);
+    let new = edit(&together, &[("loki:3.5.0", "loki:3.5.2")]);
+    for (old, verdict) in [(together, PlanVerdict::Safe), (base(), PlanVerdict::Worse)] {
+        let review = request(&old, &new).review(&gate).unwrap();
+        assert_eq!(review.to_json()["findings"][0]["key"], "down-together");
+        assert_eq!(review.gated_verdict(), verdict);
+    }
+}
+
+#[test]
+fn one_file_of_manifests_does_not_pass_if_it_cannot_work() {
+    let alone =
+        |edits: &[_], verdict, phrase| assert_plan(&request("", &edit(&base(), edits)), verdict, phrase);
+    alone(&[("replicas: 3", "replicas: 0")], PlanVerdict::Worse, "Every push or query fails");
+    alone(&[("replicas: 3", "replicas: 1"), (CONFIG, "")], PlanVerdict::Unknown, "seem to fail");
+    alone(&[("{name: data, mountPath", "{name: date, mountPath")], PlanVerdict::Worse, "Kubernetes refuses");
+}
+
+#[test]
+fn removing_a_quorum_of_ingesters_without_a_flush_can_lose_logs() {
+    let with = |replicas| edit(&base(), &[("shutdown: true", "shutdown: false"), ("replicas: 3", replicas)]);
+    assert_plan(&request(&with("replicas: 5"), &with("replicas: 3")), PlanVerdict::Worse, "can be missing");
+    assert_plan(&request(&with("replicas: 12"), &with("replicas: 11")), PlanVerdict::Safe, "ingesters leave");
+}
+
+#[test]
+fn an_ingress_may_gain_a_host_but_not_lose_one() {
+    let with = |rules| {
+        format!("{}---\n{{kind: Ingress, metadata: {{name: x}}, spec: {{rules: [{rules}]}}}}", base())
+    };
+    let (one, two) = (with("{host: a}"), with("{host: a}, {host: b}"));
+    assert_plan(&request(&one, &two), PlanVerdict::Safe, "Ingress x");
+    for new in [one, base()] {
+        assert_plan(&request(&two, &new), PlanVerdict::Unknown, "Ingress x goes away, or changes a host");
     }
 }

@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 
 use super::changes::{config_changes, have_same_content, object_changes};
-use super::hazard::{Hazard, Question, Refusal, Role, UnknownRing};
+use super::hazard::{Hazard, Question, UnknownRing};
 use super::installation::Installation;
 use super::object::{ObjectId, hook_events, is_workload_kind};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
-use super::settings::is_risky_setting;
+use super::settings::{is_risky_setting, locate_config};
 use super::validation::check_object;
-use super::workload::{Replicas, UpdateStrategy, Workload};
+use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
 use crate::doctor::config::{ConfigChange, ConfigValue};
+use crate::plan::deployment::RING_KEYS;
 use crate::sim::Target;
 
 /// The kinds that neither restart a pod nor carry a push or a query, and those that are read elsewhere.
@@ -114,24 +115,13 @@ impl Transition {
         let shrinks =
             |set: &&Workload| new.workloads.get(&set.id).map_or(0, Workload::pod_count) < set.pod_count();
         Self {
-            leaving_grace_seconds: old
-                .ingesters()
-                .filter(shrinks)
-                .map(|set| set.grace_seconds.min(86_400) as u64)
-                .min(),
-            briefly_absent: restarted()
-                .filter(is_briefly_absent)
-                .map(|workload| workload.id.clone())
-                .collect(),
+            leaving_grace_seconds: old.ingesters().filter(shrinks).map(|set| set.grace_seconds).min(),
+            briefly_absent: restarted().filter(is_briefly_absent).map(|pods| pods.id.clone()).collect(),
             changes,
-            updated_sets: sides
-                .updated_ingesters()
-                .map(|(_, after)| after.id.safe_name().to_owned())
-                .collect(),
+            updated_sets: sides.updated_ingesters().map(|(set, _)| set.id.safe_name().to_owned()).collect(),
             restarted_targets: restarted().filter_map(Workload::main_target).collect(),
             restarts_any_pod: restarted().next().is_some(),
-            replaces_ingesters: old.ingesters().next().is_some()
-                && sides.lasting_ingesters().next().is_none(),
+            replaces_ingesters: old.has(Target::has_ingester) && sides.lasting_ingesters().next().is_none(),
             loses_wal: sides.updated_ingesters().any(loses_wal),
             held_back: held_back.into_iter().map(|(_, after)| after.id.clone()).collect(),
             rerouted: proxies(new).into_iter().filter(is_rerouted).map(|proxy| proxy.id.clone()).collect(),
@@ -150,14 +140,6 @@ fn proxies(installation: &Installation) -> Vec<&Workload> {
             && workload.images.iter().any(|image| IMAGES.iter().any(|name| image.contains(name)))
     };
     installation.workloads.values().filter(is_proxy).collect()
-}
-
-fn accepts_requests(target: Target) -> bool {
-    target.has_distributor() || matches!(target, Target::Read | Target::QueryFrontend)
-}
-
-fn object<'a>(installation: &'a Installation, id: &ObjectId) -> &'a Node {
-    installation.objects.get(id).unwrap_or(Node::null())
 }
 
 impl<'a> Sides<'a> {
@@ -180,7 +162,7 @@ impl<'a> Sides<'a> {
 
     fn content_differs(&self, id: &ObjectId) -> bool {
         self.changed.binary_search(&id).is_ok()
-            && !have_same_content(object(self.old, id), object(self.new, id))
+            && !have_same_content(self.old.object(id), self.new.object(id))
     }
 
     /// Whether the template changes, or the new strategy releases an update that the old one held back.
@@ -190,9 +172,9 @@ impl<'a> Sides<'a> {
             UpdateStrategy::OnDelete if !installation.is_run_by_operator(workload) => usize::MAX,
             UpdateStrategy::OnDelete | UpdateStrategy::Recreate => 0,
         };
-        let template = |installation| object(installation, &after.id).at("spec.template");
+        let template = |side: &'a Installation| side.object(&after.id).at("spec.template");
         // Stakater's Reloader restarts the workloads with its annotations when a file or variable changes.
-        let mut annotations = object(self.new, &after.id).at("metadata.annotations").entries();
+        let mut annotations = self.new.object(&after.id).at("metadata.annotations").entries();
         let is_reloaded = annotations.any(|(key, _)| key.contains("reloader.stakater.com/"))
             && after.references.iter().any(|id| self.content_differs(id));
         is_reloaded
@@ -200,18 +182,11 @@ impl<'a> Sides<'a> {
             || first_updated(self.new, after) < first_updated(self.old, before)
     }
 
-    /// Whether an ingester restarts, stops or starts.
-    fn touches_ingesters(&self) -> bool {
-        let sizes =
-            |installation: &'a Installation| installation.ingesters().map(|set| (&set.id, set.pod_count()));
-        self.updated_ingesters().next().is_some() || !sizes(self.old).eq(sizes(self.new))
-    }
-
     fn find_hazards(&self, config_changes: &[ConfigChange], recreated: &[String]) -> Vec<Hazard> {
         let mut hazards = self.refusals(recreated);
         hazards.extend(self.lost_roles());
         hazards.extend(self.scaling_hazards().into_iter().flatten());
-        hazards.extend(self.ring_hazards());
+        hazards.extend(self.ring_hazards().map(Hazard::UnknownRing));
         hazards.extend(self.kafka_hazard());
         hazards.extend(self.restart_hazards());
         hazards.extend(self.risky_settings(config_changes));
@@ -225,20 +200,16 @@ impl<'a> Sides<'a> {
         let orphaned: BTreeSet<_> = jobs.filter_map(|(_, job)| orphaning_command(job)).flatten().collect();
         let (mut refused, mut hazards) = (Vec::new(), Vec::new());
         for &id in self.changed.iter().filter(|id| self.new.objects.contains_key(id)) {
-            let (before, after) = (object(self.old, id), object(self.new, id));
+            let (before, after) = (self.old.object(id), self.new.object(id));
             // A flaw that the running object has too is made good by something else, such as a patch.
-            hazards.extend(
-                check_object(id, before, after)
-                    .filter(|flaw| check_object(id, before, before).as_ref() != Some(flaw)),
-            );
+            let usual = check_object(id, before, before);
+            hazards.extend(check_object(id, before, after).filter(|flaw| usual.as_ref() != Some(flaw)));
             let Some(refusal) = find_refusal(id, before, after) else { continue };
             let component = after.at("metadata.labels").get("app.kubernetes.io/component").text();
             let has_job = recreated.iter().any(|name| *name == id.name || Some(&**name) == component);
-            let is_recreated = id.kind == "StatefulSet"
-                && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded)
-                && (orphaned.contains(&*id.name) || has_job && triggers_recreate_job(before, after));
-            // Orphaned pods that the new selector doesn't match aren't adopted.
-            if !is_recreated || refusal == Refusal::Immutable("selector") {
+            let is_recreated =
+                orphaned.contains(&*id.name) || has_job && triggers_recreate_job(before, after);
+            if !(is_recreated && refusal.allows_adoption(id)) {
                 refused.push((id.clone(), refusal));
             } else if adds_claim(before, after) {
                 hazards.push(Hazard::PodsLackClaim(id.clone()));
@@ -250,28 +221,16 @@ impl<'a> Sides<'a> {
     fn lost_roles(&self) -> Option<Hazard> {
         let is_simple_scalable = |target| matches!(target, Target::Read | Target::Write | Target::Backend);
         // Custom images have version numbers of their own.
-        let is_loki_4 = |workload: &&Workload| {
-            workload.images.contains("loki")
-                && workload
-                    .loki
-                    .as_ref()
-                    .and_then(|loki| loki.version)
-                    .is_some_and(|(major, _)| (4..10).contains(&major))
-        };
-        if let Some(workload) = self.new.running(is_simple_scalable).find(is_loki_4) {
+        let mut official = self.new.running(is_simple_scalable).filter(|it| it.images.contains("loki"));
+        let version = |workload: &Workload| workload.loki.as_ref()?.version;
+        if let Some(workload) = official.find(|workload| matches!(version(workload), Some((4..10, _)))) {
             return Some(Hazard::TargetRemoved(workload.id.clone()));
         }
-        let is_gone = |has_role| {
-            self.old.running(has_role).next().is_some() && self.new.running(has_role).next().is_none()
-        };
+        let is_gone = |has_role| self.old.has(has_role) && !self.new.has(has_role);
         let roles = [
-            (Role::Ingester, is_gone(Target::has_ingester)),
-            (Role::Distributor, is_gone(Target::has_distributor)),
-            (
-                Role::Querier,
-                is_gone(Target::has_querier)
-                    || is_gone(|target| matches!(target, Target::All | Target::Read | Target::QueryFrontend)),
-            ),
+            (Target::Ingester, is_gone(Target::has_ingester)),
+            (Target::Distributor, is_gone(Target::has_distributor)),
+            (Target::Querier, is_gone(Target::has_querier) || is_gone(has_frontend)),
         ];
         roles.into_iter().find(|(_, is_gone)| *is_gone).map(|(role, _)| Hazard::RoleGone(role))
     }
@@ -279,8 +238,9 @@ impl<'a> Sides<'a> {
     fn scaling_hazards(&self) -> [Option<Hazard>; 4] {
         let uncounted =
             self.old.ingesters().chain(self.new.ingesters()).find(|set| set.replicas == Replicas::Unknown);
-        let start =
-            |side, set: &Workload| object(side, &set.id).at("spec.ordinals.start").count().unwrap_or(0);
+        let start = |side: &Installation, set: &Workload| {
+            side.object(&set.id).at("spec.ordinals.start").count().unwrap_or(0)
+        };
         let renumbered =
             self.lasting_ingesters().find(|(set, _)| start(self.old, set) != start(self.new, set));
         let is_dropped = |(before, after): &(&Workload, &Workload)| {
@@ -309,38 +269,23 @@ impl<'a> Sides<'a> {
         ]
     }
 
-    fn ring_hazards(&self) -> Option<Hazard> {
-        const RING_KEYS: [&str; 5] = [
-            "ingester.lifecycler.ring.replication_factor",
-            "ingester.lifecycler.ring.zone_awareness_enabled",
-            "ingester.lifecycler.ring.heartbeat_timeout",
-            "ingester.lifecycler.ring.kvstore.store",
-            "ingester.lifecycler.unregister_on_shutdown",
-        ];
-        if self.old.ingesters().next().is_none() {
-            return Some(Hazard::UnknownRing(UnknownRing::NoIngesters));
+    fn ring_hazards(&self) -> Option<UnknownRing> {
+        if !self.old.has(Target::has_ingester) {
+            return Some(UnknownRing::NoIngesters);
         }
         // Without ingesters there is no ring whose settings could be unknown.
         self.new.ingesters().next()?;
-        if let Some(problem) = self.new.ring_problem.as_ref().or(self.old.ring_problem.as_ref()) {
-            return Some(Hazard::UnknownRing(UnknownRing::Settings(problem.clone())));
-        }
-        let is_unknown = |key: &&str| {
-            [self.old, self.new].iter().any(|side| side.report.value(key) == Some(&ConfigValue::Unknown))
-        };
-        if let Some(key) = RING_KEYS.into_iter().find(is_unknown) {
-            return Some(Hazard::UnknownRing(UnknownRing::Variable(key)));
-        }
-        let is_aware =
-            |workload| self.new.setting_of(workload, RING_KEYS[1]) == Some(&ConfigValue::Bool(true));
+        let unknown = Some(&ConfigValue::Unknown);
+        let mut keys = RING_KEYS.into_iter().chain(["ingester.lifecycler.unregister_on_shutdown"]);
+        let variable = keys.find(|key| [self.old, self.new].iter().any(|it| it.report.value(key) == unknown));
         let clients = self.new.running(|target| target.has_distributor() || target.has_querier());
-        let awareness: BTreeSet<_> = clients.map(is_aware).collect();
+        let awareness: BTreeSet<_> = clients.map(|workload| self.new.is_zone_aware(workload)).collect();
         let is_migrating = self.new.has_zones() && self.new.ingesters().any(|set| set.zone().is_none());
-        let has_variable_zone = self.new.ingesters().any(|set| {
-            self.new.setting_of(set, "ingester.lifecycler.availability_zone") == Some(&ConfigValue::Unknown)
-        });
-        (awareness.len() > 1 && !is_migrating || awareness.contains(&true) && has_variable_zone)
-            .then_some(Hazard::UnknownRing(UnknownRing::UnknownZones))
+        let zone = |set| self.new.setting_of(set, "ingester.lifecycler.availability_zone");
+        let hides_zones = awareness.len() > 1 && !is_migrating
+            || awareness.contains(&true) && self.new.ingesters().any(|set| zone(set) == unknown);
+        let problem = self.new.ring_problem.as_ref().or(self.old.ring_problem.as_ref()).cloned();
+        problem.or(variable.map(UnknownRing::Variable)).or(hides_zones.then_some(UnknownRing::UnknownZones))
     }
 
     fn kafka_hazard(&self) -> Option<Hazard> {
@@ -354,7 +299,9 @@ impl<'a> Sides<'a> {
                 side.is_on(Target::has_querier, queries),
             ]
         });
-        if before == after && !(after.contains(&true) && self.touches_ingesters()) {
+        let sizes = |side: &'a Installation| side.ingesters().map(|set| (&set.id, set.pod_count()));
+        let is_idle = self.updated_ingesters().next().is_none() && sizes(self.old).eq(sizes(self.new));
+        if before == after && (is_idle || !after.contains(&true)) {
             return None;
         }
         // An ingester owns the partition with the number of its ordinal.
@@ -371,41 +318,27 @@ impl<'a> Sides<'a> {
         let mut hazards = Vec::new();
         let is_zoned = self.new.has_zones();
         for (before, after) in self.updated_ingesters() {
-            let id = after.id.clone();
             let is_by_operator =
                 after.strategy == UpdateStrategy::OnDelete && self.new.is_run_by_operator(after);
-            let count = after
-                .operator_batch
-                .filter(|_| is_by_operator)
-                .unwrap_or(after.down_at_once())
-                .min(before.pod_count());
+            let batch = after.operator_batch.filter(|_| is_by_operator).unwrap_or(after.down_at_once());
+            let (id, count) = (|| after.id.clone(), batch.min(before.pod_count()));
             if count > 1 && !is_zoned {
-                let needs_feature_gate = id.kind == "StatefulSet" && !is_by_operator;
-                hazards.push(Hazard::DownTogether {
-                    id: id.clone(),
-                    count,
-                    needs_feature_gate,
-                    is_new: true,
-                });
+                let needs_feature_gate = after.id.kind == "StatefulSet" && !is_by_operator;
+                hazards.push(Hazard::DownTogether { id: id(), count, needs_feature_gate, is_new: true });
             }
-            let (was_in_pod, is_in_pod) =
-                (self.old.stores_chunks_in_pod(before), self.new.stores_chunks_in_pod(after));
-            if was_in_pod || is_in_pod {
-                hazards.push(Hazard::ChunksInPod { id, is_new: !was_in_pod });
-            } else if self
-                .old
-                .wal_volume(before)
-                .zip(self.new.wal_volume(after))
-                .is_some_and(|(old, new)| old != new)
-            {
-                hazards.push(Hazard::Open(Question::OtherVolume(id)));
+            let was_in_pod = self.old.stores_chunks_in_pod(before);
+            let volumes = self.old.wal_volume(before).zip(self.new.wal_volume(after));
+            if was_in_pod || self.new.stores_chunks_in_pod(after) {
+                hazards.push(Hazard::ChunksInPod { id: id(), is_new: !was_in_pod });
+            } else if volumes.is_some_and(|(old, new)| old != new) {
+                hazards.push(Hazard::Open(Question::OtherVolume(id())));
             }
         }
         let proxy_ids: BTreeSet<_> = proxies(self.new).into_iter().map(|proxy| &proxy.id).collect();
         let used_names = self.new.names_mentioned_by(self.new.ingesters());
         let used_services = self.new.services.iter().filter(|(id, _)| used_names.contains(&id.name));
         let dependencies: BTreeSet<_> = used_services.flat_map(|(_, service)| &service.backends).collect();
-        for (before, after) in &self.updated {
+        for (before, after) in self.updated.iter().filter(|(_, it)| it.down_at_once() >= it.pod_count()) {
             let (id, count) = (after.id.clone(), after.pod_count());
             let serves_clients = after.runs(|target| {
                 matches!(target, Target::Distributor | Target::Querier | Target::QueryFrontend | Target::Read)
@@ -413,9 +346,6 @@ impl<'a> Sides<'a> {
             // Loki works without its caches.
             let is_cache =
                 after.images.iter().any(|image| ["memcached", "redis", "valkey"].contains(&&**image));
-            if after.down_at_once() < count {
-                continue;
-            }
             // The gap of Loki's only pod of a target is found with the other gaps in the path of a request.
             if serves_clients && count > 1 || proxy_ids.contains(&id) {
                 let is_new = before.down_at_once() < before.pod_count();
@@ -442,44 +372,32 @@ impl<'a> Sides<'a> {
     /// A Service for pushes or queries that loses all its pods while a proxy sends requests to it.
     fn broken_route(&self) -> Option<Hazard> {
         let routes = self.new.names_mentioned_by(proxies(self.new).into_iter());
-        let serves_clients = |id: &ObjectId| {
-            self.old.workloads.get(id).is_some_and(|workload| workload.runs(accepts_requests))
-        };
-        let mut services =
-            self.old.services.iter().filter(|(id, before)| {
-                routes.contains(&id.name) && before.backends.iter().any(serves_clients)
-            });
-        let is_empty =
-            |id: &ObjectId| self.new.services.get(id).is_some_and(|after| after.backends.is_empty());
-        services.find(|(id, _)| is_empty(id)).map(|(id, _)| Hazard::RouteBroken(id.clone()))
+        let (id, _) = self.old.services.iter().find(|(id, before)| {
+            routes.contains(&id.name)
+                && before.backends.iter().any(|backend| self.accepted_requests(backend))
+                && self.new.services.get(id).is_some_and(|after| after.backends.is_empty())
+        })?;
+        Some(Hazard::RouteBroken(id.clone()))
+    }
+
+    fn accepted_requests(&self, workload: &ObjectId) -> bool {
+        self.old.workloads[workload].runs(|target| target.has_distributor() || has_frontend(target))
     }
 
     /// The Services that stop working for their users, during the rollout or afterwards.
     fn lost_services(&self) -> Option<Hazard> {
-        let (old_proxies, new_proxies) = (proxies(self.old), proxies(self.new));
-        let users = self
-            .new
-            .workloads
-            .values()
-            .filter(|workload| workload.runs(|_| true))
-            .chain(new_proxies.iter().copied());
-        let used_names = self.new.names_mentioned_by(users);
+        let old_proxies = proxies(self.old);
+        let used_names = self.new.names_mentioned_by(self.new.running(|_| true).chain(proxies(self.new)));
         // Behind a proxy, clients don't use Loki's own Services.
         let is_entry = |id: &ObjectId| {
             old_proxies.iter().any(|proxy| proxy.id == *id)
-                || old_proxies.is_empty()
-                    && self.old.workloads.get(id).is_some_and(|workload| workload.runs(accepts_requests))
+                || old_proxies.is_empty() && self.accepted_requests(id)
         };
         let mut services = self.old.services.iter().filter(|(_, before)| !before.backends.is_empty());
         let (id, _) = services.find(|(id, before)| {
-            let ports = |side| {
-                object(side, id)
-                    .at("spec.ports")
-                    .items()
-                    .iter()
-                    .map(|port| port.text_at("port"))
-                    .collect::<BTreeSet<_>>()
-            };
+            let specs = [self.old, self.new].map(|side| side.object(id).get("spec"));
+            let ports = specs.map(|spec| spec.get("ports").items().iter().map(|port| port.text_at("port")));
+            let [old_ports, new_ports] = ports.map(BTreeSet::from_iter);
             let is_kept = self.new.services.get(id).is_some_and(|after| {
                 let old_pods = after.backends.iter().filter_map(|backend| self.old.workloads.get(backend));
                 let mut old_pods = old_pods.filter(|workload| before.selects(workload)).peekable();
@@ -488,10 +406,9 @@ impl<'a> Sides<'a> {
             });
             let is_used_by_clients = || !before.is_headless && before.backends.iter().any(is_entry);
             if is_kept {
-                let changes_type = object(self.old, id).text_at("spec.type")
-                    != object(self.new, id).text_at("spec.type")
-                    && !matches!(object(self.old, id).text_at("spec.type"), "" | "ClusterIP");
-                (changes_type || !ports(self.old).is_subset(&ports(self.new))) && is_used_by_clients()
+                let [old_type, new_type] = specs.map(|spec| spec.text_at("type"));
+                (!["", "ClusterIP", new_type].contains(&old_type) || !old_ports.is_subset(&new_ports))
+                    && is_used_by_clients()
             } else {
                 used_names.contains(&id.name) || is_used_by_clients()
             }
@@ -504,15 +421,20 @@ impl<'a> Sides<'a> {
         let needed: BTreeSet<_> = running.flat_map(|workload| &workload.references).collect();
         let still_used =
             self.changed.iter().find(|id| needed.contains(**id) && !self.new.objects.contains_key(id));
-        let unread: Vec<_> =
-            self.changed.iter().filter(|id| !self.is_understood(id)).map(|id| (*id).clone()).collect();
+        let files =
+            self.new.workloads.values().filter_map(|it| Some(locate_config(it, &self.new.objects)?.0));
+        let others =
+            files.filter(|id| self.new.config.as_ref().is_none_or(|(main, _)| main.0 != *id)).collect();
+        let unread = self.changed.iter().copied().filter(|id| !self.is_understood(id, &others)).cloned();
+        let (ingresses, unread): (Vec<_>, Vec<_>) = unread.partition(|id| id.kind == "Ingress");
+        let ingresses = ingresses.into_iter().map(Question::IngressChanged);
         let still_used = still_used.map(|id| Question::StillUsed((*id).clone()));
         let unread = (!unread.is_empty()).then_some(Question::NotUnderstood(unread));
-        still_used.into_iter().chain(unread).map(Hazard::Open).collect()
+        still_used.into_iter().chain(unread).chain(ingresses).map(Hazard::Open).collect()
     }
 
-    fn is_understood(&self, id: &ObjectId) -> bool {
-        let (before, after) = (object(self.old, id), object(self.new, id));
+    fn is_understood(&self, id: &ObjectId, other_configs: &BTreeSet<ObjectId>) -> bool {
+        let (before, after) = (self.old.object(id), self.new.object(id));
         let scaled = after.text_at("spec.scaleTargetRef.name");
         if self.new.ingesters().any(|set| set.id == *id || set.id.name == scaled) && !before.is_null() {
             let (old, new) = (before.get("spec"), after.get("spec"));
@@ -522,27 +444,21 @@ impl<'a> Sides<'a> {
             });
         }
         match &*id.kind {
-            "Ingress" if have_same_content(before, after) => {
-                let class =
-                    |ingress: &'a Node| ingress.at("metadata.annotations").get("kubernetes.io/ingress.class");
+            "Ingress" if !before.is_null() => {
+                let class = |it: &'a Node| it.at("metadata.annotations").get("kubernetes.io/ingress.class");
+                let is_same = |path| before.at(path) == after.at(path);
+                let only_grows = |path| after.at(path).items().starts_with(before.at(path).items());
                 class(before) == class(after)
+                    && ["kind", "spec.ingressClassName", "spec.defaultBackend"].into_iter().all(is_same)
+                    && ["spec.rules", "spec.tls"].into_iter().all(only_grows)
             }
             kind if is_workload_kind(kind) || HARMLESS_KINDS.contains(&kind) => true,
             kind if before.is_null() && HARMLESS_ADDITIONS.contains(&kind) => true,
             "ConfigMap" | "Secret" => {
-                let is_other_config = |side: &Installation| {
-                    side.config_objects.contains(id)
-                        && side.config.as_ref().is_none_or(|((main, _), _)| main != id)
-                };
                 // Loki reloads its runtime configuration, in which this key moves the ring to another store.
-                let moves_ring = |object: &Node| {
-                    object
-                        .get("data")
-                        .entries()
-                        .any(|(_, file)| file.text().is_some_and(|text| text.contains("multi_kv_config")))
-                };
-                !(self.content_differs(id)
-                    && (is_other_config(self.new) || moves_ring(before) || moves_ring(after)))
+                let moves_ring = |object: &Node| object.get("data").to_yaml().contains("multi_kv_config");
+                !self.content_differs(id)
+                    || !(other_configs.contains(id) || moves_ring(before) || moves_ring(after))
             }
             "Job" => {
                 let pod = |job: &'a Node| job.at("spec.template.spec");

@@ -4,15 +4,14 @@ use std::collections::BTreeSet;
 
 use super::hazard::{Flaw, Hazard};
 use super::object::ObjectId;
+use super::workload::read_volumes;
 use super::yaml::Node;
 use crate::doctor::config::{ChartValues, ConfigChange};
 
 pub(super) fn check_object(id: &ObjectId, old: &Node, new: &Node) -> Option<Hazard> {
     let (spec, pod) = (new.get("spec"), new.at("spec.template.spec"));
     let containers = || pod.get("containers").items().iter().chain(pod.get("initContainers").items());
-    let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.get("metadata"));
-    let volumes: BTreeSet<_> =
-        claims.chain(pod.get("volumes").items()).map(|volume| volume.text_at("name")).collect();
+    let volumes: BTreeSet<_> = read_volumes(spec).map(|(name, _)| name).collect();
     let mut mounts = containers().flat_map(|container| container.get("volumeMounts").items());
     let mut labels = new.at("metadata.labels").entries().chain(spec.at("template.metadata.labels").entries());
     let old_strategy = old.at("spec.strategy");

@@ -1,13 +1,12 @@
 //! Words the hazards of a transition.
 
-use super::hazard::Flaw;
-use super::hazard::{Hazard, Question, Refusal, Role, UnknownRing};
-use super::installation::RingProblem;
+use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
 use super::object::ObjectId;
 use super::transition::Transition;
 use crate::base::text::format_short_list;
 use crate::plan::concerns::{Concern, open_question, regression};
 use crate::plan::step::Step;
+use crate::sim::Target;
 
 impl Transition {
     pub(in crate::plan) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {
@@ -38,7 +37,7 @@ const DELETE_PODS_STEP: &str = "Delete the pods one at a time, each when the one
 fn describe(hazard: &Hazard) -> Concern {
     match hazard {
         Hazard::Refused(refusals) => describe_refusals(refusals).without_simulation(),
-        Hazard::Invalid(place, flaw) => regression("invalid", format!("Kubernetes refuses {place}"), describe_flaw(*flaw)),
+        Hazard::Invalid(place, flaw) => regression("invalid", format!("Kubernetes refuses {place}"), describe_flaw(*flaw)).fatal(),
         Hazard::Renumbered(id) => regression(
             "renumbered",
             format!("spec.ordinals.start replaces pods of {id}"),
@@ -59,9 +58,9 @@ fn describe(hazard: &Hazard) -> Concern {
         .without_simulation(),
         Hazard::RoleGone(role) => {
             let (requests, pods) = match role {
-                Role::Ingester => ("pushes and queries", "ingester"),
-                Role::Distributor => ("pushes", "distributor"),
-                Role::Querier => ("queries", "querier or no query frontend"),
+                Target::Ingester => ("pushes and queries", "ingester"),
+                Target::Distributor => ("pushes", "distributor"),
+                _ => ("queries", "querier or no query frontend"),
             };
             regression("no-pods", format!("afterwards, all {requests} fail"), format!("The new manifests run no {pods}."))
                 .without_simulation()
@@ -89,7 +88,7 @@ fn describe(hazard: &Hazard) -> Concern {
             let condition = if *needs_feature_gate { " where the feature gate MaxUnavailableStatefulSet is on" } else { "" };
             let concern = regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."));
             // The key stays the same, because jobs accept it by that name.
-            if *is_new { concern } else { concern.on_every_restart("down-together") }
+            concern.usual_if(!is_new, "down-together")
         }
         Hazard::ChunksInPod { id, is_new } => {
             let concern = regression(
@@ -97,7 +96,7 @@ fn describe(hazard: &Hazard) -> Concern {
                 format!("the restart of {id} loses all stored logs"),
                 "Loki stores its chunks in the filesystem, in a folder that isn’t on a persistent volume.",
             );
-            if *is_new { concern } else { concern.on_every_restart("restart-loses-chunks") }
+            concern.usual_if(!is_new, "restart-loses-chunks")
         }
         Hazard::PartitionsOrphaned { first, last } => {
             let partitions = if first == last { format!("partition {first} stays") } else { format!("partitions {first} to {last} stay") };
@@ -136,12 +135,12 @@ fn describe_flaw(flaw: Flaw) -> String {
 /// Words a question that leaves the ring itself unknown.
 fn describe_unknown_ring(question: &UnknownRing) -> Concern {
     match question {
-        UnknownRing::Settings(RingProblem::UnreadableConfig(id)) => open_question(
+        UnknownRing::UnreadableConfig(id) => open_question(
             "unread-config",
             format!("the configuration of {id} isn’t in the manifests, or can’t be read"),
             "Add the ConfigMap or Secret that holds the file of -config.file to both sides.",
         ),
-        UnknownRing::Settings(RingProblem::SeveralRings(first, second)) => open_question(
+        UnknownRing::SeveralRings(first, second) => open_question(
             "several-rings",
             format!("{first} and {second} don’t share one ring’s settings"),
             "They differ in their namespace, or in the ring’s store, label, members, replication factor or timeout. \
@@ -149,6 +148,7 @@ fn describe_unknown_ring(question: &UnknownRing) -> Concern {
         ),
         UnknownRing::Repeated(id) => {
             open_question("repeated", format!("{id} occurs twice"), "Compare one environment at a time.")
+                .fatal()
         }
         UnknownRing::NoIngesters => open_question(
             "no-ingesters",
@@ -203,7 +203,8 @@ fn describe_question(question: &Question) -> Concern {
             format!("{id} loses its pods, its address or a port"),
             "Requests to it fail. Move its clients first, and check whether a configuration still names it.",
         ),
-        Question::StillUsed(id) => open_question(
+        Question::IngressChanged(id) => open_question("unread", format!("{id} goes away, or changes a host, path, backend, class or certificate"), "Clients that use it may no longer reach Loki. Move them first."),
+Question::StillUsed(id) => open_question(
             "still-used",
             format!("{id} goes away, but pods still need it"),
             "They can’t start unless something else creates it.",
@@ -244,12 +245,7 @@ fn describe_refusals(refusals: &[(ObjectId, Refusal)]) -> Concern {
         format!("{} The upgrade fails after other objects have been applied.", reasons.join(" "));
     let concern =
         regression("refused", format!("Kubernetes refuses the change to {}", list(&ids)), explanation);
-    // Only then does a new StatefulSet adopt the pods of the old one.
-    let can_adopt = |(id, refusal): &(ObjectId, Refusal)| {
-        id.kind == "StatefulSet"
-            && matches!(refusal, Refusal::Immutable(_) | Refusal::ClaimAdded | Refusal::ByRelease)
-            && *refusal != Refusal::Immutable("selector")
-    };
+    let can_adopt = |(id, refusal): &(ObjectId, Refusal)| refusal.allows_adoption(id);
     let Some(first) = ids.first().filter(|_| refusals.iter().all(can_adopt)) else { return concern };
     let names: Vec<_> = ids.iter().map(ObjectId::safe_name).collect();
     // Helm writes `default` if it wasn't told the namespace.

@@ -1,6 +1,7 @@
 //! A StatefulSet, Deployment or DaemonSet: what it runs, how many pods it has, and how it updates them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use super::object::ObjectId;
 use super::yaml::Node;
@@ -17,12 +18,9 @@ pub(super) struct Workload {
     /// The labels of its pods.
     pub(super) labels: Labels,
     pub(super) replicas: Replicas,
-    /// The line that decides the number of pods.
-    pub(super) replicas_line: usize,
     pub(super) autoscaler: Option<Autoscaler>,
     pub(super) strategy: UpdateStrategy,
-    pub(super) strategy_line: Option<usize>,
-    pub(super) grace_seconds: usize,
+    pub(super) grace_seconds: u64,
     /// How many pods the rollout operator restarts at once; `None` if the pods are in no rollout group.
     pub(super) operator_batch: Option<usize>,
     /// The last part of each container's image repository, such as `memcached`.
@@ -69,25 +67,10 @@ pub(super) struct LokiContainer {
     pub(super) version: Option<(u32, u32)>,
     /// Whether a `preStop` hook makes the ingester flush and leave the ring.
     pub(super) has_shutdown_hook: bool,
-    mounts: Vec<Mount>,
+    /// The pod's volumes by name. A claim template is only there with its name.
+    volumes: BTreeMap<String, Node>,
     /// `None` for an excerpt.
     pub(super) container: Option<Node>,
-}
-
-#[derive(Debug, Clone)]
-struct Mount {
-    path: String,
-    sub_path: String,
-    source: VolumeSource,
-}
-
-#[derive(Debug, Clone)]
-enum VolumeSource {
-    /// ConfigMaps and Secrets, each with the keys that it renames, by path.
-    Files(Vec<(ObjectId, BTreeMap<String, String>)>),
-    /// A volume that outlives the pod, with a text that identifies it.
-    Persistent(String),
-    Ephemeral,
 }
 
 impl Workload {
@@ -105,15 +88,13 @@ impl Workload {
             id: id.clone(),
             labels: read_labels(spec.at("template.metadata.labels")),
             replicas,
-            replicas_line: spec.get("replicas").line.max(object.line),
             autoscaler,
             strategy: UpdateStrategy::OnDelete,
-            strategy_line: Some(strategy.line).filter(|line| *line > 0),
-            grace_seconds: pod.get("terminationGracePeriodSeconds").count().unwrap_or(30),
+            grace_seconds: pod.get("terminationGracePeriodSeconds").count().unwrap_or(30).min(86_400) as u64,
             operator_batch: None,
             images: containers.iter().map(|container| image_name(container).to_owned()).collect(),
             references: read_references(id, pod),
-            loki: containers.iter().find_map(|container| LokiContainer::read(id, spec, container)),
+            loki: containers.iter().find_map(|container| LokiContainer::read(spec, container)),
         };
         if containers.is_empty() {
             workload.loki = LokiContainer::from_excerpt(&id.name);
@@ -208,7 +189,7 @@ fn pods_of(node: &Node, total: usize) -> Option<usize> {
 }
 
 impl LokiContainer {
-    fn read(id: &ObjectId, spec: &Node, container: &Node) -> Option<Self> {
+    fn read(spec: &Node, container: &Node) -> Option<Self> {
         const SIBLINGS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "enterprise-metrics"];
 
         let (flags, image) = (read_flags(container), image_name(container));
@@ -222,19 +203,13 @@ impl LokiContainer {
         let hook = container.at("lifecycle.preStop").to_yaml();
         let tag = container.text_at("image").split('@').next().and_then(|image| image.rsplit_once(':'));
         let mut numbers = tag.map_or("", |(_, tag)| tag).trim_start_matches('v').split('.').map(str::parse);
-        let volumes = read_volumes(id, spec);
-        let to_mount = |mount: &Node| Mount {
-            path: mount.text_at("mountPath").trim_end_matches('/').to_owned(),
-            sub_path: mount.text_at("subPath").to_owned(),
-            source: volumes.get(mount.text_at("name")).cloned().unwrap_or(VolumeSource::Ephemeral),
-        };
         Some(Self {
             targets: parse_targets(flags.get("target").map_or("all", String::as_str)),
             flags,
             container: Some(container.clone()),
             version: numbers.next().and_then(Result::ok).zip(numbers.next().and_then(Result::ok)),
             has_shutdown_hook: hook.contains("/ingester/shutdown") && !hook.contains("flush=false"),
-            mounts: container.get("volumeMounts").items().iter().take(MAX_MOUNTS).map(to_mount).collect(),
+            volumes: read_volumes(spec).map(|(name, volume)| (name.to_owned(), volume.clone())).collect(),
         })
     }
 
@@ -245,35 +220,39 @@ impl LokiContainer {
         (!targets.is_empty()).then(|| Self { targets, ..Self::default() })
     }
 
-    /// The innermost mount that holds `path`, and the rest of the path below it.
-    fn mount_of<'a>(&self, path: &'a str) -> Option<(&Mount, &'a str)> {
-        let mounts = self.mounts.iter().filter_map(|mount| Some((mount, path.strip_prefix(&mount.path)?)));
-        let mounts = mounts.filter(|(_, rest)| rest.is_empty() || rest.starts_with('/'));
-        mounts.min_by_key(|(_, rest)| rest.len()).map(|(mount, rest)| (mount, rest.trim_start_matches('/')))
+    /// The volume of the innermost mount that holds `path`, and the file's path in that volume.
+    fn volume_of<'a: 'p, 'p>(&'a self, path: &'p str) -> Option<(&'a Node, &'p str)> {
+        let mounts = self.container.as_ref()?.get("volumeMounts").items().iter();
+        let below =
+            |mount: &Node| Path::new(path).strip_prefix(mount.get("mountPath").text()?).ok()?.to_str();
+        let (mount, rest) =
+            mounts.filter_map(|it| Some((it, below(it)?))).min_by_key(|(_, rest)| rest.len())?;
+        let volume = self.volumes.get(mount.text_at("name"))?;
+        Some((volume, if rest.is_empty() { mount.text_at("subPath") } else { rest }))
     }
 
     /// The objects and keys that may provide the file at `path`.
-    pub(super) fn file_sources(&self, path: &str) -> Vec<(ObjectId, String)> {
-        let Some((Mount { sub_path, source: VolumeSource::Files(sources), .. }, rest)) = self.mount_of(path)
-        else {
-            return Vec::new();
+    pub(super) fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
+        let (volume, file) = self.volume_of(path)?;
+        let with_key = |(id, source): (ObjectId, &Node)| {
+            let renamed = source.get("items").items().iter().find(|item| item.text_at("path") == file);
+            (id, renamed.map_or(file, |item| item.text_at("key")).to_owned())
         };
-        let file = if rest.is_empty() { sub_path.as_str() } else { rest };
-        let key_in = |keys: &BTreeMap<String, String>| keys.get(file).map_or(file, String::as_str).to_owned();
-        sources.iter().map(|(id, keys)| (id.clone(), key_in(keys))).collect()
+        Some(file_objects(id, volume).map(with_key).collect())
     }
 
     /// Identifies the volume that keeps `path` when the pod is deleted; `None` if there is none.
-    pub(super) fn persistent_volume(&self, path: &str) -> Option<&str> {
-        match &self.mount_of(path)?.0.source {
-            VolumeSource::Persistent(identity) => Some(identity),
-            VolumeSource::Files(_) | VolumeSource::Ephemeral => None,
+    pub(super) fn persistent_volume(&self, path: &str) -> Option<&Node> {
+        let (volume, _) = self.volume_of(path)?;
+        match volume.entries().find(|(key, _)| *key != "name") {
+            None => volume.text().map(|_| volume),
+            Some(("emptyDir" | "ephemeral" | "downwardAPI" | "configMap" | "secret" | "projected", _)) => {
+                None
+            }
+            Some((_, source)) => Some(source),
         }
     }
 }
-
-/// Each mount copies its volume, so their number is bounded to keep the time linear.
-const MAX_MOUNTS: usize = 100;
 
 fn parse_targets(list: &str) -> Vec<Target> {
     let find = |name: &str| Target::ALL.into_iter().find(|target| target.name() == name.trim());
@@ -309,30 +288,6 @@ pub(super) fn read_labels(node: &Node) -> Labels {
     node.entries().map(|(key, value)| (key.to_owned(), value.text().unwrap_or_default().to_owned())).collect()
 }
 
-fn read_volumes<'a>(id: &ObjectId, spec: &'a Node) -> BTreeMap<&'a str, VolumeSource> {
-    let read_volume = |volume: &'a Node| {
-        let source = volume.entries().find(|(key, _)| *key != "name");
-        let source = match source {
-            None | Some(("emptyDir" | "ephemeral" | "downwardAPI", _)) => VolumeSource::Ephemeral,
-            Some(("configMap" | "secret" | "projected", _)) => {
-                let to_files = |(id, source): (ObjectId, &Node)| {
-                    let items = source.get("items").items().iter();
-                    (
-                        id,
-                        items.map(|item| (item.text_at("path").into(), item.text_at("key").into())).collect(),
-                    )
-                };
-                VolumeSource::Files(file_objects(id, volume).map(to_files).collect())
-            }
-            Some((_, source)) => VolumeSource::Persistent(source.to_yaml()),
-        };
-        (volume.text_at("name"), source)
-    };
-    let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.text_at("metadata.name"));
-    let claims = claims.map(|name| (name, VolumeSource::Persistent(name.to_owned())));
-    spec.at("template.spec.volumes").items().iter().map(read_volume).chain(claims).collect()
-}
-
 /// The ConfigMaps and Secrets of a volume, each with the part of the volume that names it.
 fn file_objects<'a>(id: &ObjectId, volume: &'a Node) -> impl Iterator<Item = (ObjectId, &'a Node)> {
     let holders = volume.at("projected.sources").items().iter().chain([volume]);
@@ -360,4 +315,14 @@ fn read_references(id: &ObjectId, pod: &Node) -> BTreeSet<ObjectId> {
         FIELDS.into_iter().filter_map(move |(kind, path)| Some(id.sibling(kind, holder.at(path).text()?)))
     });
     named.chain(volumes.iter().flat_map(|volume| file_objects(id, volume)).map(|(id, _)| id)).collect()
+}
+
+pub(super) fn read_volumes(spec: &Node) -> impl Iterator<Item = (&str, &Node)> {
+    let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.at("metadata.name"));
+    let volumes = spec.at("template.spec.volumes").items().iter().chain(claims);
+    volumes.map(|volume| (volume.text().unwrap_or(volume.text_at("name")), volume))
+}
+
+pub(super) fn has_frontend(target: Target) -> bool {
+    matches!(target, Target::All | Target::Read | Target::QueryFrontend)
 }

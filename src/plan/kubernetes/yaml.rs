@@ -116,23 +116,13 @@ impl Node {
     /// Removes the value at a dotted path, and returns it.
     pub(super) fn take(&mut self, path: &str) -> Option<Self> {
         let Content::Map(entries) = &mut self.content else { return None };
-        match path.split_once('.') {
-            Some((first, rest)) => {
-                let index = index_of(entries, first)?;
-                entries[index].1.take(rest)
-            }
-            None => index_of(entries, path).map(|index| entries.remove(index).1),
-        }
+        let (key, rest) = path.split_once('.').unwrap_or((path, ""));
+        let index = index_of(entries, key)?;
+        if rest.is_empty() { Some(entries.remove(index).1) } else { entries[index].1.take(rest) }
     }
 
-    /// Removes `keys` from the mapping at `key`.
-    pub(super) fn remove_from(&mut self, key: &str, keys: &[&str]) {
-        if let Content::Map(entries) = &mut self.content
-            && let Some(index) = index_of(entries, key)
-            && let Content::Map(entries) = &mut entries[index].1.content
-        {
-            entries.retain(|(key, _)| !keys.contains(&key.as_str()));
-        }
+    fn depth(&self) -> usize {
+        1 + self.entries().map(|(_, value)| value).chain(self.items()).map(Self::depth).max().unwrap_or(0)
     }
 
     pub(super) fn into_items(self) -> Vec<Self> {
@@ -190,140 +180,94 @@ pub(super) fn parse_until(
     let mut options = Options::default();
     (options.emit_comments, options.block_nesting_limit, options.flow_nesting_limit) =
         (false, MAX_DEPTH, MAX_DEPTH);
-    let mut builder = Builder::default();
-    for event in Parser::new_from_str_with_options(text.trim_start_matches('\u{feff}'), options) {
-        let (event, span) = event.map_err(|error| ConfigError::Syntax {
+    let parser = Parser::new_from_str_with_options(text.trim_start_matches('\u{feff}'), options);
+    let mut events = parser.map(|event| {
+        event.map(|(event, span)| (event, span.start.line())).map_err(|error| ConfigError::Syntax {
             line: error.marker().line(),
             column: error.marker().col() + 1,
             message: error.info(),
-        })?;
-        if matches!(event, Event::MappingEnd)
-            && builder.stack.last().is_some_and(|open| is_enough(&open.entries))
-        {
-            break;
-        }
-        builder.handle_event(event, span.start.line())?;
-    }
-    builder.documents.retain(|document| !document.is_null());
-    Ok(builder.documents)
+        })
+    });
+    let mut reader = Reader { events: Some(&mut events), is_enough, anchors: BTreeMap::new(), weight: 0 };
+    Ok(reader.read_values(0)?.into_iter().filter(|document| !document.is_null()).collect())
 }
 
-/// A finished node with its size, which bounds what aliases of it can cost.
-#[derive(Clone)]
-struct Measured {
-    node: Node,
-    weight: usize,
-    depth: usize,
-}
-
-struct OpenCollection {
-    measured: Measured,
-    anchor: usize,
-    entries: Entries,
-    pending_key: Option<String>,
-}
-
-#[derive(Default)]
-struct Builder {
-    documents: Vec<Node>,
-    stack: Vec<OpenCollection>,
-    anchors: BTreeMap<usize, Measured>,
+struct Reader<'a, 't> {
+    /// Each with its line; `None` once enough has been read.
+    events: Option<&'a mut dyn Iterator<Item = Result<(Event<'t>, usize), ConfigError>>>,
+    is_enough: &'a mut dyn FnMut(&Entries) -> bool,
+    /// Each with its weight, which bounds what aliases can cost.
+    anchors: BTreeMap<usize, (Node, usize)>,
     weight: usize,
 }
 
-impl Builder {
-    fn handle_event(&mut self, event: Event<'_>, line: usize) -> Result<(), ConfigError> {
-        let measure = |content, weight| Measured { node: Node { line, content }, weight, depth: 1 };
-        let open = |content, anchor| OpenCollection {
-            measured: measure(content, 1),
-            anchor,
-            entries: Entries::new(),
-            pending_key: None,
-        };
-        match event {
-            Event::Scalar(text, style, anchor, _) => {
-                let weight = 1 + text.len() / 16;
-                self.spend(weight, line)?;
-                let is_null =
-                    style == ScalarStyle::Plain && matches!(&*text, "" | "~" | "null" | "Null" | "NULL");
-                // A copy has none of the spare capacity of the parser's buffer.
-                let content =
-                    if is_null { Content::Null } else { Content::Scalar(String::from(&*text), style) };
-                return self.attach(measure(content, weight), anchor);
-            }
-            Event::SequenceStart(_, anchor, _) => self.stack.push(open(Content::List(Vec::new()), anchor)),
-            Event::MappingStart(_, anchor, _) => self.stack.push(open(Content::Map(Vec::new()), anchor)),
-            Event::SequenceEnd | Event::MappingEnd => {
-                self.spend(1, line)?;
-                if let Some(mut closed) = self.stack.pop() {
-                    match &mut closed.measured.node.content {
-                        Content::List(items) => items.shrink_to_fit(),
-                        content => {
-                            let mut entries = Vec::with_capacity(closed.entries.len());
-                            entries.extend(closed.entries);
-                            *content = Content::Map(entries);
-                        }
-                    }
-                    return self.attach(closed.measured, closed.anchor);
+impl Reader<'_, '_> {
+    /// The values up to the end of the open collection, or of the stream.
+    fn read_values(&mut self, depth: usize) -> Result<Vec<Node>, ConfigError> {
+        let mut values = Vec::new();
+        while let Some((event, mut line)) = self.events.as_mut().and_then(Iterator::next).transpose()? {
+            let weight_before = self.weight;
+            let (content, anchor) = match event {
+                Event::SequenceEnd | Event::MappingEnd => break,
+                _ if depth >= MAX_DEPTH => return Err(ConfigError::TooDeep { line }),
+                Event::Scalar(text, style, anchor, _) => {
+                    self.weight += text.len() / 16;
+                    let is_null =
+                        style == ScalarStyle::Plain && matches!(&*text, "" | "~" | "null" | "Null" | "NULL");
+                    // A copy has none of the spare capacity of the parser's buffer.
+                    (if is_null { Content::Null } else { Content::Scalar((*text).into(), style) }, anchor)
                 }
+                Event::SequenceStart(_, anchor, _) => (Content::List(self.read_values(depth + 1)?), anchor),
+                Event::MappingStart(_, anchor, _) => (self.read_mapping(depth + 1)?, anchor),
+                Event::Alias(anchor) => {
+                    let message = "an alias (*) without a finished anchor (&)".to_owned();
+                    let (node, weight) =
+                        self.anchors.get(&anchor).ok_or(ConfigError::Syntax { line, column: 1, message })?;
+                    if depth + node.depth() > MAX_DEPTH {
+                        return Err(ConfigError::TooDeep { line });
+                    }
+                    (self.weight, line) = (self.weight + weight, node.line);
+                    (node.content.clone(), 0)
+                }
+                _ => continue,
+            };
+            let (node, weight) = (Node { line, content }, self.weight - weight_before);
+            self.weight += if anchor == 0 { 1 } else { 2 + weight };
+            if self.weight > MAX_WEIGHT {
+                return Err(ConfigError::TooMany { line });
             }
-            Event::Alias(anchor) => {
-                let message = "an alias (*) without a finished anchor (&)".to_owned();
-                let target = self.anchors.get(&anchor).cloned();
-                let target = target.ok_or(ConfigError::Syntax { line, column: 1, message })?;
-                self.spend(target.weight, line)?;
-                return self.attach(target, 0);
-            }
-            _ => {}
+            self.anchors.extend((anchor != 0).then(|| (anchor, (node.clone(), weight))));
+            values.push(node);
         }
-        Ok(())
+        values.shrink_to_fit();
+        Ok(values)
     }
 
-    fn spend(&mut self, weight: usize, line: usize) -> Result<(), ConfigError> {
-        self.weight += weight;
-        if self.weight > MAX_WEIGHT { Err(ConfigError::TooMany { line }) } else { Ok(()) }
-    }
-
-    fn attach(&mut self, child: Measured, anchor: usize) -> Result<(), ConfigError> {
-        if child.depth + self.stack.len() > MAX_DEPTH {
-            return Err(ConfigError::TooDeep { line: child.node.line });
-        }
-        if anchor != 0 {
-            self.spend(child.weight, child.node.line)?;
-            self.anchors.insert(anchor, child.clone());
-        }
-        let is_top_level = self.stack.len() == 1;
-        let Some(OpenCollection { measured: parent, entries, pending_key, .. }) = self.stack.last_mut()
-        else {
-            self.documents.push(child.node);
-            return Ok(());
-        };
-        (parent.weight, parent.depth) = (parent.weight + child.weight, parent.depth.max(child.depth + 1));
-        match (&mut parent.node.content, pending_key.take()) {
-            (Content::List(items), _) => items.push(child.node),
-            (Content::Map(_), Some(key)) if key == "<<" => merge(entries, &child.node),
-            (Content::Map(_), Some(key)) => {
+    fn read_mapping(&mut self, depth: usize) -> Result<Content, ConfigError> {
+        let (mut values, mut entries) = (self.read_values(depth)?.into_iter(), Entries::new());
+        while let Some((key, value)) = values.next().zip(values.next()) {
+            let key = key.text().map_or_else(|| key.to_yaml(), str::to_owned);
+            match &*key {
+                // As in Helm and kubectl, it overrides the keys above it, and the first of several mappings wins.
+                "<<" => {
+                    let merged = value.items().iter().rev().chain([&value]).flat_map(Node::entries);
+                    entries.extend(merged.map(|(key, value)| (key.to_owned(), value.clone())));
+                }
                 // Helm takes values with repeated keys, but these mean that an object would be lost.
-                if is_top_level
-                    && matches!(&*key, "apiVersion" | "kind" | "metadata" | "spec" | "data")
-                    && entries.contains_key(&key)
+                "apiVersion" | "kind" | "metadata" | "spec" | "data"
+                    if depth == 1 && entries.contains_key(&key) =>
                 {
                     let message = format!("{key} is there twice: put a line with --- between two manifests");
-                    return Err(ConfigError::Syntax { line: child.node.line, column: 1, message });
+                    return Err(ConfigError::Syntax { line: value.line, column: 1, message });
                 }
-                entries.insert(key, child.node);
+                _ => drop(entries.insert(key, value)),
             }
-            _ => *pending_key = Some(child.node.text().map_or_else(|| child.node.to_yaml(), str::to_owned)),
         }
-        Ok(())
+        self.events.take_if(|_| (self.is_enough)(&entries));
+        let mut sorted = Vec::with_capacity(entries.len());
+        sorted.extend(entries);
+        Ok(Content::Map(sorted))
     }
-}
-
-/// Applies a merge key as Helm and kubectl do: it overrides the keys above it, and the first of several
-/// mappings wins.
-fn merge(entries: &mut Entries, merged: &Node) {
-    let sources = merged.items().iter().rev().chain([merged]);
-    entries.extend(sources.flat_map(Node::entries).map(|(key, value)| (key.to_owned(), value.clone())));
 }
 
 #[cfg(test)]

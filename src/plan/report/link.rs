@@ -29,12 +29,8 @@ impl PlanRequest {
         };
         let packed = Some(pack(&serde_json::to_string(&redacted).ok()?))
             .filter(|packed| packed.len() <= MAX_LINK_BYTES)?;
-        let (original_plan, redacted_plan) =
-            (self.preliminary_plan().ok()?, redacted.preliminary_plan().ok()?);
-        if original_plan.headline != redacted_plan.headline || original_plan.rows != redacted_plan.rows {
-            return None;
-        }
-        Some(packed)
+        let (plan, linked) = (self.preliminary_plan().ok()?, redacted.preliminary_plan().ok()?);
+        (plan.headline == linked.headline && plan.rows == linked.rows).then_some(packed)
     }
 
     /// Decodes the request from a link's fragment.

@@ -14,12 +14,12 @@ use crate::base::text::{format_short_list, join_sentences};
 use crate::doctor::config::{ConfigChange, ConfigFlavour};
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
-use crate::plan::deployment::DeployedCluster;
+use crate::plan::deployment::{DeployedCluster, RolloutStrategy};
 use crate::plan::gate::Gate;
 use crate::plan::remedy::Remedy;
-use crate::plan::rollout::{RolloutStrategy, service_gaps};
+use crate::plan::rollout::service_gaps;
 use crate::plan::step::Step;
-use crate::plan::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns, rollout};
+use crate::plan::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
 use crate::sim::experiment::rolling_update::RequestKind;
 
 /// The result of comparing two values files.
@@ -115,25 +115,18 @@ impl Plan {
         let side_effects = if can_simulate { describe_side_effects(comparison) } else { String::new() };
         let reason = join_sentences([&*reason, &*side_effects]);
         let order = manual_steps(comparison, &concerns, fix.as_ref()).iter().map(Step::to_string).collect();
-        let template_notes = comparison
-            .templated_keys()
-            .into_iter()
-            .map(|key| format!("The value of {key}, which is a template."));
-        let unanalyzed_note =
-            comparison.unanalyzed_change.iter().map(|part| format!("The change in {part}."));
-        let unrelated_note =
-            Some(&comparison.unrelated_files).filter(|names| !names.is_empty()).map(|names| {
-                format!(
-                    "The diff also changes {}, which the plan took for unrelated.",
-                    format_short_list(names, 3)
-                )
-            });
-        let restarts_pods = comparison.upgrade.restarts_pods();
-        let simulation_failed =
-            !is_preliminary && restarts_pods && can_simulate && comparison.simulation.is_none();
-        let simulation_note =
-            "The simulator can’t run this cluster, so nothing tells how long the upgrade takes.";
-        let simulation_note = simulation_failed.then(|| simulation_note.to_owned());
+        let templates = comparison.templated_keys().into_iter();
+        let mut unknown: Vec<_> =
+            templates.map(|key| format!("The value of {key}, which is a template.")).collect();
+        unknown.extend(comparison.unanalyzed_change.iter().map(|part| format!("The change in {part}.")));
+        unknown.extend(comparison.transition.notes());
+        if !comparison.context.unrelated_files.is_empty() {
+            let names = format_short_list(&comparison.context.unrelated_files, 3);
+            unknown.push(format!("The diff also changes {names}, which the plan took for unrelated."));
+        }
+        if !is_preliminary && comparison.restarts_pods() && can_simulate && comparison.simulation.is_none() {
+            unknown.push("How long the upgrade takes: the simulator can’t run this cluster.".into());
+        }
         Self {
             verdict,
             is_first: is_preliminary,
@@ -145,14 +138,7 @@ impl Plan {
             rollout: rollout_summary(comparison),
             rows: if comparison.is_cluster_known() { build_rows(comparison) } else { Vec::new() },
             assumed: collect_assumptions(comparison),
-            unknown: template_notes
-                .chain(unanalyzed_note)
-                .chain(comparison.transition.notes())
-                .chain(unrelated_note)
-                .chain(simulation_note)
-                .chain(comparison.context.notes())
-                .chain([LIMITS_NOTE.to_owned()])
-                .collect(),
+            unknown: [unknown, comparison.context.notes(), vec![LIMITS_NOTE.to_owned()]].concat(),
             link: None,
         }
     }
@@ -232,7 +218,8 @@ impl Plan {
         }
 
         if !self.assumed.is_empty() {
-            let _ = writeln!(text, "Assumed: {}", markdown::escape(&self.format_assumptions()));
+            let assumed: String = self.assumption_spans().into_iter().map(|span| span.text).collect();
+            let _ = writeln!(text, "Assumed: {}", markdown::escape(&assumed));
         }
         text
     }
@@ -255,10 +242,6 @@ impl Plan {
         } else {
             "| | now | after | because |\n| --- | --- | --- | --- |\n".to_owned()
         };
-        let watch_link = |query: &Option<String>| match query {
-            Some(query) if !site_url.is_empty() => format!(" · [watch]({site_url}#/simulate?{query})"),
-            _ => String::new(),
-        };
         let cell = |value: &Option<String>| value.as_deref().map_or_else(|| "–".to_owned(), markdown::escape);
         for row in rows {
             let after = if row.is_worse { format!("**{}**", cell(&row.after)) } else { cell(&row.after) };
@@ -266,7 +249,9 @@ impl Plan {
             let line = row.line.map_or_else(String::new, |line| format!(", line {line}"));
             // Only the row about failing requests gets a link, because more links would make the comment too
             // long for some code hosting sites.
-            let link = if row.key == "failing" { watch_link(&row.watch) } else { String::new() };
+            let watch = row.watch.as_ref().filter(|_| row.key == "failing" && !site_url.is_empty());
+            let link =
+                watch.map_or_else(String::new, |query| format!(" · [watch]({site_url}#/simulate?{query})"));
             let cause =
                 if row.because.is_empty() { "–".to_owned() } else { markdown::escape(&row.because) };
             let _ = writeln!(text, "| {} | {values} | {cause}{line}{link} |", row.what);
@@ -278,32 +263,23 @@ impl Plan {
         (1..).zip(&self.order).map(|(number, step)| format!("{number}. {}\n", escape(step))).collect()
     }
 
-    fn format_assumptions(&self) -> String {
-        self.assumption_spans().into_iter().map(|span| span.text).collect()
-    }
-
     /// Lists the assumptions, each with the key that overrides it.
     pub(super) fn assumption_spans(&self) -> Vec<Span> {
-        let overridable_texts = self.assumed.iter().filter_map(|assumption| {
-            let (key, value) = (assumption.key?, assumption.value.as_ref()?);
+        let overridable_texts = self.assumed.iter().filter_map(|Assumption { key, label, value }| {
+            let (key, value) = key.zip(value.as_ref())?;
             let is_number = value.chars().all(|c| c.is_ascii_digit());
-            let text = if is_number {
-                format!("{value} {}", assumption.label)
+            Some(if is_number {
+                format!("{value} {label} ({key})")
             } else {
-                format!("{} {value}", assumption.label)
-            };
-            Some(format!("{text} ({key})"))
+                format!("{label} {value} ({key})")
+            })
         });
         let mut spans = vec![Style::Plain.span(overridable_texts.collect::<Vec<_>>().join(", ") + ".")];
         for Assumption { label, .. } in self.assumed.iter().filter(|assumption| assumption.key.is_none()) {
             spans.push(Style::Plain.span(" "));
             if *label == ESTIMATE_NOTE.concat() {
-                let [before, command, after] = ESTIMATE_NOTE;
-                spans.extend([
-                    Style::Plain.span(before),
-                    Style::Code.span(command),
-                    Style::Plain.span(after),
-                ]);
+                let parts = [Style::Plain, Style::Code, Style::Plain].into_iter().zip(ESTIMATE_NOTE);
+                spans.extend(parts.map(|(style, text)| style.span(text)));
             } else {
                 spans.push(Style::Plain.span(label));
             }
@@ -333,8 +309,15 @@ pub(in crate::plan) fn manual_steps(
 ) -> Vec<Step> {
     match fix {
         Some(fix) => fix.order.iter().cloned().map(Step::Words).collect(),
-        None if concerns.is_empty() && comparison.upgrade.strategy == RolloutStrategy::Manual => {
-            manual_restart_steps(comparison).into_iter().map(Step::Words).collect()
+        None if concerns.is_empty() && comparison.strategy == RolloutStrategy::Manual => {
+            let pod_ranges = comparison.new.stateful_sets().map(|set| match set.count {
+                0 | 1 => format!("{}-0", set.name),
+                count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
+            });
+            let delete =
+                |pods| Step::Words(format!("Delete {pods}, and wait until all ingesters are Ready."));
+            let flush = comparison.loses_volumes().then(|| concerns::FLUSH_STEP.into());
+            flush.into_iter().chain(pod_ranges.map(delete)).collect()
         }
         None => {
             main_concern(concerns, &comparison.gate).map(|concern| concern.steps.clone()).unwrap_or_default()
@@ -342,32 +325,17 @@ pub(in crate::plan) fn manual_steps(
     }
 }
 
-/// The steps for restarting ingesters that neither Kubernetes nor an operator restarts.
-fn manual_restart_steps(comparison: &ClusterComparison) -> Vec<String> {
-    let pod_ranges = comparison.new.stateful_sets().map(|set| match set.count {
-        0 | 1 => format!("{}-0", set.name),
-        count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
-    });
-    let delete_step = |pods: String| format!("Delete {pods}, and wait until all ingesters are Ready.");
-    let flush_step = comparison.loses_volumes().then(|| concerns::FLUSH_STEP.to_owned());
-    flush_step.into_iter().chain(pod_ranges.map(delete_step)).collect()
-}
-
 fn plan_files(comparison: &ClusterComparison) -> Vec<PlanFile> {
-    let to_plan_file = |cluster: &DeployedCluster, changes| PlanFile {
-        name: cluster.file_name.clone(),
+    let file = |side: usize, cluster: &DeployedCluster, changes| PlanFile {
+        name: comparison.context.names[side].clone(),
         what: if comparison.is_cluster_known() { cluster.summary() } else { cluster.report.flavour.title() },
         changes,
     };
-    let to_value_change = |ConfigChange { key, was: old_value, is: new_value, line }: &ConfigChange| {
-        ValueChange { key: key.clone(), was: old_value.clone(), is: new_value.clone(), line: *line }
-    };
+    let changes = comparison.transition.changes.iter().cloned();
+    let changes = changes.map(|ConfigChange { key, was, is, line }| ValueChange { key, was, is, line });
     match &comparison.old {
-        Some(old) => {
-            let changes = comparison.transition.changes.iter().map(to_value_change).collect();
-            vec![to_plan_file(old, Vec::new()), to_plan_file(&comparison.new, changes)]
-        }
-        None => vec![to_plan_file(&comparison.new, key_settings(&comparison.new))],
+        Some(old) => vec![file(0, old, Vec::new()), file(1, &comparison.new, changes.collect())],
+        None => vec![file(1, &comparison.new, key_settings(&comparison.new))],
     }
 }
 
@@ -384,12 +352,9 @@ fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
         "ingester.lifecycler.unregister_on_shutdown",
         "ingester.wal.flush_on_shutdown",
     ];
-    let loki_values = KEYS.iter().filter_map(|key| cluster.effective_value(key));
-    let chart_values = cluster.rollout_settings().into_iter();
-    let chart_values = chart_values.flat_map(|rollout_settings| {
-        [&rollout_settings.strategy, &rollout_settings.operator, &rollout_settings.persistence]
-    });
-    let values = loki_values.chain(chart_values.filter(|value| !value.key.is_empty()));
+    let loki_values = KEYS.iter().filter_map(|key| cluster.report.get(key));
+    let chart_values = cluster.chart().into_iter().flat_map(|chart| [&chart.operator, &chart.persistence]);
+    let values = loki_values.chain(&cluster.strategy_source).chain(chart_values);
     let entries = values.map(|value| ValueChange {
         key: value.key.clone(),
         was: None,
@@ -416,57 +381,42 @@ fn rollout_summary(comparison: &ClusterComparison) -> Option<RolloutSummary> {
 
 fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
     let (current, new, settings) = (comparison.current(), &comparison.new, &comparison.settings);
-    let overridable = |key, label: &str, value: String| Assumption {
-        key: Some(key),
-        label: label.into(),
-        value: Some(value),
-    };
-    let mut assumptions = Vec::new();
-    if comparison.upgrade.restarts_pods() {
-        let seconds = |name, cluster| rollout::assumed_duration_secs(settings, name, cluster).to_string();
-        assumptions.push(overridable("wal_replay", "seconds to replay the WAL", seconds("wal_replay", new)));
-        assumptions.push(overridable(
+    let mut found = Vec::new();
+    let mut add =
+        |key, label: &str, value| found.push(Assumption { key: Some(key), label: label.into(), value });
+    if comparison.restarts_pods() {
+        add("wal_replay", "seconds to replay the WAL", Some(comparison.wal_replay_secs().to_string()));
+        add(
             "flush",
             "seconds to flush logs when an ingester stops",
-            seconds("flush", current),
-        ));
-    }
-    let streams = settings.count("streams_per_push").unwrap_or(DEFAULT_STREAMS_PER_PUSH);
-    assumptions.push(overridable("streams_per_push", "streams in a push", streams.to_string()));
-    let megabytes = settings.number("megabytes").map(|number| number.to_string());
-    assumptions.push(Assumption {
-        key: Some("megabytes"),
-        label: "MB/s of pushed logs".into(),
-        value: megabytes,
-    });
-    if !new.has_replica_count || !current.has_replica_count {
-        assumptions.push(overridable("ingesters", "ingesters", new.ingester_count().to_string()));
-    }
-    let chart_versions = [
-        ("old_chart", "current chart version", comparison.old.as_ref()),
-        ("chart", if comparison.old.is_some() { "new chart version" } else { "chart version" }, Some(new)),
-    ];
-    for (key, label, cluster) in chart_versions {
-        let settings_with_assumed_version = cluster
-            .and_then(DeployedCluster::rollout_settings)
-            .filter(|rollout_settings| !rollout_settings.is_named);
-        assumptions.extend(
-            settings_with_assumed_version
-                .map(|rollout_settings| overridable(key, label, rollout_settings.release.clone())),
+            Some(comparison.flush_secs().to_string()),
         );
     }
-    let fixed_assumption = |label: &str| Assumption { key: None, label: label.into(), value: None };
-    if comparison.ring_page.is_none() {
-        assumptions.push(fixed_assumption("The cluster is healthy now."));
+    let streams = settings.count("streams_per_push").unwrap_or(DEFAULT_STREAMS_PER_PUSH);
+    add("streams_per_push", "streams in a push", Some(streams.to_string()));
+    add("megabytes", "MB/s of pushed logs", settings.number("megabytes").map(|number| number.to_string()));
+    if !new.has_replica_count || !current.has_replica_count {
+        add("ingesters", "ingesters", Some(new.ingester_count().to_string()));
     }
-    if new.report.flavour == ConfigFlavour::Helm {
-        if settings.completes_excerpts && crate::plan::deployment::is_excerpt(current) {
-            assumptions.push(fixed_assumption("What this excerpt leaves out has the chart’s defaults."));
-        }
-        assumptions.push(fixed_assumption(&ESTIMATE_NOTE.concat()));
+    let guess = |it: &DeployedCluster| Some(it.chart().filter(|chart| !chart.is_named)?.release.clone());
+    if let Some(version) = comparison.old.as_ref().and_then(guess) {
+        add("old_chart", "current chart version", Some(version));
     }
-    if new.rollout_settings().is_none() {
-        assumptions.push(fixed_assumption("Pods restart one at a time, each when the one before is Ready."));
+    if let Some(version) = guess(new) {
+        add(
+            "chart",
+            if comparison.old.is_some() { "new chart version" } else { "chart version" },
+            Some(version),
+        );
     }
-    assumptions
+    let is_completed = settings.completes_excerpts && crate::plan::deployment::is_excerpt(current);
+    for (applies, label) in [
+        (comparison.ring_page.is_none(), "The cluster is healthy now."),
+        (is_completed, "What this excerpt leaves out has the chart’s defaults."),
+        (new.report.flavour == ConfigFlavour::Helm, &ESTIMATE_NOTE.concat()),
+        (!new.describes_pods(), "Pods restart one at a time, each when the one before is Ready."),
+    ] {
+        found.extend(applies.then(|| Assumption { key: None, label: label.into(), value: None }));
+    }
+    found
 }

@@ -5,7 +5,7 @@ use super::format::describe_share;
 use crate::base::text::{format_list, join_sentences};
 use crate::base::time::DurationStyle;
 use crate::plan::comparison::ClusterComparison;
-use crate::plan::rollout::service_gaps::{self, GapCause, ServiceGap};
+use crate::plan::rollout::service_gaps::{self, ServiceGap};
 use crate::sim::experiment::rolling_update::RequestKind;
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
@@ -24,7 +24,7 @@ pub(crate) fn describe_gaps(gaps: &[ServiceGap], style: DurationStyle) -> Option
 
 /// Sentences that say why requests fail in `gaps`, and how to avoid it.
 pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
-    let single_pods = gaps.iter().filter(|gap| gap.cause == GapCause::OnlyPod);
+    let single_pods = gaps.iter().filter(|gap| gap.is_only_pod);
     let single_pods: Vec<_> = single_pods.map(|gap| gap.component).collect();
     let only_pod_note = match single_pods[..] {
         [] => String::new(),
@@ -36,7 +36,7 @@ pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
             format_list(&single_pods)
         ),
     };
-    let unready_note = if gaps.iter().any(|gap| gap.cause == GapCause::UnreadyPod) {
+    let unready_note = if gaps.iter().any(|gap| !gap.is_only_pod) {
         "The Service also sends requests to a pod that is stopping or starting. From chart 18.10 on, \
          singleBinary.service.publishNotReadyAddresses: false prevents that."
     } else {
@@ -86,5 +86,5 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
 /// after their next download of the index (`resync_interval`, 5 minutes by default).
 fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
     let current = comparison.current();
-    comparison.upgrade.restarts_pods() && current.flushes_on_shutdown() && !current.is_persistent()
+    comparison.restarts_pods() && current.flushes_on_shutdown() && !current.is_persistent
 }

@@ -13,12 +13,12 @@ use crate::doctor::config::EffectiveValue;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{
     DEFAULT_ORIGIN, DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
-    ZONE_AWARENESS_KEY, describe_origin,
+    RolloutStrategy, ZONE_AWARENESS_KEY, describe_origin,
 };
 use crate::plan::example_runs;
-use crate::plan::rollout::{RolloutStrategy, service_gaps};
-use crate::plan::tolerance::{LoadChange, LossImpact, Rings};
-use crate::sim::experiment::rolling_update::RequestKind;
+use crate::plan::rollout::service_gaps;
+use crate::plan::tolerance::{LoadChange, LossImpact};
+use crate::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
 
 /// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -67,146 +67,91 @@ pub(crate) fn tolerance_rank(tolerance: Option<usize>, cluster: &DeployedCluster
     }
 }
 
-fn format_tolerance(tolerance: Option<usize>, cluster: &DeployedCluster, request_kind: &str) -> String {
-    match tolerance {
-        None => format!("none: {request_kind} fail"),
-        Some(0) => "none".to_owned(),
-        Some(1) if cluster.is_zoned() => "a whole zone".to_owned(),
-        Some(zone_count) if cluster.is_zoned() => format!("{zone_count} zones"),
-        Some(ingester_count) => ingester_count.to_string(),
-    }
-}
-
 /// Describes which requests fail, such as `all queries, half of the streams`. Returns `None` if none fail.
 pub(crate) fn describe_loss(LossImpact { unwritable_share, queries_fail }: LossImpact) -> Option<String> {
-    let queries_text = queries_fail.then(|| "all queries".to_owned());
-    let parts: Vec<_> = queries_text
-        .into_iter()
-        .chain((unwritable_share > 0.0).then(|| describe_share(unwritable_share, "streams")))
-        .collect();
+    let mut parts = Vec::from_iter(queries_fail.then(|| "all queries".to_owned()));
+    parts.extend((unwritable_share > 0.0).then(|| describe_share(unwritable_share, "streams")));
     (!parts.is_empty()).then(|| parts.join(", "))
-}
-
-/// The impact of losing one zone, or `None` if the file doesn't specify where pods run.
-pub(crate) fn zone_loss_impact(rings: &Rings, cluster: &DeployedCluster) -> Option<LossImpact> {
-    let zone = cluster.stateful_sets().flat_map(|set| &set.zones).next().filter(|_| cluster.is_zoned())?;
-    Some(rings.impact_of_losing(|_, member_zone| member_zone == zone))
 }
 
 /// Builds all rows of the table, in a fixed order.
 pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let mut rows = tolerance_rows(comparison);
-    rows.extend(rollout_rows(comparison));
-    rows.extend(load_rows(comparison));
+    let mut rows = [tolerance_rows, rollout_rows, load_rows].map(|build| build(comparison)).concat();
     rows.push(detection_time_row(comparison));
+    if comparison.old.is_none() {
+        rows.iter_mut().for_each(|row| row.now = None);
+    }
     rows
 }
 
-fn new_row(
-    key: &'static str,
-    label: &'static str,
-    values: (Option<String>, Option<String>),
-    cause: Option<&EffectiveValue>,
-) -> PlanRow {
-    let (line, cause_text) = cause.map(describe_origin).unwrap_or_default();
-    let (before, after) = values;
-    PlanRow { key, what: label, now: before, after, is_worse: false, line, because: cause_text, watch: None }
+fn new_row(key: &'static str, what: &'static str, cause: Option<&EffectiveValue>) -> PlanRow {
+    let (line, because) = cause.map(describe_origin).unwrap_or_default();
+    PlanRow { key, what, now: None, after: None, is_worse: false, line, because, watch: None }
 }
 
 /// A suffix for failures that are caused by the stale entries of removed ingesters.
 const UNTIL_FORGOTTEN_SUFFIX: &str = " until you forget the removed ingesters";
 
 fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let (current, new) = (comparison.current(), &comparison.new);
-    let cause = if new.heartbeats_always_expire() {
-        new.effective_value(HEARTBEAT_TIMEOUT_KEY)
-    } else {
-        comparison.tolerance_setting()
-    };
-    let tolerance_row = |key, label, kind: RequestKind, tolerance_of: fn(&Rings) -> Option<usize>| {
-        let (before, after) =
-            (tolerance_of(&comparison.rings_before), tolerance_of(comparison.rings_right_after()));
-        let describe_tolerance = |tolerance, rings: &Rings, cluster| {
-            let requests = match (kind, rings.impact_of_losing(|_, _| false).unwritable_share) {
-                (RequestKind::Pushes, 0.99..) => "pushes",
-                (RequestKind::Pushes, _) => "some pushes",
-                (RequestKind::Queries, _) => "queries",
+    let new = &comparison.new;
+    let timeout = new.report.get(HEARTBEAT_TIMEOUT_KEY).filter(|_| new.heartbeats_always_expire());
+    let cause = timeout.or(comparison.tolerance_setting());
+    let stale = comparison.rings_with_stale_entries.as_ref();
+    let sides = [
+        (comparison.current(), &comparison.rings_before, ""),
+        stale.map_or((new, &comparison.rings_after, ""), |rings| (new, rings, UNTIL_FORGOTTEN_SUFFIX)),
+    ];
+    let tolerance_row = |key, label, kind| {
+        let [(now, before), (after, tolerance)] = sides.map(|(cluster, rings, suffix)| {
+            let tolerance = if kind == Pushes { rings.push_tolerance() } else { rings.query_tolerance() };
+            let text = match (tolerance, rings.impact_of_losing(|_, _| false).unwritable_share) {
+                (None, _) if kind == Queries => format!("none: queries fail{suffix}"),
+                (None, 0.99..) => format!("none: pushes fail{suffix}"),
+                (None, _) => format!("none: some pushes fail{suffix}"),
+                (Some(0), _) => "none".to_owned(),
+                (Some(count), _) if cluster.is_zoned() => cluster.describe_loss(count),
+                (Some(count), _) => count.to_string(),
             };
-            format_tolerance(tolerance, cluster, requests)
-        };
-        let after_text = describe_tolerance(after, comparison.rings_right_after(), new);
-        let suffix = if after.is_none() && comparison.rings_with_stale_entries.is_some() {
-            UNTIL_FORGOTTEN_SUFFIX
-        } else {
-            ""
-        };
-        let before_text =
-            comparison.old.as_ref().map(|old| describe_tolerance(before, &comparison.rings_before, old));
-        let values = (before_text, Some(after_text + suffix));
-        let is_worse = tolerance_rank(after, new) < tolerance_rank(before, current);
-        let simulator_link = after.and_then(|tolerated| example_runs::loss_link(new, tolerated + 1));
-        PlanRow { is_worse, watch: simulator_link, ..new_row(key, label, values, cause) }
+            (Some(text), tolerance)
+        });
+        let is_worse = tolerance_rank(tolerance, new) < tolerance_rank(before, comparison.current());
+        let watch = tolerance.and_then(|tolerated| example_runs::loss_link(new, tolerated + 1));
+        PlanRow { now, after, is_worse, watch, ..new_row(key, label, cause) }
     };
-    let describe_zone_loss = |rings: &Rings, cluster: &DeployedCluster| match zone_loss_impact(rings, cluster)
-    {
-        Some(loss) => describe_loss(loss).unwrap_or_else(|| "nothing".to_owned()),
-        None => "depends on where pods run".to_owned(),
-    };
-    let survives_zone_loss = |rings: &Rings, cluster: &DeployedCluster| {
-        zone_loss_impact(rings, cluster).is_some_and(|loss| describe_loss(loss).is_none())
-    };
-    let values = (
-        comparison.old.as_ref().map(|old| describe_zone_loss(&comparison.rings_before, old)),
-        Some(describe_zone_loss(comparison.rings_right_after(), new)),
-    );
-    let is_worse = survives_zone_loss(&comparison.rings_before, current)
-        && !survives_zone_loss(comparison.rings_right_after(), new);
+    let [(now, survived), (after, survives)] = sides.map(|(cluster, rings, _)| {
+        let first = cluster.stateful_sets().flat_map(|set| &set.zones).next().filter(|_| cluster.is_zoned());
+        match first.map(|first| describe_loss(rings.impact_of_losing(|_, zone| zone == first))) {
+            None => (Some("depends on where pods run".to_owned()), false),
+            Some(None) => (Some("nothing".to_owned()), true),
+            Some(loss) => (loss, false),
+        }
+    });
+    let is_worse = survived && !survives;
+    let watch = new.is_zoned().then(|| example_runs::loss_link(new, 1)).flatten();
     vec![
-        tolerance_row(
-            "lose_pushes",
-            "Ingesters you may lose for pushes",
-            RequestKind::Pushes,
-            Rings::push_tolerance,
-        ),
-        tolerance_row(
-            "lose_queries",
-            "Ingesters you may lose for queries",
-            RequestKind::Queries,
-            Rings::query_tolerance,
-        ),
-        PlanRow {
-            is_worse,
-            watch: new.is_zoned().then(|| example_runs::loss_link(new, 1)).flatten(),
-            ..new_row("lose_zone", "What a lost zone breaks", values, cause)
-        },
+        tolerance_row("lose_pushes", "Ingesters you may lose for pushes", Pushes),
+        tolerance_row("lose_queries", "Ingesters you may lose for queries", Queries),
+        PlanRow { now, after, is_worse, watch, ..new_row("lose_zone", "What a lost zone breaks", cause) },
     ]
 }
 
 /// The value of the new file that decides how the ingesters restart.
 fn rollout_cause(comparison: &ClusterComparison) -> Option<&EffectiveValue> {
-    match comparison.upgrade.strategy {
-        RolloutStrategy::NoRestart
-            if comparison.upgrade.ingester_counts.0 != comparison.upgrade.ingester_counts.1 =>
-        {
-            comparison.first_changed_value(&[comparison.replicas_key()])
-        }
+    let new = &comparison.new;
+    let operator = new.chart().map(|chart| &chart.operator).filter(|operator| operator.is_explicit());
+    match comparison.strategy {
+        RolloutStrategy::NoRestart if comparison.is_resized() => new.report.get(comparison.replicas_key()),
         RolloutStrategy::NoRestart => None,
         RolloutStrategy::Replaced => comparison.first_changed_value(&[ZONE_AWARENESS_KEY, "deploymentMode"]),
-        strategy => {
-            let rollout = comparison.new.rollout_settings()?;
-            let is_due_to_operator = strategy == RolloutStrategy::Rolling
-                && comparison.new.has_stateful_set_per_zone()
-                && rollout.operator.is_explicit();
-            let cause = if is_due_to_operator { &rollout.operator } else { &rollout.strategy };
-            (!cause.key.is_empty()).then_some(cause)
-        }
+        RolloutStrategy::Rolling if new.has_set_per_zone && operator.is_some() => operator,
+        _ => new.strategy_source.as_ref(),
     }
 }
 
 fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let cause = rollout_cause(comparison);
     let simulation = comparison.simulation.as_ref();
-    let duration_text = match comparison.upgrade.strategy {
+    let duration_text = match comparison.strategy {
         RolloutStrategy::Manual => Some("until you delete the pods".to_owned()),
         _ => simulation.map(|run| {
             let run_duration = DurationStyle::Short.format(run.outcome.lasts);
@@ -219,39 +164,28 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         if is_worse { Some(failures.join("; ")) } else { simulation.map(|_| "nothing".to_owned()) };
     let simulator_link = simulation.and_then(|run| run.simulator_link.clone());
     let is_stuck = simulation.is_some_and(|run| !run.outcome.finished);
+    let row = |key, what| PlanRow { watch: simulator_link.clone(), ..new_row(key, what, cause) };
     vec![
-        PlanRow {
-            is_worse: is_stuck,
-            watch: simulator_link.clone(),
-            ..new_row("rollout", "Duration of the rollout", (None, duration_text), cause)
-        },
-        PlanRow {
-            is_worse,
-            watch: simulator_link,
-            ..new_row("failing", "Failing during the rollout", (None, failure_text), cause)
-        },
+        PlanRow { is_worse: is_stuck, after: duration_text, ..row("rollout", "Duration of the rollout") },
+        PlanRow { is_worse, after: failure_text, ..row("failing", "Failing during the rollout") },
     ]
 }
 
 /// A phrase for each kind of request that fails during the rollout, in the ring or before it.
 fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
     let mut failures = Vec::new();
-    match (comparison.upgrade.strategy, &comparison.simulation) {
+    match (comparison.strategy, &comparison.simulation) {
         (RolloutStrategy::Replaced, _) if comparison.rings_after.push_tolerance().is_none() => {
             failures.push("all pushes, from then on".to_owned());
         }
         (RolloutStrategy::Replaced, _) => failures.push("pushes, until the new ingesters run".to_owned()),
         (_, Some(run)) => {
-            for (kind, noun) in [(RequestKind::Queries, "queries"), (RequestKind::Pushes, "streams")] {
+            for (kind, noun) in [(Queries, "queries"), (Pushes, "streams")] {
                 let share = peak_failure_share(comparison, kind);
                 let duration = Duration::from_secs(run.outcome.failure_duration(kind).as_secs());
-                if share > 0.0 {
-                    failures.push(format!(
-                        "{}: {}",
-                        DurationStyle::Short.format(duration),
-                        describe_share(share, noun)
-                    ));
-                }
+                let duration = DurationStyle::Short.format(duration);
+                failures
+                    .extend((share > 0.0).then(|| format!("{duration}: {}", describe_share(share, noun))));
             }
             if failures.is_empty() {
                 let loss = initial_loss_impact(comparison).and_then(describe_loss);
@@ -277,11 +211,9 @@ pub(crate) fn peak_failure_share(comparison: &ClusterComparison, kind: RequestKi
     match kind {
         // Some requests still succeed in the first and the last second of an outage.
         _ if peak > 0.9 => 1.0,
-        RequestKind::Queries if exact_impact.queries_fail && peak > 0.5 => 1.0,
+        Queries if exact_impact.queries_fail && peak > 0.5 => 1.0,
         // The simulation only samples some streams, so prefer the exact share.
-        RequestKind::Pushes if peak > 0.0 && exact_impact.unwritable_share > 0.0 => {
-            exact_impact.unwritable_share
-        }
+        Pushes if peak > 0.0 && exact_impact.unwritable_share > 0.0 => exact_impact.unwritable_share,
         _ => peak,
     }
 }
@@ -293,44 +225,27 @@ pub(crate) fn initial_loss_impact(comparison: &ClusterComparison) -> Option<Loss
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
     let is_changed =
         comparison.is_changed(REPLICATION_FACTOR_KEY) || comparison.is_changed(ZONE_AWARENESS_KEY);
-    let restarts_pods = comparison.upgrade.restarts_pods();
+    let restarts_pods = comparison.restarts_pods();
     let loss = Some(comparison.worst_impact_during_upgrade(old))
         .filter(|loss| restarts_pods && is_changed && describe_loss(*loss).is_some())?;
     describe_loss(comparison.worst_impact_during_upgrade(new)).is_none().then_some(loss)
 }
 
 fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let LoadChange { busiest: [load_before, load_after], moved_copies: moved_share, .. } =
-        comparison.load_change();
-    let format_load = |share: f64| match comparison.settings.number("megabytes") {
-        Some(megabytes) => format!("{:.1}\u{202f}MB/s", megabytes * share),
-        None => format!("copies of {} of logs", format_whole_percent(share * 100.0)),
-    };
+    let LoadChange { busiest, moved_copies, .. } = comparison.load_change();
+    let [now, after] = busiest.map(|share| match comparison.settings.number("megabytes") {
+        Some(megabytes) => Some(format!("{:.1}\u{202f}MB/s", megabytes * share)),
+        None => Some(format!("copies of {} of logs", format_whole_percent(share * 100.0))),
+    });
     let cause = comparison.first_changed_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
-    let nothing_moves = comparison.old.is_none() || moved_share < 0.005;
-    let moved_text =
-        if nothing_moves { NOTHING_MOVES.to_owned() } else { format_whole_percent(moved_share * 100.0) };
-    let load_before_text = comparison.old.as_ref().map(|_| format_load(load_before));
-    let mut moved_row =
-        new_row("moved", "New logs that go to other ingesters", (None, Some(moved_text)), cause);
-    if !nothing_moves
-        && comparison.regenerates_tokens
-        && comparison.upgrade.ingester_counts.0 == comparison.upgrade.ingester_counts.1
-    {
-        (moved_row.line, moved_row.because) = (None, "new tokens after the restart".to_owned());
+    let moves = comparison.old.is_some() && moved_copies >= 0.005;
+    let mut moved = new_row("moved", "New logs that go to other ingesters", cause);
+    moved.after = Some(if moves { format_whole_percent(moved_copies * 100.0) } else { NOTHING_MOVES.into() });
+    if moves && comparison.regenerates_tokens && !comparison.is_resized() {
+        (moved.line, moved.because) = (None, "new tokens after the restart".to_owned());
     }
-    vec![
-        moved_row,
-        PlanRow {
-            is_worse: load_after > load_before * LOAD_WARNING_FACTOR,
-            ..new_row(
-                "load",
-                "Load on the busiest ingester",
-                (load_before_text, Some(format_load(load_after))),
-                cause,
-            )
-        },
-    ]
+    let is_worse = busiest[1] > busiest[0] * LOAD_WARNING_FACTOR;
+    vec![moved, PlanRow { now, after, is_worse, ..new_row("load", "Load on the busiest ingester", cause) }]
 }
 
 /// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
@@ -351,22 +266,11 @@ pub(crate) fn tolerated_pause(cluster: &DeployedCluster) -> Option<Duration> {
 }
 
 fn detection_time_row(comparison: &ClusterComparison) -> PlanRow {
-    let format_timeout = |cluster: &DeployedCluster| {
-        let timeout = cluster.options.lifecycler.heartbeat_timeout.0.as_secs();
-        DurationStyle::Short.format(Duration::from_secs(timeout))
-    };
     let (current, new) = (comparison.current(), &comparison.new);
+    let timeouts = [current, new].map(|cluster| cluster.options.lifecycler.heartbeat_timeout.0);
+    let [now, after] =
+        timeouts.map(|it| Some(DurationStyle::Short.format(Duration::from_secs(it.as_secs()))));
     let is_worse = tolerated_pause_if_short(new).is_some() && tolerated_pause_if_short(current).is_none();
-    let values = (comparison.old.as_ref().map(format_timeout), Some(format_timeout(new)));
-    let timeout = new.options.lifecycler.heartbeat_timeout.0;
-    PlanRow {
-        is_worse,
-        watch: example_runs::detection_link(new, timeout),
-        ..new_row(
-            "noticed",
-            "A dead ingester is noticed after",
-            values,
-            new.effective_value(HEARTBEAT_TIMEOUT_KEY),
-        )
-    }
+    let row = new_row("noticed", "A dead ingester is noticed after", new.report.get(HEARTBEAT_TIMEOUT_KEY));
+    PlanRow { now, after, is_worse, watch: example_runs::detection_link(new, timeouts[1]), ..row }
 }

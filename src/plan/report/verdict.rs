@@ -1,6 +1,5 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
-use crate::plan::context::MissingOld;
 use ringside_engine::internal::format_whole_percent;
 
 use super::side_effects::describe_client_retries;
@@ -10,9 +9,9 @@ use crate::base::time::DurationStyle;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
-use crate::plan::deployment::DeployedCluster;
+use crate::plan::context::MissingOld;
+use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
 use crate::plan::gate::{Gate, Scope, worst_verdict};
-use crate::plan::rollout::RolloutStrategy;
 
 const NO_WORSE: &str = "No worse than today";
 
@@ -30,12 +29,9 @@ pub(crate) fn evaluate_plan(
             && !comparison.transition.changes.is_empty()
             && comparison.rings_after.query_tolerance().is_some();
         let claim = if is_available { "The ring stays available" } else { NO_WORSE };
-        let notes = [ineffective_store_note(comparison), describe_client_retries(comparison)];
-        return (
-            PlanVerdict::Safe,
-            format!("{claim}: {summary}."),
-            join_sentences([&*reason, &notes[0], &notes[1]]),
-        );
+        let store_note = ineffective_store_note(comparison).unwrap_or_default();
+        let reason = join_sentences([&*reason, &store_note, &describe_client_retries(comparison)]);
+        return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
     let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
@@ -43,7 +39,7 @@ pub(crate) fn evaluate_plan(
         && comparison.new.has_quorum() != Some(false)
         && !comparison.gate.accepts(main_concern.key)
     {
-        let pods = if comparison.upgrade.restarts_pods() { "the ingesters" } else { "some pods" };
+        let pods = if comparison.restarts_pods() { "the ingesters" } else { "some pods" };
         return (
             verdict,
             format!("{NO_WORSE}: {pods} restart."),
@@ -96,12 +92,12 @@ pub(in crate::plan) fn judge_concerns(
 
 /// Returns the end of the headline, and the reason, for a change that raises no concerns.
 fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
-    let ClusterComparison { new, transition, upgrade, .. } = comparison;
-    let (old_count, new_count) = upgrade.ingester_counts;
+    let ClusterComparison { new, transition, .. } = comparison;
+    let (old_count, new_count) = comparison.ingester_counts;
     let gain = describe_tolerance_gain(comparison);
     let unaffected = if transition.restarts_any_pod { "ingester" } else { "pod" };
     let changes_replicas = transition.changes.iter().any(|change| change.key == comparison.replicas_key());
-    let (summary, reason) = match upgrade.strategy {
+    let (summary, reason) = match comparison.strategy {
         RolloutStrategy::NoRestart if new_count > old_count => {
             let share = format_whole_percent(comparison.load_change().moved_copies * 100.0);
             let added = plural_without_separators(new_count - old_count, "new ingester");
@@ -148,27 +144,15 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     (summary, join_sentences([&*comparison.restart_reason(), reason, &gain]))
 }
 
-/// Returns a warning if the change sets a new key-value store but the ring stays in the old one, and an empty
-/// string otherwise.
-fn ineffective_store_note(comparison: &ClusterComparison) -> String {
-    const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
-
-    let store =
-        |cluster: &DeployedCluster| cluster.effective_value(STORE_KEY).map(|store| store.value.to_string());
-    let (old_store, new_store) = (store(comparison.current()), store(&comparison.new));
-    let store_change =
-        comparison.transition.changes.iter().find(|change| change.key.ends_with("kvstore.store"));
-    match (store_change.and_then(|change| Some((&change.key, change.is.as_ref()?))), new_store) {
-        (Some((key, requested)), Some(effective))
-            if old_store.as_ref() == Some(&effective) && *requested != effective =>
-        {
-            format!(
-                "But the ring stays in {effective}: {key}: {requested} is Loki’s default, so join_members decides. Set the address of \
-             the store as well."
-            )
-        }
-        _ => String::new(),
-    }
+/// A warning if the change sets a new key-value store, but the ring stays in the old one.
+fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
+    let change = comparison.transition.changes.iter().find(|change| change.key.ends_with("kvstore.store"))?;
+    let (key, requested) = (&change.key, change.is.as_ref()?);
+    let effective = comparison.new.report.value(STORE_KEY)?.to_string();
+    (!comparison.is_changed(STORE_KEY) && *requested != effective).then(|| format!(
+        "But the ring stays in {effective}: {key}: {requested} is Loki’s default, so join_members decides. Set the address of \
+         the store as well."
+    ))
 }
 
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.

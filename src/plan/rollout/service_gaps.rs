@@ -5,11 +5,12 @@
 
 use std::time::Duration;
 
-use super::{POD_REPLACEMENT_SECS, RolloutStrategy, assumed_duration_secs};
+use super::{POD_REPLACEMENT_SECS, RolloutStrategy};
 use crate::doctor::config::ServingComponent;
 use crate::plan::comparison::ClusterComparison;
 use crate::sim::Target;
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use crate::sim::experiment::rolling_update::FailurePeriod;
+use crate::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
 
 /// The time from SIGTERM until a process exits if it has nothing to flush.
 const STOP_SECS: u64 = 2;
@@ -19,7 +20,8 @@ const STOP_SECS: u64 = 2;
 pub(crate) struct ServiceGap {
     /// The chart's name for the component, such as `queryFrontend`.
     pub(crate) component: &'static str,
-    pub(crate) cause: GapCause,
+    /// Whether its only pod stops. Otherwise its Service also sends requests to pods that aren't ready.
+    pub(crate) is_only_pod: bool,
     pub(crate) requests: &'static [RequestKind],
     /// The share of these requests that fail.
     pub(crate) share: f64,
@@ -28,14 +30,6 @@ pub(crate) struct ServiceGap {
     pub(crate) count: u32,
     /// Whether a restart of today's cluster costs as much.
     pub(crate) is_usual: bool,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum GapCause {
-    /// The component's only pod stops before its successor runs.
-    OnlyPod,
-    /// The Service of the single binaries also sends requests to one that is stopping or starting.
-    UnreadyPod,
 }
 
 impl ServiceGap {
@@ -53,13 +47,16 @@ impl ServiceGap {
     }
 }
 
+/// A component before and after the upgrade.
+type Pair<'a> = (&'a ServingComponent, &'a ServingComponent);
+
 /// All gaps of the upgrade.
 pub(crate) fn find_gaps(comparison: &ClusterComparison) -> Vec<ServiceGap> {
-    let find_gap = |(before, after): (&ServingComponent, &ServingComponent)| match after.target {
-        Target::All => unready_pod_gap(comparison, before, after),
+    let find_gap = |(before, after): Pair<'_>| match after.target {
+        Target::All => unready_pod_gap(comparison, (before, after)),
         // The simulation has the restart of a single ingester.
         Target::Write => None,
-        _ => only_pod_gap(comparison, before, after),
+        _ => only_pod_gap(comparison, (before, after)),
     };
     lasting_components(comparison).filter_map(find_gap).collect()
 }
@@ -67,7 +64,7 @@ pub(crate) fn find_gaps(comparison: &ClusterComparison) -> Vec<ServiceGap> {
 /// The components without a gap whose Service sends requests to a restarting pod. Other pods answer
 /// meanwhile, so a client that retries gets through. How many requests that concerns hasn't been measured.
 pub(crate) fn components_needing_client_retries(comparison: &ClusterComparison) -> Vec<&'static str> {
-    let needs_retries = |(before, after): &(&ServingComponent, &ServingComponent)| {
+    let needs_retries = |(before, after): &Pair<'_>| {
         after.gets_requests_while_unready
             && after.target != Target::All
             && (after.waits_for_successor || !has_one_pod(before, after))
@@ -96,9 +93,7 @@ pub(crate) fn all_failure_periods(comparison: &ClusterComparison) -> Vec<Failure
 }
 
 /// Each component that runs both before and after the upgrade, in both states.
-fn lasting_components(
-    comparison: &ClusterComparison,
-) -> impl Iterator<Item = (&ServingComponent, &ServingComponent)> {
+fn lasting_components(comparison: &ClusterComparison) -> impl Iterator<Item = Pair<'_>> {
     let running = &comparison.current().request_path.components;
     let components = comparison.new.request_path.components.iter();
     components.filter_map(|after| Some((running.iter().find(|before| before.name == after.name)?, after)))
@@ -106,18 +101,14 @@ fn lasting_components(
 
 fn is_restarted(comparison: &ClusterComparison, component: &ServingComponent) -> bool {
     comparison.transition.restarted_targets.contains(&component.target)
-        && (!component.target.has_ingester() || comparison.upgrade.strategy == RolloutStrategy::Rolling)
+        && (!component.target.has_ingester() || comparison.strategy == RolloutStrategy::Rolling)
 }
 
 fn has_one_pod(before: &ServingComponent, after: &ServingComponent) -> bool {
     before.pod_count == Some(1) || after.pod_count == Some(1)
 }
 
-fn only_pod_gap(
-    comparison: &ClusterComparison,
-    before: &ServingComponent,
-    after: &ServingComponent,
-) -> Option<ServiceGap> {
+fn only_pod_gap(comparison: &ClusterComparison, (before, after): Pair<'_>) -> Option<ServiceGap> {
     if !has_one_pod(before, after) || after.waits_for_successor || !is_restarted(comparison, after) {
         return None;
     }
@@ -128,12 +119,8 @@ fn only_pod_gap(
     };
     Some(ServiceGap {
         component: after.name,
-        cause: GapCause::OnlyPod,
-        requests: if after.target == Target::Distributor {
-            &[RequestKind::Pushes]
-        } else {
-            &[RequestKind::Queries]
-        },
+        is_only_pod: true,
+        requests: if after.target == Target::Distributor { &[Pushes] } else { &[Queries] },
         share: 1.0,
         duration: Duration::from_secs(STOP_SECS + POD_REPLACEMENT_SECS) + wait_for_readiness,
         count: 1,
@@ -141,22 +128,16 @@ fn only_pod_gap(
     })
 }
 
-fn unready_pod_gap(
-    comparison: &ClusterComparison,
-    before: &ServingComponent,
-    after: &ServingComponent,
-) -> Option<ServiceGap> {
-    let counts = comparison.upgrade.ingester_counts;
+fn unready_pod_gap(comparison: &ClusterComparison, (before, after): Pair<'_>) -> Option<ServiceGap> {
+    let counts = comparison.ingester_counts;
     let (old_count, new_count) = (before.pod_count.unwrap_or(counts.0), after.pod_count.unwrap_or(counts.1));
     if !after.gets_requests_while_unready || old_count <= 1 || new_count == 0 {
         return None;
     }
-    let (current, settings) = (comparison.current(), &comparison.settings);
-    let grace_secs = current.options.deployment.termination_grace_period.0.as_secs();
-    let stop_secs = (STOP_SECS + assumed_duration_secs(settings, "flush", current)).min(grace_secs);
+    let grace_secs = comparison.current().options.deployment.termination_grace_period.0.as_secs();
+    let stop_secs = (STOP_SECS + comparison.flush_secs()).min(grace_secs);
     let (share, secs, count) = if is_restarted(comparison, after) {
-        let start_secs =
-            POD_REPLACEMENT_SECS + assumed_duration_secs(settings, "wal_replay", &comparison.new);
+        let start_secs = POD_REPLACEMENT_SECS + comparison.wal_replay_secs();
         (1.0 / new_count as f64, stop_secs + start_secs, old_count.min(new_count))
     } else if new_count < old_count {
         ((old_count - new_count) as f64 / old_count as f64, stop_secs, 1)
@@ -165,8 +146,8 @@ fn unready_pod_gap(
     };
     Some(ServiceGap {
         component: after.name,
-        cause: GapCause::UnreadyPod,
-        requests: &[RequestKind::Pushes, RequestKind::Queries],
+        is_only_pod: false,
+        requests: &[Pushes, Queries],
         share,
         duration: Duration::from_secs(secs),
         count: u32::try_from(count).unwrap_or(u32::MAX),

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::facts::{
@@ -55,6 +54,7 @@ pub struct ChartRelease {
     defaults: Value,
     /// The messages with which its templates refuse values.
     checks: BTreeSet<String>,
+    sections: Vec<String>,
 }
 
 impl ChartRelease {
@@ -65,10 +65,16 @@ impl ChartRelease {
         let calls = ["fail ", "required "].into_iter().flat_map(|call| templates.split(call).skip(1));
         let messages =
             calls.filter_map(|rest| rest.trim_start_matches("(printf ").strip_prefix('"')?.split('"').next());
+        let named = [templates, values].into_iter().flat_map(|text| text.split("Values.").skip(1));
+        let named = named.filter_map(|rest| rest.split(|c: char| !c.is_alphanumeric() && c != '_').next());
+        let subcharts =
+            chart["dependencies"].as_array().into_iter().flatten().filter_map(|it| it["name"].as_str());
+        let sections = named.chain(subcharts).map(str::to_owned).chain(keys_below(&defaults, "")).collect();
         Ok(chart["version"].as_str().and_then(Version::parse).map(|version| Self {
             version,
             app_version: chart["appVersion"].as_str().unwrap_or_default().to_owned(),
             defaults,
+            sections,
             checks: messages.map(str::to_owned).collect(),
         }))
     }
@@ -97,30 +103,29 @@ pub fn derive_chart_facts(mut releases: Vec<ChartRelease>, render: Render<'_>) -
     let mut facts = ChartFacts {
         releases: releases.iter().map(|release| release.version).collect(),
         new_checks: releases.windows(2).filter(adds_check).map(|pair| pair[1].version).collect(),
+        sections: releases.iter().flat_map(|release| release.sections.clone()).collect(),
         ..ChartFacts::default()
     };
     let distributed = &releases[releases.partition_point(|release| release.version < FIRST_DISTRIBUTED)..];
-    let mut probers = [
+    let layouts = [
         (Layout::Monolithic, &releases[..]),
         (Layout::SimpleScalable, &releases[..]),
         (Layout::Distributed, distributed),
         (Layout::DistributedWithoutZones, distributed),
-    ]
-    .map(|(layout, releases)| Prober::new(layout, releases, render));
+    ];
     std::thread::scope(|scope| {
-        for prober in &mut probers {
-            scope.spawn(|| prober.run());
+        for (layout, thread) in layouts.map(|it| (it.0, scope.spawn(move || Prober::run(it.0, it.1, render))))
+        {
+            let (upgrades, effects) = thread.join().expect("probing doesn’t panic");
+            facts.upgrades.insert(layout, upgrades);
+            facts.effects.insert(layout, effects);
         }
     });
-    for prober in probers {
-        facts.upgrades.insert(prober.layout, prober.upgrades);
-        facts.effects.insert(prober.layout, prober.effects);
-    }
     for key in facts.effects.values().flat_map(BTreeMap::keys).map(String::as_str).chain([IMAGE_TAG_KEY]) {
         let spans = to_spans(releases.iter().map(|release| (release.version, release.default_text(key))));
         facts.defaults.extend((!spans.is_empty()).then(|| (key.to_owned(), spans)));
     }
-    to_json_lines(&facts)
+    Ok(to_json_lines(&serde_json::to_value(facts)?) + "\n")
 }
 
 /// What rendering says about a key.
@@ -143,38 +148,27 @@ struct Prober<'a> {
     values: Vec<Value>,
     /// The manifests before a change, by release and values.
     baselines: BTreeMap<(usize, String), Option<String>>,
-    upgrades: Vec<Span<Effect>>,
     effects: SpansByKey<Effect>,
 }
 
 impl<'a> Prober<'a> {
-    fn new(layout: Layout, releases: &'a [ChartRelease], render: Render<'a>) -> Self {
-        let with_base = |release: &ChartRelease| {
-            let mut values = release.defaults.clone();
-            merge(&mut values, &base_values(layout));
-            values
-        };
-        let values = releases.iter().map(with_base).collect();
-        Self {
-            layout,
-            releases,
-            render,
-            values,
-            baselines: BTreeMap::new(),
-            upgrades: Vec::new(),
-            effects: SpansByKey::new(),
-        }
-    }
-
-    fn run(&mut self) {
-        let (releases, base) = (self.releases, base_values(self.layout));
-        self.upgrades = to_spans((1..releases.len()).map(|index| {
-            let manifests = self.baseline(index - 1, &base).zip(self.baseline(index, &base));
-            let effect = manifests
-                .map(|(old, new)| observe(&old, &new, Variation::Release).unwrap_or(Effect::Nothing));
-            (releases[index].version, effect)
+    /// The effects of the upgrades, and of the keys.
+    fn run(
+        layout: Layout,
+        releases: &'a [ChartRelease],
+        render: Render<'a>,
+    ) -> (Vec<Span<Effect>>, SpansByKey<Effect>) {
+        let base = base_values(layout);
+        let mut values: Vec<_> = releases.iter().map(|release| release.defaults.clone()).collect();
+        values.iter_mut().for_each(|values| merge(values, &base));
+        let mut prober = Self { layout, releases, render, values, baselines: [].into(), effects: [].into() };
+        let upgrades = to_spans((1..releases.len()).map(|index| {
+            let manifests = prober.baseline(index - 1, &base).zip(prober.baseline(index, &base));
+            let effect = manifests.map(|(old, new)| observe(&old, &new, Variation::Release));
+            (releases[index].version, effect.map(|effect| effect.unwrap_or(Effect::Nothing)))
         }));
-        self.probe_section("", (0..releases.len()).collect());
+        prober.probe_section("", (0..releases.len()).collect());
+        (upgrades, prober.effects)
     }
 
     fn baseline(&mut self, index: usize, values: &Value) -> Option<String> {
@@ -291,12 +285,8 @@ fn to_spans<T: PartialEq + Clone>(values: impl Iterator<Item = (Version, Option<
 }
 
 /// JSON with a line for each key, so that the diff of a new release can be read.
-fn to_json_lines(facts: &impl Serialize) -> serde_json::Result<String> {
-    fn write(value: &Value) -> String {
-        let Some(entries) = value.as_object() else { return value.to_string() };
-        let lines: Vec<_> =
-            entries.iter().map(|(key, value)| format!("{}:{}", json!(key), write(value))).collect();
-        format!("{{\n{}\n}}", lines.join(",\n"))
-    }
-    Ok(write(&serde_json::to_value(facts)?) + "\n")
+fn to_json_lines(value: &Value) -> String {
+    let Some(entries) = value.as_object() else { return value.to_string() };
+    let lines = entries.iter().map(|(key, value)| format!("{}:{}", json!(key), to_json_lines(value)));
+    format!("{{\n{}\n}}", lines.collect::<Vec<_>>().join(",\n"))
 }

@@ -11,6 +11,10 @@ use crate::plan::deployment::DeployedCluster;
 use crate::plan::kubernetes::settings::is_risky_setting;
 use crate::sim::Target;
 
+/// The keys that the chart either copies into a pod template or ignores.
+const POD_FIELDS: [&str; 7] =
+    ["affinity", "extraEnv", "extraEnvFrom", "initContainers", "nodeSelector", "resources", "tolerations"];
+
 /// Each changed key with its effect. `Effect::Unclear` also stands for a key that the table doesn't have.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(in crate::plan) struct ValueEffects(Vec<(String, Effect)>);
@@ -37,20 +41,12 @@ impl ValueEffects {
         self.0.iter().map(|(key, effect)| (key.as_str(), effect))
     }
 
-    /// The keys that restart the pods of a target that satisfies `is_wanted`.
-    pub(in crate::plan) fn keys_restarting(
-        &self,
-        is_wanted: impl Fn(Target) -> bool,
-    ) -> impl Iterator<Item = &str> {
-        self.iter().filter_map(move |(key, effect)| match effect {
-            Effect::Restarts(targets) if targets.iter().copied().any(&is_wanted) => Some(key),
-            Effect::RestartsAll => Some(key),
-            _ => None,
-        })
-    }
-
-    pub(in crate::plan) fn restarts(&self, is_wanted: impl Fn(Target) -> bool) -> bool {
-        self.keys_restarting(is_wanted).next().is_some()
+    /// The keys that are known to restart the ingesters.
+    pub(in crate::plan) fn restarting_keys(&self) -> Vec<&str> {
+        let restarts =
+            |it: &Effect| Target::ALL.iter().any(|target| target.has_ingester() && it.may_restart(*target));
+        let certain = self.iter().filter(|(_, effect)| !matches!(effect, Effect::MayRestart(_)));
+        certain.filter(|(_, effect)| restarts(effect)).map(|(key, _)| key).collect()
     }
 
     /// The first key that Kubernetes refuses, with the StatefulSets that it would alter.
@@ -135,13 +131,14 @@ impl<'a> Side<'a> {
 /// The effect of a key whose consequences the simulation works out; `None` for any other key.
 fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect> {
     let restart = |target| Effect::Restarts([target].into());
-    let ingesters = new.cluster.ingester_component();
+    let ingesters = new.cluster.component;
+    let is_off = |part| [old, new].iter().all(|side| !side.values.is_truthy(&format!("{part}.enabled")));
     Some(match key.split('.').collect::<Vec<_>>()[..] {
         ["deploymentMode"] if old.layout != new.layout => Effect::RestartsAll,
         ["deploymentMode"] | ["ingester", "zoneAwareReplication", "maxUnavailablePct"] => Effect::Nothing,
         ["ingester", "zoneAwareReplication", "migration", "readPath"] => restart(Target::Querier),
         ["ingester", "zoneAwareReplication", "enabled" | "migration", ..] => restart(Target::Distributor),
-        ["ingester", ..] if key == new.cluster.rollout_settings()?.strategy.key => Effect::Nothing,
+        ["ingester", ..] if key == new.cluster.chart()?.strategy.key => Effect::Nothing,
         // Kubernetes refuses some combinations of a strategy's fields, and the table only tried those that are listed.
         [_, field, ..] if field.to_lowercase().ends_with("strategy") => Effect::Unclear,
         // Whether Kubernetes takes these depends on the chart's defaults, or on what runs.
@@ -152,15 +149,19 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         [component, "extraVolumeMounts" | "extraVolumes", ..] if new.may_lack_volume(component) => {
             Effect::Unclear
         }
+        // An Ingress that didn't exist has no clients.
+        ["ingress", ..] if !old.values.is_truthy("ingress.enabled") => Effect::Nothing,
+        ["gateway", "ingress", ..] if !old.values.is_truthy("gateway.ingress.enabled") => Effect::Nothing,
+        // The chart writes the retention into Loki's configuration even then.
+        [part @ "tableManager", ..] if is_off(part) => Effect::MayRestart(Target::ALL.into()),
+        [part @ ("minio" | "networkPolicy"), ..] if is_off(part) => Effect::Nothing,
         ["ingress", "annotations", ..] | ["gateway", "ingress", "annotations", ..]
             if !key.contains("ingress.class") =>
         {
             Effect::Nothing
         }
         ["rollout_operator", ..] => Effect::OtherPods,
-        [component, "replicas"]
-            if component == ingesters || component == old.cluster.ingester_component() =>
-        {
+        [component, "replicas"] if component == ingesters || component == old.cluster.component => {
             Effect::Nothing
         }
         [component, scaler, ..] if AUTOSCALERS.contains(&scaler) && component != ingesters => Effect::Nothing,
@@ -173,9 +174,13 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
 fn recorded_effect(change: &ConfigChange, old: &Side<'_>, new: &Side<'_>) -> Effect {
     let key = change.key.as_str();
     let recorded = [old, new].into_iter().filter_map(|side| FACTS.effect(new.layout, side.release, key));
-    let Some((recorded_key, effect)) = recorded.max_by_key(|(_, effect)| *effect) else {
-        return Effect::Unclear;
-    };
+    let recorded = recorded.max_by_key(|(_, effect)| *effect);
+    if recorded.is_none_or(|(_, effect)| *effect == Effect::Unclear)
+        && let Some(effect) = unrecorded_effect(key, new)
+    {
+        return effect;
+    }
+    let Some((recorded_key, effect)) = recorded else { return Effect::Unclear };
     let is_null = old.values.is_null(key) || new.values.is_null(key);
     let values = [old, new].map(|side| side.value(key));
     let spells_out_default = (change.was.is_none() || change.is.is_none())
@@ -194,6 +199,26 @@ fn recorded_effect(change: &ConfigChange, old: &Side<'_>, new: &Side<'_>) -> Eff
         Effect::Unclear
     } else {
         effect.clone()
+    }
+}
+
+/// The most that a key can do for which rendering showed nothing.
+fn unrecorded_effect(key: &str, side: &Side<'_>) -> Option<Effect> {
+    FACTS.releases.get(&side.release)?;
+    let mut segments = key.split('.');
+    let (section, field) = (segments.next()?, segments.next().unwrap_or_default());
+    let pods = side.cluster.report.topology.iter().flat_map(|topology| &topology.pods);
+    let own_pods = pods.filter(|pods| pods.name == section).map(|pods| pods.target);
+    // Many values are templates themselves, and can read any other.
+    let is_read = |line: &str| line.contains(".Values") && line.contains(section);
+    match section {
+        _ if !FACTS.sections.contains(section) => {
+            (!side.cluster.text.lines().any(is_read)).then_some(Effect::Nothing)
+        }
+        "monitoring" if matches!(field, "selfMonitoring" | "lokiCanary") => Some(Effect::OtherPods),
+        _ if !POD_FIELDS.contains(&field) => None,
+        "loki" | "global" | "defaults" => Some(Effect::MayRestart(Target::ALL.into())),
+        _ => known_component(section).map(|_| Effect::MayRestart(own_pods.collect())),
     }
 }
 
@@ -236,16 +261,44 @@ fn upgrade_effect(old: &Side<'_>, new: &Side<'_>) -> Effect {
     let is_serious = |release, key| {
         FACTS.effect(new.layout, release, key).is_some_and(|(_, effect)| *effect >= Effect::Unclear)
     };
-    let loses_default = |key| is_serious(from, key) && old.value(key).is_some() && new.value(key).is_none();
+    // The upgrades were rendered with the defaults of everything but the storage.
+    let loses_default = |key: &'static str| {
+        key.starts_with("loki.storage.")
+            && is_serious(from, key)
+            && old.value(key).is_some()
+            && new.value(key).is_none()
+    };
     let treats_a_value_differently = FACTS
         .keys(new.layout)
         .any(|key| is_serious(from, key) != is_serious(to, key) && old.has(key) || loses_default(key));
-    let has_new_checks = FACTS.new_checks.range(from..=to).any(|release| *release != from);
-    if from.major_minor().0 != to.major_minor().0 || has_new_checks || treats_a_value_differently {
+    let releases: Vec<_> = FACTS.releases.range(from..=to).collect();
+    let may_break = releases.windows(2).any(|pair| {
+        let is_major = pair[0].major_minor().0 != pair[1].major_minor().0;
+        (is_major || FACTS.new_checks.contains(pair[1])) && may_be_broken_by(*pair[1], old, new)
+    });
+    if may_break || old.layout != new.layout || treats_a_value_differently {
         Effect::Unclear
     } else if old.value(IMAGE_TAG_KEY) != new.value(IMAGE_TAG_KEY) {
         effect.union(Effect::RestartsAll)
-    } else {
+    } else if old.cluster.stateful_sets().any(|set| effect.may_restart(set.target)) {
         effect
+    } else {
+        // It may change the pods of a feature that the table wasn't made with.
+        Effect::MayRestart(Target::ALL.into_iter().filter(|target| effect.may_restart(*target)).collect())
+    }
+}
+
+/// Whether the values use what the upgrade notes or the new checks of `release` are about.
+fn may_be_broken_by(release: Version, old: &Side<'_>, new: &Side<'_>) -> bool {
+    let sets = |key| old.values.is_truthy(key) || new.values.is_truthy(key);
+    match release.major_minor() {
+        (7, 0) => sets("enterprise.enabled") || sets("rbac.pspEnabled"),
+        (14, 0) => new.cluster.text.contains("repository:"),
+        (15, 0) => sets("networkPolicy.enabled"),
+        (16, 0) => false,
+        (17, 0) => sets("minio.enabled"),
+        (18, 0) => sets("ingester.updateStrategy") || sets("monitoring.dashboards.grafanaOperator"),
+        // Versions 8 to 13 rewrote the templates, and broke values that their notes don't mention.
+        _ => true,
     }
 }

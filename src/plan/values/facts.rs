@@ -61,6 +61,8 @@ pub(in crate::plan) enum Effect {
     Nothing,
     /// Only pods that don't run Loki restart, such as caches.
     OtherPods,
+    /// At most these restart. Rendering never gives this.
+    MayRestart(BTreeSet<Target>),
     Restarts(BTreeSet<Target>),
     /// All pods of Loki restart.
     RestartsAll,
@@ -71,6 +73,11 @@ pub(in crate::plan) enum Effect {
 }
 
 impl Effect {
+    pub(in crate::plan) fn may_restart(&self, target: Target) -> bool {
+        matches!(self, Self::MayRestart(targets) | Self::Restarts(targets) if targets.contains(&target))
+            || *self == Self::RestartsAll
+    }
+
     /// The effect of making both changes.
     pub(super) fn union(self, other: Self) -> Self {
         match (self, other) {
@@ -94,6 +101,8 @@ pub(super) struct ChartFacts {
     pub(super) releases: BTreeSet<Version>,
     /// The releases that refuse values in a way that the one before didn't.
     pub(super) new_checks: BTreeSet<Version>,
+    /// The top-level keys that any release lists, names in a template or gives to a subchart.
+    pub(super) sections: BTreeSet<String>,
     /// The effect of upgrading to a release from the one before, with the same values and image.
     pub(super) upgrades: BTreeMap<Layout, Vec<Span<Effect>>>,
     /// The effect of changing a key or anything below it, while the sections around it are switched on.
@@ -122,13 +131,9 @@ impl ChartFacts {
             let (key, spans) = effects.get_key_value(key)?;
             Some((key.as_str(), value_at(spans, release)?))
         };
-        let mut keys = key_and_sections(key);
-        let exact = keys.next().and_then(recorded);
-        exact.or_else(|| {
-            keys.find_map(|section| {
-                recorded(section).or_else(|| recorded(&format!("{section}.{OTHER_KEYS}")))
-            })
-        })
+        let within =
+            |section: &str| recorded(section).or_else(|| recorded(&format!("{section}.{OTHER_KEYS}")));
+        recorded(key).or_else(|| key_and_sections(key).skip(1).find_map(within))
     }
 
     /// The keys that have facts in a layout.

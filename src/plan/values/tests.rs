@@ -160,3 +160,38 @@ fn a_flux_release_is_read_with_its_repository_and_without_its_bookkeeping() {
     assert_eq!((comparison.unanalyzed_change, comparison.doubts), (None, Vec::new()));
     assert!(compare(files("6.20.0", "5m", "b")).unanalyzed_change.unwrap().starts_with("metadata.namespace"));
 }
+
+#[test]
+fn a_key_that_nothing_reads_has_no_effect() {
+    for new in ["_shared: {a: 1}", "minio: {replicas: 2}", "gateway: {ingress: {enabled: true}}"] {
+        assert_eq!(effect_of("", new), Effect::Nothing, "{new}");
+    }
+    let read = |name| format!("  podLabels: {{a: '{{{{ .Values.team }}}}'}}\nteam: {name}");
+    assert_eq!(effect_of(&read("a"), &read("b")), Effect::Unclear);
+    assert_eq!(effect_of("gateway: {ingress: {enabled: true}}", ""), Effect::Unclear);
+}
+
+#[test]
+fn a_field_of_pods_that_the_chart_does_not_list_restarts_at_most_those_pods() {
+    assert_eq!(
+        effect_of("", "read: {initContainers: [{name: a}]}"),
+        Effect::MayRestart([Target::Read].into())
+    );
+}
+
+#[test]
+fn a_major_upgrade_is_only_unclear_for_values_that_it_is_about() {
+    let upgrade = |from, to, values| judge([from, to], values, values).0;
+    assert_eq!(upgrade("6.55.0", "7.3.0", ""), PlanVerdict::Safe);
+    assert_eq!(upgrade("16.1.1", "17.0.0", ""), PlanVerdict::Safe);
+    assert_ne!(upgrade("16.1.1", "17.0.0", "minio: {enabled: true}"), PlanVerdict::Safe);
+}
+
+#[test]
+fn a_repair_that_deploys_no_ingester_fails_every_gate() {
+    let new = format!("# helm.sh/chart: loki-6.55.0{SIMPLE_SCALABLE}write: {{replicas: 0}}\n");
+    let old = new.replace(", bucketNames: {chunks: a, ruler: b, admin: c}", "");
+    let gate = crate::plan::Gate::new(crate::plan::FailOn::Worse, Vec::new());
+    let review = PlanRequest { old, new, ..PlanRequest::default() }.review(&gate).unwrap();
+    assert_eq!(review.gated_verdict(), PlanVerdict::Worse);
+}

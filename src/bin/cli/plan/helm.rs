@@ -205,10 +205,19 @@ impl HelmArgs {
         let read_one =
             |path: &PathBuf| locate(path)?.map_or_else(|| Ok(String::new()), |path| read_values(&path));
         let read = |paths: &[PathBuf]| paths.iter().map(read_one).collect::<Result<Vec<_>, _>>();
-        let texts = [read(&self.layers)?, vec![text.to_owned()], read(&self.overlays)?].concat();
+        let find = |name: &str, beside: &[&Path]| -> Result<_, InputError> {
+            let found: Vec<_> =
+                beside.iter().map(|it| locate(&named_by(it, name))).collect::<Result<_, _>>()?;
+            Ok(found.into_iter().flatten().zip([false, true]).find(|(path, _)| path.is_file()))
+        };
+        let lacks_defaults = paths.iter().any(|path| path.ends_with("Chart.yaml"))
+            && !self.layers.iter().chain(&self.overlays).any(|path| path.ends_with("values.yaml"));
+        let mut named_files =
+            Vec::from_iter(if lacks_defaults { find("values.yaml", &paths)? } else { None });
+        let layers: Vec<_> = named_files.iter().map(|(path, _)| path).chain(&self.layers).cloned().collect();
+        let texts = [read(&layers)?, vec![text.to_owned()], read(&self.overlays)?].concat();
         let alone = |path| vec![PathBuf::as_path(path)];
-        let files =
-            self.layers.iter().map(alone).chain([paths.to_vec()]).chain(self.overlays.iter().map(alone));
+        let files = layers.iter().map(alone).chain([paths.to_vec()]).chain(self.overlays.iter().map(alone));
         let files: Vec<_> = files.collect();
         let mut input = HelmInput::read(&texts.iter().map(String::as_str).collect::<Vec<_>>())
             .map_err(|(index, error)| InputError::in_file(files[index][0], error))?;
@@ -216,20 +225,17 @@ impl HelmArgs {
             return Err(HelmObstacle::Missing(missing.clone()).into());
         }
         input.version = versions[0].cloned().or(input.version.take()).or(versions[1].cloned());
+        let is_wrapper = |chart: &Path| dependency_of(chart).is_some() || chart.join("charts/loki").is_dir();
         // A wrapper chart takes its values as they are, with the level for Loki's chart.
         if input.release_name.is_none() && chart.is_some_and(|chart| is_wrapper(Path::new(chart))) {
             input.layers = texts.into_iter().map(ValuesLayer::Yaml).collect();
         }
-        let mut named_files = Vec::new();
         for layer in &mut input.layers {
             let ValuesLayer::File { path, input } = layer else { continue };
-            let candidates = files[*input].iter().map(|file| locate(&file.with_file_name(&path)));
-            let candidates: Vec<_> = candidates.collect::<Result<_, _>>()?;
-            let found = candidates.into_iter().flatten().enumerate().find(|(_, path)| path.is_file());
-            let (index, path) =
-                found.ok_or_else(|| HelmObstacle::Missing(MissingInput::Values(path.clone())))?;
-            *layer = ValuesLayer::Yaml(read_values(&path)?);
-            named_files.push((path, index > 0));
+            let missing = HelmObstacle::Missing(MissingInput::Values(path.clone()));
+            let found = find(path, &files[*input])?.ok_or(missing)?;
+            *layer = ValuesLayer::Yaml(read_values(&found.0)?);
+            named_files.push(found);
         }
         Ok(Side { chart: choose_chart(chart, &input)?, input, named_files })
     }
@@ -260,15 +266,18 @@ impl HelmArgs {
     }
 }
 
+/// Where the values are that `file` calls `name`. Argo CD's `$values/` is the root of the repository.
+fn named_by(file: &Path, name: &str) -> PathBuf {
+    let root = resolve(file).ancestors().find(|folder| folder.join(".git").exists()).map(Path::to_owned);
+    let below_root = name.strip_prefix('$').and_then(|name| Some(root?.join(name.split_once('/')?.1)));
+    below_root.unwrap_or_else(|| file.with_file_name(name))
+}
+
 /// What the Chart.yaml in a folder says about Loki's chart, if it depends on it.
 fn dependency_of(chart: &Path) -> Option<HelmInput> {
     HelmInput::read(&[&read_values(&chart.join("Chart.yaml")).ok()?])
         .ok()
         .filter(|input| input.chart.is_some())
-}
-
-fn is_wrapper(chart: &Path) -> bool {
-    dependency_of(chart).is_some() || chart.join("charts/loki").is_dir()
 }
 
 fn read_values(path: &Path) -> Result<String, InputError> {

@@ -165,21 +165,8 @@ impl PlanCommand {
         }
         let _progress = Progress::showing("Comparing the files and simulating the rollout");
         let review = context.review(&request, &gate).or_else(|error| obstacle.ok_or(error));
-        review.map(Some).map_err(|error| InputError::scenario(self.with_file_name(&error.to_string())))
-    }
-
-    /// Replaces the `PlanRequest` field name (`old`, `new` or `ring`) at the start of `error` with the name
-    /// of the corresponding file.
-    fn with_file_name(&self, error: &str) -> String {
-        let files = [
-            ("old", Some(&self.old)),
-            ("new", self.new.as_ref().or(Some(&self.old))),
-            ("ring", self.ring.as_ref()),
-        ];
-        let renamed = files.into_iter().find_map(|(field, path)| {
-            let rest = error.strip_prefix(field)?.strip_prefix(": ")?;
-            Some(format!("{}: {rest}", input::display_name(path?)))
-        });
-        renamed.unwrap_or_else(|| error.to_owned())
+        let ring = self.ring.as_deref().map(input::display_name).unwrap_or_default();
+        let names = [&*request.old_name, &request.new_name, &ring];
+        review.map(Some).map_err(|error| InputError::scenario(PlanContext::describe_error(&error, names)))
     }
 }
