@@ -159,14 +159,13 @@ fn a_path_prefix_or_a_second_scrape_changes_no_alert() {
         let renamed = |from: &str, to: &str| -> Series {
             series.iter().map(|(name, values)| (name.replace(from, to), values.clone())).collect()
         };
-        let firings = |parts: &[Series]| {
-            promtool::firings("set-up", &parts.iter().cloned().flatten().collect(), seconds)
-        };
+        let firings =
+            |parts: Vec<Series>| promtool::firings("set-up", &parts.into_iter().flatten().collect(), seconds);
         let expected = promtool::firings("set-up", &series, seconds);
         assert_eq!(expected.iter().any(|firing| firing.pages), is_broken, "{name}");
-        assert_eq!(firings(&[renamed("route=\"", "route=\"logs_")]), expected, "{name}");
-        assert_eq!(firings(&[series.clone(), renamed("job=\"", "job=\"headless-")]), expected, "{name}");
+        assert_eq!(firings(vec![renamed("route=\"", "route=\"logs_")]), expected, "{name}");
+        assert_eq!(firings(vec![series.clone(), renamed("job=\"", "job=\"headless-")]), expected, "{name}");
         let by_pod = ["address", "name"].map(|it| renamed("instance=", &format!("instance=\"{it}\",pod=")));
-        assert_eq!(firings(&by_pod), expected, "{name}");
+        assert_eq!(firings(by_pod.into()), expected, "{name}");
     }
 }

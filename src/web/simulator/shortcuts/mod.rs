@@ -7,7 +7,6 @@ use web_sys::KeyboardEvent;
 
 use super::session::SimulatorSession;
 use super::session::open_panels::{SideTab, StageTab};
-use crate::draw::step_around;
 use crate::sim::Command;
 use crate::simulator::actions::menu::{MenuTarget, pod_serving_ring};
 use crate::simulator::actions::partition::partition_command;
@@ -57,72 +56,92 @@ pub(super) enum UiAction {
     Deselect,
 }
 
-/// A group, the value of [`KeyboardEvent::key`] (empty if there is no key), a description, and the action.
-type Shortcut = (&'static str, &'static str, &'static str, UiAction);
+/// An action with its key and description, as listed in `SHORTCUTS`.
+pub(super) struct Shortcut {
+    /// The value of [`KeyboardEvent::key`]; empty if there is no key.
+    pub(super) key: &'static str,
+    pub(super) description: &'static str,
+    pub(super) group: &'static str,
+    pub(super) action: UiAction,
+}
+
+const fn shortcut(
+    group: &'static str,
+    key: &'static str,
+    description: &'static str,
+    action: UiAction,
+) -> Shortcut {
+    Shortcut { key, description, group, action }
+}
 
 /// All shortcuts, in the order of the help sheet.
 pub(super) const SHORTCUTS: &[Shortcut] = &[
-    ("Time", " ", "Play or pause", UiAction::TogglePlay),
-    ("Time", ".", "One event forward", UiAction::Step),
-    ("Time", ",", "One event back", UiAction::StepBack),
-    ("Time", "n", "Next interesting event", UiAction::NextMilestone),
-    ("Time", "l", "10 s forward", UiAction::SeekForward),
-    ("Time", "j", "10 s back", UiAction::SeekBack),
-    ("Time", "Home", "To the start", UiAction::ToStart),
-    ("Time", "End", "To the end of the scenario", UiAction::ToEnd),
-    ("Time", "]", "Faster", UiAction::Faster),
-    ("Time", "[", "Slower", UiAction::Slower),
-    ("Time", "i", "Skip idle time on or off", UiAction::ToggleSkipIdle),
-    ("Run until", "", "a push fails", UiAction::UntilFailedPush),
-    ("Run until", "", "a query fails", UiAction::UntilFailedQuery),
-    ("Run until", "w", "pushes and queries work again", UiAction::UntilRecovered),
-    ("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
-    ("Run until", "", "any node sees the selected instance as UNHEALTHY", UiAction::UntilUnhealthy),
-    ("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
-    ("Pictures", "", "Messages between pods", UiAction::OpenTab(StageTab::Messages)),
-    ("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
-    ("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
-    ("Pictures", "", "One stream and its walk", UiAction::ShowCloud(None)),
-    (
+    shortcut("Time", " ", "Play or pause", UiAction::TogglePlay),
+    shortcut("Time", ".", "One event forward", UiAction::Step),
+    shortcut("Time", ",", "One event back", UiAction::StepBack),
+    shortcut("Time", "n", "Next interesting event", UiAction::NextMilestone),
+    shortcut("Time", "l", "10 s forward", UiAction::SeekForward),
+    shortcut("Time", "j", "10 s back", UiAction::SeekBack),
+    shortcut("Time", "Home", "To the start", UiAction::ToStart),
+    shortcut("Time", "End", "To the end of the scenario", UiAction::ToEnd),
+    shortcut("Time", "]", "Faster", UiAction::Faster),
+    shortcut("Time", "[", "Slower", UiAction::Slower),
+    shortcut("Time", "i", "Skip idle time on or off", UiAction::ToggleSkipIdle),
+    shortcut("Run until", "", "a push fails", UiAction::UntilFailedPush),
+    shortcut("Run until", "", "a query fails", UiAction::UntilFailedQuery),
+    shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilRecovered),
+    shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
+    shortcut("Run until", "", "any node sees the selected instance as UNHEALTHY", UiAction::UntilUnhealthy),
+    shortcut("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Pictures", "", "Messages between pods", UiAction::OpenTab(StageTab::Messages)),
+    shortcut("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
+    shortcut("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
+    shortcut("Pictures", "", "One stream and its walk", UiAction::ShowCloud(None)),
+    shortcut(
         "Pictures",
         "",
         "Which streams move when an ingester joins or leaves",
         UiAction::ShowCloud(Some(CloudMode::Ring)),
     ),
-    ("Pictures", "", "The ring beside hash mod N", UiAction::ShowCloud(Some(CloudMode::Modulo))),
-    ("Pictures", "", "Legend, and details of the cluster", UiAction::OpenSidePanel(SideTab::More)),
-    ("Pictures", "", "Scenarios", UiAction::OpenSidePanel(SideTab::Scenario)),
-    ("Pictures", "", "Settings of the cluster, and its YAML", UiAction::OpenSidePanel(SideTab::Settings)),
-    ("Pictures", "", "Start another cluster", UiAction::OpenSidePanel(SideTab::Cluster)),
-    ("Pictures", "", "All nodes as a table", UiAction::OpenTab(StageTab::Nodes)),
-    ("Pictures", "", "Logs", UiAction::OpenTab(StageTab::Logs)),
-    ("Pictures", "", "Charts", UiAction::OpenTab(StageTab::Charts)),
-    (
+    shortcut("Pictures", "", "The ring beside hash mod N", UiAction::ShowCloud(Some(CloudMode::Modulo))),
+    shortcut("Pictures", "", "Legend, and details of the cluster", UiAction::OpenSidePanel(SideTab::More)),
+    shortcut("Pictures", "", "Scenarios", UiAction::OpenSidePanel(SideTab::Scenario)),
+    shortcut(
+        "Pictures",
+        "",
+        "Settings of the cluster, and its YAML",
+        UiAction::OpenSidePanel(SideTab::Settings),
+    ),
+    shortcut("Pictures", "", "Start another cluster", UiAction::OpenSidePanel(SideTab::Cluster)),
+    shortcut("Pictures", "", "All nodes as a table", UiAction::OpenTab(StageTab::Nodes)),
+    shortcut("Pictures", "", "Logs", UiAction::OpenTab(StageTab::Logs)),
+    shortcut("Pictures", "", "Charts", UiAction::OpenTab(StageTab::Charts)),
+    shortcut(
         "Pictures",
         "",
         "Loki's pages: /ring, /memberlist, /metrics, /ready",
         UiAction::OpenTab(StageTab::Endpoints),
     ),
-    ("Pictures", "o", "Switch to the next node's view", UiAction::NextObserver),
-    ("Pictures", "O", "See the cluster as it really is", UiAction::ShowTrueState),
-    ("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
-    ("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
-    ("Selected node", "s", "Start it", UiAction::Start),
-    ("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
-    ("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
-    ("Selected node", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
-    (
+    shortcut("Pictures", "o", "Switch to the next node's view", UiAction::NextObserver),
+    shortcut("Pictures", "O", "See the cluster as it really is", UiAction::ShowTrueState),
+    shortcut("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
+    shortcut("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
+    shortcut("Selected node", "s", "Start it", UiAction::Start),
+    shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
+    shortcut("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
+    shortcut("Selected node", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
+    shortcut(
         "Run",
         "",
         "Faults of a zone, the network, DNS or the ring store, and all commands",
         UiAction::OpenSidePanel(SideTab::Commands),
     ),
-    ("Run", "h", "Heal the network", UiAction::Heal),
-    ("Run", "b", "Start a branch here, to compare two runs", UiAction::Fork),
-    ("Run", "u", "Undo", UiAction::Undo),
-    ("Run", "", "Share this moment", UiAction::Share),
-    ("Help", "?", "Show this help", UiAction::ToggleHelp),
-    ("Help", "Control+k", "Find a command", UiAction::OpenPalette),
+    shortcut("Run", "h", "Heal the network", UiAction::Heal),
+    shortcut("Run", "b", "Start a branch here, to compare two runs", UiAction::Fork),
+    shortcut("Run", "u", "Undo", UiAction::Undo),
+    shortcut("Run", "", "Share this moment", UiAction::Share),
+    shortcut("Help", "?", "Show this help", UiAction::ToggleHelp),
+    shortcut("Help", "Control+k", "Find a command", UiAction::OpenPalette),
 ];
 
 /// How a key is written in the help sheet.
@@ -148,7 +167,7 @@ pub(super) fn action_for_key(event: &KeyboardEvent) -> Option<UiAction> {
     if event.alt_key() {
         return None;
     }
-    SHORTCUTS.iter().find(|(_, bound_key, ..)| *bound_key == key).map(|(.., action)| *action)
+    SHORTCUTS.iter().find(|shortcut| shortcut.key == key).map(|shortcut| shortcut.action)
 }
 
 impl SimulatorSession {
@@ -321,11 +340,12 @@ impl SimulatorSession {
     }
 
     /// Selects the next node if `step` is 1, or the previous one if it is -1, wrapping around.
-    pub(super) fn select_adjacent_node(self, step: isize) {
+    pub(super) fn select_adjacent_node(self, step: i64) {
         let current = self.selection.get_untracked().pod_index();
         let selection = self.with(|state| {
-            let next =
-                step_around(current.map(|node| node as usize), step, state.snapshot.nodes.len())? as u32;
+            let node_count = state.snapshot.nodes.len() as i64;
+            let from = current.map_or(if step > 0 { -1 } else { 0 }, i64::from);
+            let next = (node_count > 0).then(|| (from + step).rem_euclid(node_count) as u32)?;
             Some((next, super::stage::text_alternative::describe_node(&state.snapshot, next)))
         });
         if let Some(Some((next, description))) = selection {

@@ -10,7 +10,8 @@ use crate::web::simulator::session::open_panels::SideTab;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PaletteMatch {
-    Command(Shortcut),
+    /// An index into `SHORTCUTS`.
+    Command(usize),
     /// A time to seek to, if the search text parses as one, such as `0:50`.
     Time(Instant),
 }
@@ -45,7 +46,7 @@ pub(crate) fn CommandPalette() -> impl IntoView {
         let chosen = results.with_untracked(|results| results.get(row).copied());
         session.is_palette_open.set(false);
         match chosen {
-            Some(PaletteMatch::Command((.., action))) => session.run_action(action),
+            Some(PaletteMatch::Command(index)) => session.run_action(SHORTCUTS[index].action),
             Some(PaletteMatch::Time(at)) => session.seek_and_pause(at),
             None => {}
         }
@@ -77,7 +78,10 @@ pub(crate) fn CommandPalette() -> impl IntoView {
                 <ul role="listbox" id="lab-palette-list" aria-label="Commands">
                     {move || results.get().into_iter().zip(0..).map(|(result, row)| {
                         let (group, description, key) = match result {
-                            PaletteMatch::Command((group, key, description, _)) => (group, description.to_owned(), key),
+                            PaletteMatch::Command(index) => {
+                                let Shortcut { key, description, group, .. } = &SHORTCUTS[index];
+                                (*group, (*description).to_owned(), *key)
+                            }
                             PaletteMatch::Time(at) => ("Time", format!("Go to {}", at.format_stopwatch(0)), ""),
                         };
                         view! {
@@ -102,15 +106,15 @@ pub(crate) fn CommandPalette() -> impl IntoView {
 /// word.
 fn find_matches(text: &str) -> Vec<PaletteMatch> {
     let terms: Vec<_> = text.split_whitespace().map(str::to_lowercase).collect();
-    let is_match = |&(group, _, description, action): &Shortcut| {
-        let extra = EXTRA_KEYWORDS.iter().find(|(other, _)| *other == action);
+    let is_match = |shortcut: &Shortcut| {
+        let extra = EXTRA_KEYWORDS.iter().find(|(action, _)| *action == shortcut.action);
         let keywords = extra.map_or("", |(_, keywords)| *keywords);
-        let haystack = [group, description, keywords].join(" ").to_lowercase();
-        terms.iter().all(|term| haystack.contains(term.as_str())) && action != UiAction::OpenPalette
+        let haystack = [shortcut.group, shortcut.description, keywords].join(" ").to_lowercase();
+        terms.iter().all(|term| haystack.contains(term.as_str())) && shortcut.action != UiAction::OpenPalette
     };
-    let commands = SHORTCUTS.iter().copied().filter(is_match);
+    let commands = SHORTCUTS.iter().enumerate().filter(|(_, shortcut)| is_match(shortcut));
     let time = Instant::parse(text).map(PaletteMatch::Time);
-    time.into_iter().chain(commands.map(PaletteMatch::Command)).collect()
+    time.into_iter().chain(commands.map(|(index, _)| PaletteMatch::Command(index))).collect()
 }
 
 #[component]
@@ -124,7 +128,11 @@ pub(crate) fn HelpSheet() -> impl IntoView {
             let _ = close_button.focus();
         }
     });
-    let groups = || SHORTCUTS.chunk_by(|a, b| a.0 == b.0).map(|shortcuts| (shortcuts[0].0, shortcuts));
+    let bound_shortcuts: Vec<_> = SHORTCUTS.iter().filter(|shortcut| !shortcut.key.is_empty()).collect();
+    let groups = bound_shortcuts.chunk_by(|a, b| a.group == b.group);
+    let groups = StoredValue::new(
+        groups.map(|shortcuts| (shortcuts[0].group, shortcuts.to_vec())).collect::<Vec<_>>(),
+    );
     view! {
         <Show when=move || session.is_help_open.get()>
             <div class="veil" on:click=move |_| session.is_help_open.set(false)></div>
@@ -135,12 +143,12 @@ pub(crate) fn HelpSheet() -> impl IntoView {
                     <button type="button" node_ref=close_button_ref on:click=move |_| session.is_help_open.set(false)>"Close"</button>
                 </div>
                 <div class="lab-sheet-groups">
-                    {groups().map(|(group, shortcuts)| view! {
+                    {groups.get_value().into_iter().map(|(group, shortcuts)| view! {
                         <section>
                             <h3>{group}</h3>
                             <dl>
-                                {shortcuts.iter().filter(|(_, key, ..)| !key.is_empty()).map(|&(_, key, description, _)| view! {
-                                    <div><dt><kbd>{key_label(key)}</kbd></dt><dd>{description}</dd></div>
+                                {shortcuts.into_iter().map(|shortcut| view! {
+                                    <div><dt><kbd>{key_label(shortcut.key)}</kbd></dt><dd>{shortcut.description}</dd></div>
                                 }).collect_view()}
                             </dl>
                         </section>
