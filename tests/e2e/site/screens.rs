@@ -96,7 +96,7 @@ fn the_home_page_for_those_who_have_not_opened_it() {
 fn a_run_for_those_who_have_not_opened_it() {
     let site = Site::start();
     let address = format!("{}embed.html?scenario=second-ghost&tokens=8&play=click&t=45s", site.address);
-    let page = Page::open(&address, Screen { width: 760, height: 560, ..Screen::DESKTOP });
+    let page = Page::open(&address, Screen { width: 860, height: 720, ..Screen::DESKTOP });
     page.wait_for_text("ringside-figure >> .figure-verdicts", "pushes work");
     for seconds in (45..335).step_by(4) {
         page.eval("return document.querySelector('ringside-figure').seek(arguments[0])", &[json!(seconds)]);
