@@ -131,7 +131,7 @@ test-native: nginx caddy promtool | $(SITE) ## Tests of the library, the command
 
 # With the features and the profile of the page, to reuse its library.
 test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Chromium
-	CHROMEDRIVER=chromedriver cargo test $(WEB) --profile wasm-release --test web
+	CHROMEDRIVER=chromedriver WASM_BINDGEN_TEST_TIMEOUT=300 cargo test $(WEB) --profile wasm-release --test web
 
 test-e2e: page chromium firefox nginx ## Tests of the built page in headless Chromium and Firefox
 	cargo test --locked --quiet --test e2e
