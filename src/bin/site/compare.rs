@@ -67,7 +67,7 @@ pub(crate) fn build_page(
         file: "compare.html",
         title: "What if I go from this Loki cluster to that one?",
         description: "Compare two Loki clusters by size, zones and replication factor: what you can lose, the load, and the safe steps.",
-        scripts: &["compare.js"],
+        assets: &["compare.js"],
     };
     (layout.render_page(&head, &main_html), Preview { headline: text("/headline"), picture: part("rings") })
 }

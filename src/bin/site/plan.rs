@@ -36,7 +36,7 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<(String, String), PlanEr
         file: "plan.html",
         title: "Before you merge: what will this change do to my Loki cluster?",
         description: "Paste two values files of Loki's Helm chart: does anything fail while the change rolls out, and is the cluster stronger or weaker afterwards?",
-        scripts: &["upgrade.js"],
+        assets: &["upgrade.js"],
     };
     Ok((layout.render_page(&head, &main_html), format!("For example: “{}”", plan.headline)))
 }

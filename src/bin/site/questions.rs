@@ -122,7 +122,7 @@ pub(crate) fn render_index_page(layout: &PageLayout, previews: &BTreeMap<&str, P
         file: "index.html",
         title: "What if: what can a Loki cluster lose?",
         description: "What a change to your Helm values breaks while it rolls out, what you can lose, and how the ring grows: answered in numbers.",
-        scripts: &[],
+        assets: &[],
     };
     layout.render_page(&head, &main_html)
 }

@@ -74,8 +74,7 @@ fn render_page(
             (share_dialog(&answer.share_snippets(&query)))
         }
     };
-    let head =
-        PageHead { file: &file, title: &title, description: &answer.headline, scripts: &["whatif.js"] };
+    let head = PageHead { file: &file, title: &title, description: &answer.headline, assets: &["whatif.js"] };
     Ok((layout.render_page(&head, &main_html), answer))
 }
 

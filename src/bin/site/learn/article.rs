@@ -38,7 +38,7 @@ pub(super) fn render_page(layout: &PageLayout, name: &str, source: &LessonSource
     };
     let (title, description) = (source.required_field("title")?, source.required_field("description")?);
     Ok(layout.render_page(
-        &PageHead { file: &format!("{name}.html"), title, description, scripts: &["ringside.js", "copy.js"] },
+        &PageHead { file: &format!("{name}.html"), title, description, assets: &["ringside.js", "copy.js"] },
         &main_html,
     ))
 }

@@ -92,8 +92,12 @@ impl Gallery {
                 }
             }
         };
-        let head =
-            PageHead { file: GALLERY_FILE, title: &self.title, description: &self.description, scripts: &[] };
+        let head = PageHead {
+            file: GALLERY_FILE,
+            title: &self.title,
+            description: &self.description,
+            assets: &["lists.css"],
+        };
         layout.render_page(&head, &main_html)
     }
 }

@@ -33,7 +33,7 @@ pub(super) fn render_page(layout: &PageLayout, glossary: &Glossary) -> String {
         file: GLOSSARY_FILE,
         title: "Glossary of Loki's hash ring",
         description: "Ring, token, heartbeat, gossip, ACTIVE, UNHEALTHY and the other words around Loki's hash ring, in a sentence or two each.",
-        scripts: &[],
+        assets: &["lists.css"],
     };
     layout.render_page(&head, &main_html)
 }

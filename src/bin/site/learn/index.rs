@@ -66,7 +66,7 @@ pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
         file: "index.html",
         title: "How the hash ring of Loki works",
         description: "Short lessons with clusters that you can break: the errors at start, who keeps your logs, what you can lose.",
-        scripts: &["progress.js"],
+        assets: &["lists.css", "progress.js"],
     };
     layout.render_page(&head, &main_html)
 }

@@ -129,8 +129,7 @@ impl ManualPage {
             }
         };
         let description = self.sections[0].text.split_inclusive(". ").next().unwrap_or_default().trim();
-        let head =
-            PageHead { file: &self.file_name, title: self.title(), description, scripts: &["copy.js"] };
+        let head = PageHead { file: &self.file_name, title: self.title(), description, assets: &["copy.js"] };
         layout.render_page(&head, &main_html)
     }
 }

@@ -51,8 +51,7 @@ impl Section {
 
     const fn style_sheets(self) -> &'static [&'static str] {
         match self {
-            Self::Learn => &["learn.css", "explainer.css", "lists.css"],
-            Self::Errors => &["learn.css", "explainer.css"],
+            Self::Learn | Self::Errors => &["learn.css", "explainer.css"],
             Self::Manual => &["learn.css", "manual.css"],
             Self::WhatIf => &["whatif.css"],
         }
@@ -74,8 +73,8 @@ pub(crate) struct PageHead<'p> {
     /// The title, worded the way that users search for it.
     pub(crate) title: &'p str,
     pub(crate) description: &'p str,
-    /// The scripts that the page loads in addition to those of the header.
-    pub(crate) scripts: &'p [&'p str],
+    /// The style sheets and scripts that the page loads in addition to those of its section.
+    pub(crate) assets: &'p [&'p str],
 }
 
 /// The style sheets that the static pages share with the web UI.
@@ -107,7 +106,8 @@ impl PageLayout {
 
     /// Renders a complete page around `main_html`.
     pub(crate) fn render_page(&self, head: &PageHead<'_>, main_html: &Markup) -> String {
-        let PageHead { file, title, description, scripts } = *head;
+        let PageHead { file, title, description, assets } = *head;
+        let (sheets, scripts): (Vec<_>, Vec<_>) = assets.iter().partition(|asset| asset.ends_with(".css"));
         let folder = self.section.folder();
         let page = html! {
             (DOCTYPE)
@@ -126,7 +126,7 @@ impl PageLayout {
                             link rel="stylesheet" href={ "../" (asset) };
                         }
                     }
-                    @for sheet in self.section.style_sheets() { link rel="stylesheet" href={ "../" (sheet) }; }
+                    @for sheet in self.section.style_sheets().iter().chain(sheets) { link rel="stylesheet" href={ "../" (sheet) }; }
                     script src="../theme.js" {}
                     @for script in ["search.js"].iter().chain(scripts) { script type="module" src={ "../" (script) } {} }
                 }
@@ -210,7 +210,7 @@ mod tests {
     fn pages_share_the_sites_header_and_styles_at_any_base_url() {
         let index =
             "<link rel=\"stylesheet\" href=\"./main-1.css\"/><link rel=\"stylesheet\" href=\"./lab-1.css\">";
-        let head = PageHead { file: "a.html", title: "A <b>", description: "c", scripts: &["lesson.js"] };
+        let head = PageHead { file: "a.html", title: "A <b>", description: "c", assets: &["lesson.js"] };
         let page = PageLayout::from_index(index, &SiteAddresses::default(), Section::Learn)
             .render_page(&head, &html! {});
         assert!(page.contains("href=\"../main-1.css\"") && !page.contains("lab-1"), "{page}");

@@ -62,7 +62,7 @@ pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) ->
         file: MESSAGES_FILE,
         title: "Loki's ring and memberlist messages: what each one means",
         description: "Harmless, wait or act? The log messages of Loki's ring and memberlist, each with the check that settles it.",
-        scripts: &["messages.js", "copy.js"],
+        assets: &["lists.css", "messages.js", "copy.js"],
     };
     layout.render_page(&head, &main_html)
 }

@@ -150,7 +150,7 @@ impl ErrorPage {
             file: &self.file_name(),
             title: &format!("{}: what it means in Loki, and how to fix it", self.message),
             description: &format!("{}. {}", entry.title.trim_end_matches('.'), entry.why).replace('`', ""),
-            scripts: &[self.script, "copy.js"],
+            assets: &[self.script, "copy.js"],
         };
         layout.render_page(&head, &main_html)
     }

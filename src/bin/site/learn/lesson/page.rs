@@ -36,7 +36,7 @@ impl Lesson {
             file: &self.file_name(),
             title: &self.title,
             description: &self.description,
-            scripts: &["ringside.js", "lesson.js", "copy.js"],
+            assets: &["ringside.js", "lesson.js", "copy.js"],
         };
         layout.render_page(&head, &main_html)
     }
