@@ -404,3 +404,11 @@ fn a_pod_suspected_while_still_logging_needs_a_longer_silence_to_count_as_killed
     assert_wording("short-silence", &report_until(100));
     assert_wording("long-silence", &report_until(200));
 }
+
+#[test]
+fn an_outage_does_not_begin_with_one_that_ended_an_hour_before() {
+    let error = "at least 2 live replicas required, could only find 1";
+    let seconds = (0..60).step_by(5).chain((3_600..3_660).step_by(5));
+    let report = analyze_lines(&seconds.map(|second| failed_push_line(second, error)).collect::<Vec<_>>());
+    assert_eq!(report.incidents[0].consequence, "pushes have failed since 11:00:00");
+}

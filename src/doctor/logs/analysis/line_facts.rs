@@ -265,13 +265,8 @@ impl LogObservations {
     pub(crate) fn record_declared_dead(&mut self, name: &str) {
         let base_name = strip_random_suffix(name);
         if base_name.len() < name.len() {
-            if self.dead_suffixes.len() >= MAX_ADDRESSES {
-                // Members that were declared dead several times are the ones that matter.
-                self.dead_suffixes.retain(|_, suffixes| suffixes.len() > 1);
-                if self.dead_suffixes.len() > MAX_ADDRESSES / 2 {
-                    self.dead_suffixes.clear();
-                }
-            }
+            // Members that were declared dead several times are the ones that matter.
+            evict_if_full(&mut self.dead_suffixes, MAX_ADDRESSES, BTreeSet::len);
             let suffixes = self.dead_suffixes.entry(base_name.to_owned()).or_default();
             if suffixes.len() < MAX_WINDOWS {
                 suffixes.insert(name[base_name.len()..].to_owned());
@@ -327,7 +322,7 @@ fn parse_hosts(list: &str) -> Vec<String> {
 impl FailureWindow {
     /// Merges another window into this one, unless the gap between them exceeds `max_gap_secs`. Returns
     /// whether it did.
-    fn try_merge(&mut self, other: &Self, max_gap_secs: i64) -> bool {
+    pub(crate) fn try_merge(&mut self, other: &Self, max_gap_secs: i64) -> bool {
         let is_within_gap = other.first_time <= self.last_time.plus_secs(max_gap_secs)
             && self.first_time <= other.last_time.plus_secs(max_gap_secs);
         if is_within_gap {

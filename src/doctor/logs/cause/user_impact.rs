@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::line_facts::FailureWindow;
+use crate::doctor::logs::analysis::line_facts::{FailureWindow, WINDOW_GAP_SECS};
 use crate::doctor::logs::analysis::process::ProcessRun;
 use crate::doctor::logs::catalogue::placeholders::Tense;
 use crate::doctor::logs::catalogue::{FailureEffect, LifecycleMark};
@@ -122,19 +122,23 @@ impl UserImpact {
         self.describe(first_seen.map(|time| time.plus_secs(-CAUSE_LAG_SECS)))
     }
 
-    /// Describes the failures after `since`, such as `pushes and queries have failed since 10:58:02`. Empty
-    /// if there are none.
+    /// Describes the latest outage after `since`, such as `pushes and queries have failed since 10:58:02`. Empty
+    /// if there is none.
     pub(crate) fn describe(&self, since: Option<LogTime>) -> String {
         let summarize = |effect: FailureEffect| {
             let recent = self.failures.iter().filter(|failure| Some(failure.window.last_time) >= since);
-            let matching = || recent.clone().filter(|failure| failure.effect == effect);
-            let is_ongoing = matching().any(|failure| failure.is_ongoing);
-            let windows = || matching().map(|failure| failure.window);
-            Some(FailurePeriod {
-                tense: if is_ongoing { Tense::Present } else { Tense::Past },
-                first: windows().map(|window| window.first_time).min()?,
-                last: windows().map(|window| window.last_time).max()?,
-            })
+            let mut matching: Vec<_> = recent.filter(|failure| failure.effect == effect).collect();
+            matching.sort_by_key(|failure| (failure.is_ongoing, failure.window.last_time));
+            let ObservedFailure { mut window, is_ongoing, .. } = *matching.pop()?;
+            for earlier in matching.iter().rev() {
+                // Between rare failures, there may just have been no requests.
+                let is_rare = earlier.window.count < MIN_FREQUENT_FAILURES;
+                if !window.try_merge(&earlier.window, if is_rare { i64::MAX } else { WINDOW_GAP_SECS }) {
+                    break;
+                }
+            }
+            let tense = if is_ongoing { Tense::Present } else { Tense::Past };
+            Some(FailurePeriod { tense, first: window.first_time, last: window.last_time })
         };
         let effects = [FailureEffect::PushesFail, FailureEffect::QueriesFail];
         match effects.map(summarize) {
