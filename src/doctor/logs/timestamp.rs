@@ -11,8 +11,8 @@ pub struct LogTime(pub i64);
 
 pub(super) const NANOS_PER_SEC: i64 = 1_000_000_000;
 
-/// A value outside these years isn't treated as a timestamp.
-const PLAUSIBLE_YEARS: std::ops::Range<i64> = 2000..2200;
+/// A value outside the years 2000 to 2199 isn't treated as a timestamp.
+const PLAUSIBLE_SECS: std::ops::Range<i64> = 946_684_800..7_258_118_400;
 
 impl LogTime {
     #[must_use]
@@ -28,49 +28,13 @@ impl LogTime {
     /// Parses a timestamp: RFC 3339, also with a space instead of `T` and without an offset (then UTC), or seconds,
     /// milliseconds, microseconds or nanoseconds since 1970.
     pub fn parse(text: &str) -> Option<Self> {
-        let bytes = text.as_bytes();
-        if bytes.len() >= 9 && bytes.iter().all(|b| b.is_ascii_digit() || *b == b'.') {
-            return parse_unix_time(text);
-        }
-        if bytes.len() < 19 || !text.is_ascii() || bytes[4] != b'-' || bytes[7] != b'-' || bytes[13] != b':' {
-            return None;
-        }
-        let number_at = |range: std::ops::Range<usize>| text.get(range)?.parse::<i64>().ok();
-        let (year, month, day) = (number_at(0..4)?, number_at(5..7)?, number_at(8..10)?);
-        let (hour, minute, second) = (number_at(11..13)?, number_at(14..16)?, number_at(17..19)?);
-        if !matches!(bytes[10], b'T' | b't' | b' ')
-            || !PLAUSIBLE_YEARS.contains(&year)
-            || !(1..=12).contains(&month)
-        {
-            return None;
-        }
-        if !(1..=31).contains(&day) || hour > 23 || minute > 59 || second > 60 {
-            return None;
-        }
-        let mut rest = &text[19..];
-        let mut nanos = 0;
-        if let Some(fraction) = rest.strip_prefix(['.', ',']) {
-            let digit_count = fraction.bytes().take_while(u8::is_ascii_digit).count();
-            for index in 0..9 {
-                let digit = fraction.as_bytes().get(index).filter(|_| index < digit_count);
-                nanos = nanos * 10 + digit.map_or(0, |b| i64::from(b - b'0'));
-            }
-            rest = &fraction[digit_count..];
-        }
-        let utc_offset_secs = match rest.trim_start().as_bytes() {
-            [] | [b'Z' | b'z', ..] => 0,
-            [sign @ (b'+' | b'-'), h1, h2, minutes @ ..] if h1.is_ascii_digit() && h2.is_ascii_digit() => {
-                let minutes = minutes.strip_prefix(b":").unwrap_or(minutes);
-                let two_digits = |pair: &[u8]| i64::from(pair[0] - b'0') * 10 + i64::from(pair[1] - b'0');
-                let minute_digits = minutes.get(..2).filter(|pair| pair.iter().all(u8::is_ascii_digit));
-                let seconds = two_digits(&[*h1, *h2]) * 3600 + minute_digits.map_or(0, two_digits) * 60;
-                if *sign == b'-' { -seconds } else { seconds }
-            }
-            _ => return None,
+        let nanos = if text.as_bytes().get(13) == Some(&b':') {
+            let parse = |text: &str| WallTime::parse_rfc3339(text).ok();
+            parse(text).or_else(|| parse(&normalize(text)?))?.unix_nanos().try_into().ok()?
+        } else {
+            parse_unix_nanos(text)?
         };
-        let seconds = days_since_epoch(year, month, day) * 86_400 + hour * 3600 + minute * 60 + second
-            - utc_offset_secs;
-        Some(Self(seconds * NANOS_PER_SEC + nanos))
+        PLAUSIBLE_SECS.contains(&(nanos / NANOS_PER_SEC)).then_some(Self(nanos))
     }
 
     /// Formats the time of day in UTC, to the second: `10:16:12`.
@@ -109,7 +73,7 @@ pub(super) fn is_at_least_apart(from: Option<LogTime>, to: Option<LogTime>, seco
 }
 
 /// Parses a Unix timestamp, and infers its unit from the number of digits.
-fn parse_unix_time(text: &str) -> Option<LogTime> {
+fn parse_unix_nanos(text: &str) -> Option<i64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let nanos_per_unit = match whole.len() {
         9..=10 => NANOS_PER_SEC,
@@ -119,23 +83,20 @@ fn parse_unix_time(text: &str) -> Option<LogTime> {
         _ => return None,
     };
     let nanos = whole.parse::<i64>().ok()?.checked_mul(nanos_per_unit)?;
-    let fraction_nanos = match (nanos_per_unit, fraction.is_empty()) {
-        (NANOS_PER_SEC, false) => {
-            format!("{:0<9}", fraction.get(..fraction.len().min(9))?).parse::<i64>().ok()?
-        }
-        _ => 0,
-    };
-    let time = LogTime(nanos.checked_add(fraction_nanos)?);
-    (946_684_800..7_258_118_400).contains(&(time.0 / NANOS_PER_SEC)).then_some(time)
+    let billionths: u32 = format!("{fraction:0<9.9}").parse().ok()?;
+    nanos.checked_add(i64::from(billionths) * nanos_per_unit / NANOS_PER_SEC)
 }
 
-/// Returns the number of days from 1970-01-01 to a Gregorian date.
-fn days_since_epoch(year: i64, month: i64, day: i64) -> i64 {
-    let year = if month <= 2 { year - 1 } else { year };
-    let year_of_era = year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    year.div_euclid(400) * 146_097 + year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year
-        - 719_468
+/// Rewrites a decimal comma, and an offset that is missing or has no colon, as RFC 3339 wants them.
+fn normalize(text: &str) -> Option<String> {
+    let zone = text.get(19..)?.trim_start_matches(|c| matches!(c, '0'..='9' | '.' | ','));
+    let time = text.strip_suffix(zone)?.trim_end_matches(['.', ',']).replace(',', ".");
+    let zone = zone.trim_start().replace(':', "");
+    if zone.is_empty() || zone.starts_with(['Z', 'z']) {
+        return Some(time + "Z");
+    }
+    let minutes = zone.get(3..5).filter(|digits| digits.parse::<u8>().is_ok());
+    Some(format!("{time}{}:{}", zone.get(..3)?, minutes.unwrap_or("00")))
 }
 
 #[cfg(test)]
@@ -143,17 +104,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parsing_agrees_with_the_time_crate() {
-        for text in
-            ["2026-11-22T10:15:37.438123456Z", "2024-02-29T23:59:59+05:30", "2100-03-01T00:00:00-08:00"]
-        {
-            let expected = WallTime::parse_rfc3339(text).unwrap().unix_nanos();
-            assert_eq!(LogTime::parse(text).map(|time| i128::from(time.0)), Some(expected), "{text}");
-        }
-        let utc = LogTime::parse("2026-11-22T10:15:37.5Z");
-        for equivalent in
-            ["2026-11-22 10:15:37.5", "2026-11-22 10:15:37,500 +0000", "1795342537500", "1795342537.5"]
-        {
+    fn every_spelling_of_a_time_gives_the_same_instant() {
+        let utc = Some(LogTime(1_795_342_537_500_000_000));
+        for equivalent in [
+            "2026-11-22T10:15:37.5Z",
+            "2026-11-22T10:15:37.5Z:",
+            "2026-11-22T15:45:37.5+0530",
+            "2026-11-22T02:15:37.5-08",
+            "2026-11-22 11:15:37.5 +0100 CET",
+            "2026-11-22 10:15:37.5",
+            "2026-11-22 10:15:37,500 +0000",
+            "1795342537500",
+            "1795342537.5",
+        ] {
             assert_eq!(LogTime::parse(equivalent), utc, "{equivalent}");
         }
     }

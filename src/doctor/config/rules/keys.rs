@@ -230,16 +230,6 @@ fn suggest_key<'a>(key: &str, valid_keys: &[&'a str]) -> Option<&'a str> {
 /// Whether two words differ, but only by a typo or two.
 fn is_typo_of(word: &str, candidate: &str) -> bool {
     let max_edits = (candidate.len() / 5).clamp(1, 3);
-    word.is_ascii() && word != candidate && is_within_edits(word.as_bytes(), candidate.as_bytes(), max_edits)
-}
-
-/// Whether this many insertions, deletions, substitutions and swaps of adjacent bytes can turn `a` into `b`.
-fn is_within_edits(a: &[u8], b: &[u8], edits: usize) -> bool {
-    let after_edit = |a, b| edits > 0 && is_within_edits(a, b, edits - 1);
-    match (a, b) {
-        ([], rest) | (rest, []) => rest.len() <= edits,
-        ([x, a @ ..], [y, b @ ..]) if x == y => is_within_edits(a, b, edits),
-        ([w, x, a @ ..], [y, z, b @ ..]) if (w, x) == (z, y) && after_edit(a, b) => true,
-        _ => after_edit(&a[1..], b) || after_edit(a, &b[1..]) || after_edit(&a[1..], &b[1..]),
-    }
+    word.len().abs_diff(candidate.len()) <= max_edits
+        && (1..=max_edits).contains(&strsim::osa_distance(word, candidate))
 }

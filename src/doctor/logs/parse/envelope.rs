@@ -378,19 +378,7 @@ fn cannot_be_pod_name(word: &str) -> bool {
 
 /// Removes colours and other terminal escape sequences.
 pub(crate) fn strip_ansi(text: &str) -> Cow<'_, str> {
-    if !text.contains('\u{1b}') {
-        return text.into();
-    }
-    let mut pieces = text.split('\u{1b}');
-    let start = pieces.next();
-    let after_sequences = pieces.filter_map(|piece| match piece.chars().next()? {
-        // A control sequence ends with its first character in the range from `@` to `~`.
-        '[' => Some(piece[1..].split_once(|c| ('@'..='~').contains(&c))?.1),
-        // An operating system command ends with a bell or an escape.
-        ']' => Some(piece.split_once('\u{7}')?.1),
-        c => Some(&piece[c.len_utf8()..]),
-    });
-    start.into_iter().chain(after_sequences).collect()
+    if text.contains('\u{1b}') { anstream::adapter::strip_str(text).collect() } else { text.into() }
 }
 
 #[cfg(test)]
