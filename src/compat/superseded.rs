@@ -1,9 +1,9 @@
 //! Released entry points to code that Ringside itself calls in other ways.
 
 use crate::base::time::WallTime;
-use crate::doctor::case::CheckResult;
 use crate::doctor::case::cross_check::{LogFacts, RingObservation, check_cluster_label, compare_with_ring};
-use crate::doctor::case::diagnosis::check_all;
+use crate::doctor::case::{CheckResult, ClusterInputs};
+
 use crate::doctor::case::report::{InputsReport, link_to_configs};
 use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::logs::LogReport;
@@ -107,7 +107,7 @@ impl InputsReport {
         let assumptions =
             RingAssumptions::from_evidence(configs.iter().map(|config| &config.examined), processes);
         let CheckResult { together: contradictions, .. } =
-            check_all(processes, &assumptions, log.as_ref(), &configs, PodCensus::default(), &[], now);
+            ClusterInputs::new(processes.to_vec(), &configs, log.as_ref()).diagnose_with(&assumptions, now);
         Self { log, configs, together: contradictions }
     }
 }

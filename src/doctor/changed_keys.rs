@@ -11,8 +11,6 @@ use serde::Deserialize;
 
 use crate::cluster::version::Version;
 
-const CHANGED_KEYS_JSON: &str = include_str!("changed_keys.json");
-
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct KeyChangeTable {
@@ -52,21 +50,13 @@ impl KeyChange {
     }
 }
 
-pub(super) static KEY_CHANGES: LazyLock<KeyChangeTable> =
-    LazyLock::new(|| serde_json::from_str(CHANGED_KEYS_JSON).expect("changed_keys.json is valid"));
+pub(super) static KEY_CHANGES: LazyLock<KeyChangeTable> = LazyLock::new(|| {
+    serde_json::from_str(include_str!("changed_keys.json")).expect("changed_keys.json is valid")
+});
 
-fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
+/// The entry for `key` of the Go type `type_name`.
+pub(super) fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
     table.iter().find(|change| change.key == key && type_name.starts_with(&change.of))
-}
-
-/// The entry for `key` of the Go type `type_name`, if some Loki version removed that key.
-pub(super) fn find_removed(key: &str, type_name: &str) -> Option<&'static KeyChange> {
-    find_change(&KEY_CHANGES.removed, key, type_name)
-}
-
-/// The entry for `key` of the Go type `type_name`, if some Loki version added that key.
-pub(super) fn find_added(key: &str, type_name: &str) -> Option<&'static KeyChange> {
-    find_change(&KEY_CHANGES.brought, key, type_name)
 }
 
 #[cfg(test)]
@@ -95,7 +85,8 @@ mod tests {
 
     #[test]
     fn built_in_key_changes_are_valid() {
-        let KeyChangeTable { removed, brought: added } = serde_json::from_str(CHANGED_KEYS_JSON).unwrap();
+        let KeyChangeTable { removed, brought: added } =
+            serde_json::from_str(include_str!("changed_keys.json")).unwrap();
         assert_eq!([validate(&removed), validate(&added)].concat(), [""; 0]);
     }
 
@@ -117,10 +108,16 @@ mod tests {
 
     #[test]
     fn ambiguous_keys_are_matched_by_their_type() {
-        assert_eq!(find_removed("shared_store", "boltdb.IndexCfg").unwrap().release, "3.0");
-        assert_eq!(find_removed("enabled", "aggregation.Config").unwrap().release, "3.3");
-        assert_eq!(find_removed("enabled", "ruler.Config"), None);
-        assert_eq!(find_added("ruler", "main.Config").unwrap().release, "2.0");
-        assert_eq!(find_added("ruler", "loki.ConfigWrapper"), None);
+        assert_eq!(
+            find_change(&KEY_CHANGES.removed, "shared_store", "boltdb.IndexCfg").unwrap().release,
+            "3.0"
+        );
+        assert_eq!(
+            find_change(&KEY_CHANGES.removed, "enabled", "aggregation.Config").unwrap().release,
+            "3.3"
+        );
+        assert_eq!(find_change(&KEY_CHANGES.removed, "enabled", "ruler.Config"), None);
+        assert_eq!(find_change(&KEY_CHANGES.brought, "ruler", "main.Config").unwrap().release, "2.0");
+        assert_eq!(find_change(&KEY_CHANGES.brought, "ruler", "loki.ConfigWrapper"), None);
     }
 }

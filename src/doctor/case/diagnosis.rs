@@ -3,19 +3,17 @@
 use std::collections::BTreeSet;
 
 use super::cross_check::{LogFacts, RingObservation};
-use super::{config_causes, cross_check};
+use super::{ClusterInputs, config_causes, cross_check};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config;
-use crate::doctor::config::NamedConfigReport;
 use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
 use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::conclusion::conclude;
-use crate::doctor::rings::facts::background::PodCensus;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
-use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
+use crate::doctor::rings::{ClusterDiagnosis, Finding, RingAssumptions};
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
@@ -28,19 +26,18 @@ pub struct CheckResult {
 
 /// Diagnoses processes, logs and configs together. A `/ring` response without a timestamp is assumed to be
 /// from `now`.
-pub(crate) fn check_all(
-    processes: &[ProcessEvidence],
+pub(super) fn check_all(
+    inputs: &ClusterInputs<'_>,
     assumptions: &RingAssumptions,
     log: Option<&LogReport>,
-    configs: &[NamedConfigReport],
-    census: PodCensus,
-    unread: &[String],
     now: WallTime,
 ) -> CheckResult {
+    let ClusterInputs { witnesses: processes, configs, census, unread, .. } = inputs;
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
     let is_live = census.is_snapshot() || census.traffic.is_some();
-    let evidence = ClusterEvidence::new(processes, assumptions, log).with_background(census, &config_reports);
+    let evidence =
+        ClusterEvidence::new(processes, assumptions, log).with_background(census.clone(), &config_reports);
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
 

@@ -196,16 +196,7 @@ impl<'a> ClusterInputs<'a> {
             pages.at.get_or_insert(now);
         }
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
-        let assumptions = self.assumptions();
-        let result = diagnosis::check_all(
-            &self.witnesses,
-            &assumptions,
-            log.as_ref(),
-            &self.configs,
-            self.census,
-            &self.unread,
-            now,
-        );
+        let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref(), now);
         let report = report::InputsReport {
             log,
             configs: self.configs.into_owned(),
@@ -219,7 +210,7 @@ impl<'a> ClusterInputs<'a> {
     pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
         let new_log_report = self.finish_logs();
         let log = new_log_report.as_ref().or(self.log_report);
-        diagnosis::check_all(&self.witnesses, assumptions, log, &self.configs, self.census, &self.unread, now)
+        diagnosis::check_all(&self, assumptions, log, now)
     }
 
     /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::rules::{ConfigRule, RULES, build_finding};
+use super::rules::{ConfigRule, JOIN_MEMBERS_KEY, MemberAddress, RULES, build_finding};
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
 use crate::doctor::finding::templates::TemplateArgs;
 
@@ -100,12 +100,10 @@ fn find_duplicate_identity(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
 /// Reports `join_members` lists that point to different services, which splits the processes into groups that
 /// never discover each other.
 fn find_disjoint_join_lists(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
-    const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
     // Digits are ignored, because nodes that list each other have different lists whose hosts differ only in
     // digits.
     let host_pattern = |member: &String| {
-        let host = member.rsplit('+').next().unwrap_or_default().split(':').next().unwrap_or_default();
-        host.trim_matches('"').replace(|c: char| c.is_ascii_digit(), "")
+        MemberAddress::parse(member).host.trim_matches('"').replace(|c: char| c.is_ascii_digit(), "")
     };
     let join_lists: Vec<_> = files
         .iter()

@@ -6,8 +6,6 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-const KEYS_JSON: &str = include_str!("keys.json");
-
 /// The contents of `keys.json`. Some entries are dotted paths, such as `storage.trace`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -57,7 +55,7 @@ pub(super) struct KeyLists {
 }
 
 pub(super) static KEY_LISTS: LazyLock<KeyLists> =
-    LazyLock::new(|| serde_json::from_str(KEYS_JSON).expect("keys.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("keys.json")).expect("keys.json is valid"));
 
 /// Returns the name of the flag that sets a key, without the leading dash.
 pub(super) fn flag_name(key: &str) -> String {
@@ -91,8 +89,6 @@ pub(super) fn flag_name(key: &str) -> String {
 fn lifecycler_flag_name(name: &str, prefix: &str) -> String {
     let component = if prefix.is_empty() { "ingester." } else { prefix };
     match name {
-        "ring.kvstore.store" if prefix.is_empty() => "ring.store".into(),
-        "ring.kvstore.prefix" if prefix.is_empty() => "ring.prefix".into(),
         "ring.kvstore.store" => format!("{prefix}store"),
         "ring.kvstore.prefix" => format!("{prefix}prefix"),
         "ring.heartbeat_timeout" => format!("{prefix}ring.heartbeat-timeout"),
@@ -138,8 +134,10 @@ mod tests {
 
     #[test]
     fn the_built_in_lists_have_each_key_once() {
-        assert!(!serde_json::from_str::<KeyLists>(KEYS_JSON).unwrap().sections.is_empty());
-        for (name, list) in serde_json::from_str::<BTreeMap<String, Value>>(KEYS_JSON).unwrap() {
+        assert!(!serde_json::from_str::<KeyLists>(include_str!("keys.json")).unwrap().sections.is_empty());
+        for (name, list) in
+            serde_json::from_str::<BTreeMap<String, Value>>(include_str!("keys.json")).unwrap()
+        {
             let mut seen = BTreeSet::new();
             for key in list.as_array().into_iter().flatten() {
                 assert!(key.as_str().is_some_and(|key| !key.trim().is_empty()), "{name} has an empty key");

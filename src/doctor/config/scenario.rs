@@ -42,24 +42,22 @@ pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsEr
         assumptions: Vec::new(),
         omissions: Vec::new(),
     };
+    let factor = builder.value("ingester.lifecycler.ring.replication_factor").as_int();
+    let replication_factor = factor.map_or(3, |factor| usize::try_from(factor).unwrap_or(0));
     let groups = match &report.topology {
         Some(topology) => builder.groups_from_topology(topology),
-        None => builder.guess_groups(),
+        None => builder.guess_groups(replication_factor),
     };
-    let mut options = Options { groups, ..Options::default() };
+    let mut options = Options { groups, replication_factor, ..Options::default() };
     builder.apply_memberlist(&mut options);
     builder.apply_join_members(&mut options);
     builder.apply_store(&mut options);
     builder.apply_lifecycler(&mut options);
     builder.apply_zones(&mut options);
     builder.note_heartbeat_periods(&mut options);
-    options.replication_factor = match builder.value("ingester.lifecycler.ring.replication_factor") {
-        ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(0),
-        _ => {
-            builder.assume("Replication factor 3, because none is set.");
-            3
-        }
-    };
+    if factor.is_none() {
+        builder.assume("Replication factor 3, because none is set.");
+    }
     let publish_not_ready = report.topology.as_ref().and_then(|topology| topology.publish_not_ready);
     options.dns.publish_not_ready_addresses = publish_not_ready.unwrap_or_else(|| {
         builder.assume(
@@ -158,17 +156,13 @@ impl<'a> ScenarioBuilder<'a> {
     }
 
     /// Guesses the pod groups for a plain configuration, which doesn't say how many pods run.
-    fn guess_groups(&mut self) -> Vec<PodGroup> {
-        let replication_factor = match self.value("ingester.lifecycler.ring.replication_factor") {
-            ConfigValue::Int(factor) => usize::try_from(*factor).unwrap_or(1).clamp(1, 100),
-            _ => 3,
-        };
+    fn guess_groups(&mut self, replication_factor: usize) -> Vec<PodGroup> {
         let listed_address_count = self
             .value("memberlist.join_members")
             .as_list()
             .map_or(0, |members| members.iter().filter(|member| member_ip(member).is_some()).count());
         let is_alone = self.value("ingester.lifecycler.ring.kvstore.store").as_text() == Some("inmemory");
-        let count = if is_alone { 1 } else { replication_factor.max(listed_address_count).min(100) };
+        let count = if is_alone { 1 } else { replication_factor.max(listed_address_count).clamp(1, 100) };
         let target = self.value("target").as_text().unwrap_or("all");
         match target.split(',').next().unwrap_or("all").trim() {
             "all" => {

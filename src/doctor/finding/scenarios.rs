@@ -1,4 +1,4 @@
-//! Maps findings and log causes to the built-in scenarios that demonstrate them. A test checks
+//! Maps findings to the built-in scenarios that demonstrate them. A test checks
 //! `FINDING_SCENARIOS` by running each scenario and querying its pods.
 
 use std::ops::RangeInclusive;
@@ -35,15 +35,4 @@ pub(crate) fn for_finding(found: (FindingKind, Verdict), subject_count: usize) -
             (*kind, *verdict) == found && instance_counts.contains(&subject_count)
         };
     FINDING_SCENARIOS.iter().find(is_match).map(|(.., scenario)| (*scenario).to_owned())
-}
-
-/// For a cause that is inferred from several log messages. `catalogue.json` has those of single messages.
-pub(crate) fn for_cause(cause_id: &str) -> Option<String> {
-    let scenario = match cause_id {
-        "lost" => "sigkill-one-of-three",
-        "few" => "single-replica-rf3",
-        "store" => "consul-outage",
-        _ => return None,
-    };
-    Some(scenario.to_owned())
 }

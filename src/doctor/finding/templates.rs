@@ -37,22 +37,26 @@ pub(crate) fn lookup_arg(args: &TemplateArgs<'_>, placeholder: &str) -> Option<S
     args.iter().find(|(name, _)| *name == placeholder).map(|(_, value)| value.to_string())
 }
 
-/// Reports duplicate names, misplaced cases and empty texts in a table.
 #[cfg(test)]
-pub(crate) fn validate_table<'t>(
-    entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>,
-) -> Vec<String> {
-    let (mut errors, mut names) = (Vec::new(), Vec::new());
-    for (name, texts) in entries {
-        if names.contains(&name) {
-            errors.push(format!("{name}: is there twice"));
+pub(crate) mod tests {
+    use super::entry_id;
+
+    /// Reports duplicate names, misplaced cases and empty texts in a table.
+    pub(crate) fn validate_table<'t>(
+        entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>,
+    ) -> Vec<String> {
+        let (mut errors, mut names) = (Vec::new(), Vec::new());
+        for (name, texts) in entries {
+            if names.contains(&name) {
+                errors.push(format!("{name}: is there twice"));
+            }
+            if name.contains('/') && names.last().is_none_or(|last| entry_id(last) != entry_id(name)) {
+                errors.push(format!("{name}: a case must follow its entry"));
+            }
+            let empty_texts = texts.iter().filter(|(_, text)| text.trim().is_empty());
+            errors.extend(empty_texts.map(|(field, _)| format!("{name}: {field} is empty")));
+            names.push(name);
         }
-        if name.contains('/') && names.last().is_none_or(|last| entry_id(last) != entry_id(name)) {
-            errors.push(format!("{name}: a case must follow its entry"));
-        }
-        let empty_texts = texts.iter().filter(|(_, text)| text.trim().is_empty());
-        errors.extend(empty_texts.map(|(field, _)| format!("{name}: {field} is empty")));
-        names.push(name);
+        errors
     }
-    errors
 }

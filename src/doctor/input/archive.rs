@@ -8,6 +8,7 @@ use flate2::read::{DeflateDecoder, MultiGzDecoder};
 use rawzip::{CompressionMethod, ZipArchive};
 
 use crate::base::encoding;
+use crate::doctor::logs::GZIP_MAGIC;
 
 /// A file from an archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +33,6 @@ const MAX_FILES: usize = 2_000;
 /// multiple of the archive's size. Real logs stay well below it.
 const MAX_COMPRESSION_RATIO: u64 = 100;
 
-const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// The offset and the value of tar's magic number.
 const TAR_MAGIC: (usize, &[u8]) = (257, b"ustar");

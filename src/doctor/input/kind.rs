@@ -1,7 +1,7 @@
 //! Detects the kind of a pasted or dropped input: a log, a config or a "page", which is the response of one
 //! of Loki's HTTP endpoints. The user can correct the result.
 
-use super::unsupported::UnsupportedInput;
+use super::unsupported::{MAX_SNIFF_BYTES, UnsupportedInput};
 use super::{archive, unsupported};
 use crate::cluster::endpoints::response::SavedResponse;
 use crate::cluster::endpoints::{memberlist, metrics, ready, response};
@@ -50,9 +50,6 @@ impl InputKind {
 /// The number of leading bytes that detection needs. It equals the maximum size of a config, because a config
 /// can only be parsed as a whole.
 pub const DETECTION_BYTES: usize = MAX_BYTES;
-
-/// Markers of endpoint responses and config sections are only searched for in this many leading bytes.
-const MAX_SNIFF_BYTES: usize = 64 << 10;
 
 /// Detection only inspects this many leading lines.
 const MAX_SNIFF_LINES: usize = 400;

@@ -64,7 +64,7 @@ const MAGIC_NUMBERS: [(&[u8], &str); 12] = [
 ];
 
 /// Only this many bytes at the start of the input are inspected.
-const MAX_SNIFF_BYTES: usize = 64 << 10;
+pub(super) const MAX_SNIFF_BYTES: usize = 64 << 10;
 
 /// Control characters are counted in a sample of this size.
 const SAMPLE_BYTES: usize = 4 << 10;
@@ -133,12 +133,10 @@ fn is_report_heading(line: &str) -> bool {
         Verdict::Harmless,
         Verdict::Healthy,
     ];
-    const LOG_URGENCIES: [Urgency; 4] = [Urgency::Act, Urgency::Wait, Urgency::Look, Urgency::NothingFound];
 
     let heading = line.strip_prefix("# ").or_else(|| line.strip_prefix("## "));
     let Some((label, _)) = heading.and_then(|heading| heading.split_once(": ")) else { return false };
-    VERDICTS.iter().any(|verdict| verdict.title() == label)
-        || LOG_URGENCIES.iter().any(|urgency| urgency.title() == label)
+    VERDICTS.iter().any(|verdict| verdict.title() == label) || Urgency::NothingFound.title() == label
 }
 
 /// Whether a text starts like the output of `diff -u` or `git diff`.

@@ -29,6 +29,7 @@ pub use model::{
     Omissions, PeerCount, RecentFailure, RelatedLines, UnknownLine,
 };
 pub(super) use parse::fields::cluster_label;
+pub(super) use parse::stream::GZIP_MAGIC;
 pub(super) use report::headline::LogHeadline;
 pub use secrets::{is_secret_name, mask_line};
 pub use timestamp::LogTime;

@@ -46,13 +46,14 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     }
     let [pushes, queries] = census.request_counts();
     let needed = [
-        (Component::Distributor, !pushes.works()),
-        (Component::Querier, !queries.works()),
-        (Component::Frontend, !queries.works()),
-        (Component::Scheduler, !queries.works() && evidence.background.needs_scheduler),
+        (Component::Distributor, pushes, "distributor", "pushes fail"),
+        (Component::Querier, queries, "querier", "queries fail"),
+        (Component::Frontend, queries, "query frontend", "queries fail"),
+        (Component::Scheduler, queries, "query scheduler", "queries hang"),
     ];
-    let (component, _) = needed.into_iter().find(|(component, is_in_doubt)| {
-        *is_in_doubt && !census.listed().any(|pod| component.may_run_in(&pod.name))
+    let (component, _, name, effect) = needed.into_iter().find(|(component, counts, ..)| {
+        let is_used = *component != Component::Scheduler || evidence.background.needs_scheduler;
+        is_used && !counts.works() && !census.listed().any(|pod| component.may_run_in(&pod.name))
     })?;
     let empty_set =
         census.replicas.iter().find(|(set, replicas)| **replicas == 0 && component.may_run_in(set));
@@ -62,12 +63,6 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     if census.selection.is_partial && empty_set.is_none() {
         return None;
     }
-    let (name, effect) = match component {
-        Component::Distributor => ("distributor", "pushes fail"),
-        Component::Querier => ("querier", "queries fail"),
-        Component::Frontend => ("query frontend", "queries fail"),
-        Component::Scheduler => ("query scheduler", "queries hang"),
-    };
     // Without a StatefulSet that was scaled to 0, the component may run among pods that weren't listed.
     let verdict = if empty_set.is_some() { Verdict::Act } else { Verdict::CantTell };
     let step = Step::in_words(format!("Find out who scaled the {name} down, or where it runs"));

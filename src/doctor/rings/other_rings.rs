@@ -21,8 +21,6 @@ use crate::dskit::lifecycle::{LifecyclerKind, RingKind};
 use crate::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
 use crate::loki::tally::RingStats;
 
-const RINGS_JSON: &str = include_str!("rings.json");
-
 /// Describes what a ring is for. The texts are in `rings.json`, so that they can be edited without touching
 /// Rust.
 #[derive(Default, Deserialize)]
@@ -44,7 +42,7 @@ struct RingPurpose {
 }
 
 static PURPOSES: LazyLock<Vec<RingPurpose>> =
-    LazyLock::new(|| serde_json::from_str(RINGS_JSON).expect("rings.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("rings.json")).expect("rings.json is valid"));
 
 fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
     let name = kind.map_or("unknown", RingKind::name);
@@ -402,7 +400,7 @@ mod tests {
 
     #[test]
     fn every_ring_kind_has_a_built_in_purpose() {
-        let purposes: Vec<RingPurpose> = serde_json::from_str(RINGS_JSON).unwrap();
+        let purposes: Vec<RingPurpose> = serde_json::from_str(include_str!("rings.json")).unwrap();
         let is_known =
             |name: &str| purposes.iter().any(|purpose| purpose.rings.iter().any(|ring| ring == name));
         let unknown =

@@ -51,7 +51,7 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
     let _ = writeln!(out, "\n{}", escape(basis));
     if !report.together.is_empty() {
         out.push_str("\n## Compared with each other\n");
-        report.together.iter().for_each(|finding| write_contradiction(&mut out, finding));
+        report.together.iter().for_each(|finding| write_finding(&mut out, finding, "Check"));
     }
     report.configs.iter().for_each(|config| write_config(&mut out, config));
     if let Some(log) = &report.log {
@@ -60,11 +60,12 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
     out
 }
 
-fn write_contradiction(out: &mut String, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, what: title, why: explanation, advice, .. } = finding;
+fn write_finding(out: &mut String, finding: &ConfigFinding, step_label: &str) {
+    let ConfigFinding { rule, severity, line, what: title, why: explanation, advice, .. } = finding;
     let label = Verdict::from(*severity).title();
-    let _ = writeln!(out, "\n### {label}: {} ({rule})\n\n{}\n", escape(title), escape(explanation));
-    let _ = writeln!(out, "- **Check:** {}", escape(advice));
+    let line = line.map_or_else(String::new, |line| format!(", line {line}"));
+    let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(title), escape(explanation));
+    let _ = writeln!(out, "- **{step_label}:** {}", escape(advice));
 }
 
 fn write_config(out: &mut String, config: &NamedConfigReport) {
@@ -74,7 +75,13 @@ fn write_config(out: &mut String, config: &NamedConfigReport) {
         escape(&config.name),
         super::format_finding_counts(&config.examined.findings)
     );
-    config.examined.findings.iter().for_each(|finding| write_config_finding(out, &config.name, finding));
+    for finding in &config.examined.findings {
+        write_finding(out, finding, "Fix");
+        let _ = writeln!(out, "- **See:** {}", finding.source);
+        if let Some(fix) = &finding.fix {
+            let _ = write!(out, "\n{}", code_block(&fix.diff(&config.name), "diff"));
+        }
+    }
     let non_default: Vec<_> =
         config.examined.effective.iter().filter(|value| value.origin != ValueOrigin::Default).collect();
     if non_default.is_empty() {
@@ -92,17 +99,6 @@ fn write_config(out: &mut String, config: &NamedConfigReport) {
     }
     if non_default.len() > MAX_VALUES {
         let _ = writeln!(out, "\n… and {} more", non_default.len() - MAX_VALUES);
-    }
-}
-
-fn write_config_finding(out: &mut String, name: &str, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, line, what: title, why: explanation, advice, source, fix } = finding;
-    let label = Verdict::from(*severity).title();
-    let line = line.map_or_else(String::new, |line| format!(", line {line}"));
-    let _ = writeln!(out, "\n### {label}: {} ({rule}{line})\n\n{}\n", escape(title), escape(explanation));
-    let _ = writeln!(out, "- **Fix:** {}\n- **See:** {source}", escape(advice));
-    if let Some(fix) = fix {
-        let _ = write!(out, "\n{}", code_block(&fix.diff(name), "diff"));
     }
 }
 

@@ -10,8 +10,6 @@ use serde::Deserialize;
 use crate::cluster::version::Version;
 use crate::sim::Target;
 
-const RELEASES_JSON: &str = include_str!("releases.json");
-
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ChartTables {
@@ -102,7 +100,7 @@ pub(crate) struct ChartDefault {
 }
 
 static TABLES: LazyLock<ChartTables> =
-    LazyLock::new(|| serde_json::from_str(RELEASES_JSON).expect("releases.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("releases.json")).expect("releases.json is valid"));
 
 /// The default for `until`: a version that is later than any real one.
 const fn unbounded_version() -> Version {
@@ -237,7 +235,7 @@ mod tests {
 
     #[test]
     fn the_built_in_tables_are_valid_and_sorted() {
-        let tables = serde_json::from_str::<ChartTables>(RELEASES_JSON).unwrap();
+        let tables = serde_json::from_str::<ChartTables>(include_str!("releases.json")).unwrap();
         for (index, VersionedValue { value, .. }) in tables.values.iter().enumerate() {
             let is_duplicate = tables.values[..index].iter().any(|earlier| earlier.value == *value);
             assert!(!is_duplicate, "{value} is there twice");

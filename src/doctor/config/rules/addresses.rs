@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use super::{MemberAddress, RuleContext, yaml_scalar};
+use super::{MemberAddress, RuleContext};
 use crate::base::text::{format_list, plural_without_separators};
 use crate::doctor::config::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
 use crate::doctor::config::value::display_value;
@@ -15,7 +15,6 @@ const ADVERTISE_KEY: &str = "memberlist.advertise_addr";
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_unspecified_address(context));
     findings.extend(check_loopback_address(context));
-    findings.extend(check_ring_only_address(context));
     findings.extend(check_loopback_interface(context));
     findings.extend(check_grpc_on_loopback(context));
     findings.extend(check_ipv6_enabled(context));
@@ -85,24 +84,6 @@ fn has_remote_store(context: &RuleContext<'_>) -> bool {
         .flat_map(|kvstore| [format!("{kvstore}.consul.host"), format!("{kvstore}.etcd.endpoints")]);
     let mut hosts = host_keys.flat_map(|key| file.tree.texts_at(file.root, &file.path_for_key(&key)));
     matches!(context.kv_store(&RINGS[0]), Some("consul" | "etcd")) && hosts.any(is_remote)
-}
-
-/// Reports an address that is only set in `common.ring`. Memberlist starts even if no ring needs it, and
-/// takes its address from `common`, not from `common.ring`.
-fn check_ring_only_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    const RING_ADDR_KEY: &str = "common.ring.instance_addr";
-    const COMMON_ADDR_KEY: &str = "common.instance_addr";
-
-    let address = context
-        .text(RING_ADDR_KEY)
-        .filter(|address| context.is_explicit(RING_ADDR_KEY) && !address.is_empty())?;
-    let lacks_gossip_address =
-        context.text(COMMON_ADDR_KEY)?.is_empty() && context.text(ADVERTISE_KEY)?.is_empty();
-    let edits = || {
-        [context.edit_to_delete(RING_ADDR_KEY), context.edit_to_set(COMMON_ADDR_KEY, &yaml_scalar(address))]
-    };
-    (lacks_gossip_address && context.kv_store(&RINGS[0]) == Some("inmemory"))
-        .then(|| context.finding_for("ADDRESS-RING", RING_ADDR_KEY, &[]).with_fix(context.build_fix(edits())))
 }
 
 fn check_loopback_interface(context: &RuleContext<'_>) -> Option<ConfigFinding> {

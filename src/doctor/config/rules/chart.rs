@@ -1,10 +1,10 @@
 //! Rules for Helm values that the grafana/loki chart interprets differently than the user may expect.
 
-use super::{RuleContext, text};
+use super::{JOIN_MEMBERS_KEY, RuleContext, text};
 use crate::base::text::plural_without_separators;
+use crate::doctor::config::ConfigFinding;
 use crate::doctor::config::helm::versions;
 use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value};
-use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     if !context.is_helm() {
@@ -12,7 +12,6 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     }
     findings.extend(check_join_list_override(context));
     findings.extend(check_value_too_new(context));
-    findings.extend(check_pattern_ingesters(context));
     findings.extend(explain_default_zones(context));
     findings.extend(text::check_config_is_mapping(context));
     findings.extend(check_publish_not_ready(context));
@@ -45,15 +44,6 @@ fn check_value_too_new(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     Some(context.finding_for("CHART-TOO-OLD", value, &[("release", &version), ("since", from)]))
 }
 
-fn check_pattern_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    const KEY: &str = "pattern_ingester.enabled";
-
-    let replicas_node = helm::get_scalar(context.file.values(), "patternIngester.replicas");
-    let has_no_replicas = replicas_node.is_none_or(|count| count.text() == Some("0"));
-    (context.topology()?.mode == DeploymentMode::Distributed && context.is_true(KEY) && has_no_replicas)
-        .then(|| context.finding_for("PATTERNS-NONE", KEY, &[]))
-}
-
 /// Explains the zones that the chart creates even if the values don't mention them.
 fn explain_default_zones(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let topology =
@@ -67,7 +57,6 @@ fn explain_default_zones(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports a memberlist service without `publishNotReadyAddresses`: a starting pod then can't discover other
 /// pods that aren't ready yet.
 fn check_publish_not_ready(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
     const ABORT_FAST_JOIN_KEY: &str = "memberlist.abort_if_cluster_fast_join_fails";
     const ABORT_JOIN_KEY: &str = "memberlist.abort_if_cluster_join_fails";
     const PUBLISH_KEY: &str = "memberlist.service.publishNotReadyAddresses";

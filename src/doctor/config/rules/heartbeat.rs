@@ -13,7 +13,6 @@ const STRICT_TIMEOUT_SINCE: (u32, u32) = (3, 7);
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_inherited_period(context));
     findings.extend(check_heartbeat_disabled(context));
-    findings.extend(check_rejected_zero(context));
     let mut reported_lines = Vec::new();
     for ring in context.enabled_rings() {
         let (period_key, timeout_key) =
@@ -77,19 +76,6 @@ fn check_timeout_too_short(
         ("wanted", &suggested_timeout),
     ];
     Some(context.finding_for(rule, context.key_with_line(timeout_key, period_key), args))
-}
-
-/// Reports lifecycler settings for which Loki rejects 0. That includes the ingester's `heartbeat_timeout`,
-/// although only a status page uses it.
-fn check_rejected_zero(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    const KEYS: [&str; 3] = [
-        "ingester.lifecycler.heartbeat_timeout",
-        "pattern_ingester.lifecycler.heartbeat_timeout",
-        "pattern_ingester.lifecycler.heartbeat_period",
-    ];
-    let is_zero = |key: &&str| context.is_explicit(key) && context.duration(key) == Some(Duration::ZERO);
-    let key = KEYS.into_iter().find(is_zero).filter(|_| !context.file.predates(STRICT_TIMEOUT_SINCE))?;
-    Some(context.finding_for("HEARTBEAT-ZERO", key, &[]))
 }
 
 /// Reports a heartbeat period of 0. Without heartbeats, every ring entry eventually times out.

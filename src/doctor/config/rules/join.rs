@@ -1,6 +1,6 @@
 //! Checks `memberlist.join_members`, the addresses that a starting node contacts to join the cluster.
 
-use super::{MemberAddress, RuleContext, yaml_scalar};
+use super::{JOIN_MEMBERS_KEY, MemberAddress, RuleContext, yaml_scalar};
 use crate::base::text::capitalize;
 use crate::doctor::config::Severity::{Act, Look};
 use crate::doctor::config::edit::Edit;
@@ -9,7 +9,6 @@ use crate::doctor::config::value::display_value;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour};
 use crate::doctor::finding::templates::TemplateArgs;
 
-const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
 const PLACEHOLDER_MARKERS: [&str; 8] =
     ["example.com", "example.org", "changeme", "change-me", "todo", "<", "your-", "xxx"];
 const OTHER_PRODUCTS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "thanos"];

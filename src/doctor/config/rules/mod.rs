@@ -39,6 +39,8 @@ use crate::dskit::settings::{self, RINGS, RingSection};
 
 /// The maximum number of keys that are checked per section. Real sections have fewer than a hundred.
 const MAX_KEYS_PER_SECTION: usize = 500;
+pub(super) const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
+const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The input to every rule: the effective values, and the file that they come from.
 pub(super) struct RuleContext<'a> {
@@ -153,7 +155,7 @@ impl<'a> RuleContext<'a> {
 
     /// The ingesters' replication factor.
     fn replication_factor(&self) -> Option<usize> {
-        usize::try_from(self.int("ingester.lifecycler.ring.replication_factor")?).ok()
+        usize::try_from(self.int(FACTOR_KEY)?).ok()
     }
 
     fn kv_store(&self, ring: &RingSection) -> Option<&'a str> {
@@ -173,7 +175,7 @@ impl<'a> RuleContext<'a> {
     /// Whether the cluster seems to span several machines: it may have several ingesters, and it is deployed
     /// with Helm or joins an address other than loopback.
     fn is_multi_host(&self) -> bool {
-        let members = self.list("memberlist.join_members").unwrap_or_default();
+        let members = self.list(JOIN_MEMBERS_KEY).unwrap_or_default();
         self.ingester_count().is_none_or(|count| count > 1)
             && (self.is_helm() || members.iter().any(|member| !MemberAddress::parse(member).is_loopback()))
     }
@@ -183,10 +185,12 @@ impl<'a> RuleContext<'a> {
     }
 
     /// Returns an edit that sets a key of Loki's configuration or one of the chart's own values. The special
-    /// key `ingesters` sets the number of ingesters.
+    /// keys `ingesters` and `factor` set the number of ingesters and their replication factor.
     fn edit_to_set(&self, key: &str, value: &str) -> Option<Edit> {
         let path = match settings::find(key) {
             Some(_) => self.file.path_for_key(key),
+            None if key == "factor" && self.is_explicit(FACTOR_KEY) => self.file.path_for_key(FACTOR_KEY),
+            None if key == "factor" => self.file.path_for_key("common.replication_factor"),
             None if key == "ingesters" => self.topology()?.ingesters_key.to_owned(),
             None => key.to_owned(),
         };
@@ -211,14 +215,6 @@ impl<'a> RuleContext<'a> {
         Fix::new(self.file.text, vec![edit?], key)
     }
 
-    /// Builds a fix that changes the replication factor: on the ingesters' ring if it is set there, otherwise
-    /// in `common`.
-    fn fix_replication_factor(&self, replication_factor: usize) -> Option<Fix> {
-        let ring_key = "ingester.lifecycler.ring.replication_factor";
-        let key = if self.is_explicit(ring_key) { ring_key } else { "common.replication_factor" };
-        self.fix_value(key, &replication_factor.to_string())
-    }
-
     /// Builds a fix that sets one key.
     fn fix_value(&self, key: &str, value: &str) -> Option<Fix> {
         self.build_fix([self.edit_to_set(key, value)])
@@ -226,16 +222,16 @@ impl<'a> RuleContext<'a> {
 }
 
 /// An item of `join_members`, split into parts.
-struct MemberAddress<'a> {
+pub(crate) struct MemberAddress<'a> {
     raw: &'a str,
     /// The DNS lookup prefix before `+`, such as `dnssrv`.
     lookup: Option<&'a str>,
-    host: &'a str,
+    pub(crate) host: &'a str,
     port: Option<&'a str>,
 }
 
 impl<'a> MemberAddress<'a> {
-    fn parse(raw: &'a str) -> Self {
+    pub(crate) fn parse(raw: &'a str) -> Self {
         let (lookup, rest) = raw.split_once('+').map_or((None, raw), |(lookup, rest)| (Some(lookup), rest));
         let (host, port) = match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
             Some((host, after)) => (host, after.strip_prefix(':')),

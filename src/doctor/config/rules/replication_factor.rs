@@ -6,22 +6,18 @@ use crate::doctor::config::helm::versions;
 use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
 use crate::dskit::ring::{push_quorum, query_quorum};
 
-const INGESTER_RING_RF_KEY: &str = "ingester.lifecycler.ring.replication_factor";
-
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_no_ingesters(context));
     findings.extend(check_missing_component(context));
     findings.extend(check_ingester_count(context).or_else(|| check_ignored_component(context)));
     findings.extend(check_even_factor(context));
-    findings.extend(check_common_ring_factor(context));
 }
 
 /// The key to attach a finding to: the one that sets the replication factor, or else the one that sets the
 /// number of ingesters.
 fn key_to_report<'a>(context: &RuleContext<'a>) -> &'a str {
-    let replicas_key = context.topology().map_or(INGESTER_RING_RF_KEY, |topology| topology.ingesters_key);
-    context
-        .key_with_line("common.replication_factor", context.key_with_line(INGESTER_RING_RF_KEY, replicas_key))
+    let replicas_key = context.topology().map_or(super::FACTOR_KEY, |topology| topology.ingesters_key);
+    context.key_with_line("common.replication_factor", context.key_with_line(super::FACTOR_KEY, replicas_key))
 }
 
 fn deployed_mode(context: &RuleContext<'_>) -> Option<&'static versions::ModeSpec> {
@@ -129,13 +125,13 @@ fn check_ingester_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (rule, fix) = match ignored_component {
         Some((_, mode)) => ("RF-REPLICAS/mode", context.fix_value("deploymentMode", mode)),
         None if helm::has_object_store(context.file.values()) == Some(false) => {
-            ("RF-REPLICAS/disk", context.fix_replication_factor(suggested_factor))
+            ("RF-REPLICAS/disk", context.fix_value("factor", &suggested_factor.to_string()))
         }
         // With a factor of 1, every lost ingester would lose logs, so the fix adds pods instead.
         None if suggested_factor == 1 && ingester_count > 1 => {
             ("RF-REPLICAS/pods", context.fix_value("ingesters", &replication_factor.to_string()))
         }
-        None => ("RF-REPLICAS", context.fix_replication_factor(suggested_factor)),
+        None => ("RF-REPLICAS", context.fix_value("factor", &suggested_factor.to_string())),
     };
     let (component, mode) = ignored_component.unwrap_or_default();
     let query_note = if ingester_count < query_required { " Every query fails as well." } else { "" };
@@ -172,16 +168,5 @@ fn check_even_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let args: &TemplateArgs<'_> =
         &[("fewer", &(replication_factor - 1)), ("better", &suggested_factor), ("storage", &storage_note)];
     let finding = context.finding_for("RF-EVEN", key_to_report(context), args);
-    Some(finding.with_fix(context.fix_replication_factor(suggested_factor)))
-}
-
-/// Reports `common.ring.replication_factor`, which looks like the right key but is ignored by the ingesters.
-fn check_common_ring_factor(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let key = "common.ring.replication_factor";
-    let (configured, replication_factor) = (context.int(key)?, context.replication_factor()?);
-    let intended = usize::try_from(configured)
-        .ok()
-        .filter(|intended| *intended > 0 && *intended != replication_factor)?;
-    (context.is_explicit(key) && configured != 3)
-        .then(|| context.finding_for("RF-PLACE", key, &[]).with_fix(context.fix_replication_factor(intended)))
+    Some(finding.with_fix(context.fix_value("factor", &suggested_factor.to_string())))
 }

@@ -1,6 +1,6 @@
 //! Checks the key-value stores that hold the rings.
 
-use super::{RuleContext, build_finding};
+use super::{JOIN_MEMBERS_KEY, RuleContext, build_finding};
 
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::{ConfigFinding, ValueOrigin};
@@ -9,7 +9,6 @@ use crate::dskit::settings::{RINGS, RingSection};
 
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
 const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
-const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let count_before = findings.len();
@@ -38,6 +37,10 @@ fn check_implicit_consul(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     Some(ConfigFinding { severity, line: *line, ..finding })
 }
 
+fn key_to_edit(context: &RuleContext<'_>) -> &'static str {
+    if context.is_explicit(STORE_KEY) { STORE_KEY } else { COMMON_STORE_KEY }
+}
+
 /// Reports an in-memory ring in a cluster of several processes, which cannot share it.
 fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if context.text(STORE_KEY) != Some("inmemory") {
@@ -45,12 +48,7 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let has_join_members = context.list(JOIN_MEMBERS_KEY).is_some_and(|members| !members.is_empty());
     let has_join_list = has_join_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
-    let switch_to_memberlist = || {
-        context.fix_value(
-            if context.is_explicit(STORE_KEY) { STORE_KEY } else { COMMON_STORE_KEY },
-            "memberlist",
-        )
-    };
+    let switch_to_memberlist = || context.fix_value(key_to_edit(context), "memberlist");
     if context.ingester_count() > Some(1) {
         return Some(
             context.finding_for("INMEMORY/several", STORE_KEY, &[]).with_fix(switch_to_memberlist()),
@@ -65,7 +63,7 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if replication_factor < 2 || context.ingester_count().is_some() {
         return None;
     }
-    let fix = if has_join_list { switch_to_memberlist() } else { context.fix_replication_factor(1) };
+    let fix = if has_join_list { switch_to_memberlist() } else { context.fix_value("factor", "1") };
 
     Some(context.finding_for("INMEMORY", STORE_KEY, &[]).with_fix(fix))
 }
@@ -78,11 +76,11 @@ fn check_memberlist_unused(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let store = stores.first().copied().flatten()?;
-    let edit_key = if context.is_explicit(STORE_KEY) { STORE_KEY } else { COMMON_STORE_KEY };
+
     Some(context.finding_for(
         "MEMBERLIST-UNUSED",
         context.key_with_line(STORE_KEY, JOIN_MEMBERS_KEY),
-        &[("store", &store), ("place", &edit_key)],
+        &[("store", &store), ("place", &key_to_edit(context))],
     ))
 }
 

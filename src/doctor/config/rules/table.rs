@@ -13,12 +13,10 @@ use crate::base::redact::redact;
 use crate::base::text::{fill_template, plural_without_separators};
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::value::{ConfigValue, parse_bool};
-use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity};
+use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, ValueOrigin, helm};
 use crate::doctor::finding::Basis;
 use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 use crate::dskit::ring::push_quorum;
-
-const RULES_JSON: &str = include_str!("rules.json");
 
 /// A rule, or one case of a rule. Cases have names such as `TOKENS/many`.
 #[derive(Default, Deserialize)]
@@ -51,7 +49,7 @@ pub(crate) struct ConfigRule {
 }
 
 pub(crate) static RULES: LazyLock<Vec<ConfigRule>> =
-    LazyLock::new(|| parse_table(RULES_JSON).expect("rules.json is valid"));
+    LazyLock::new(|| parse_table(include_str!("rules.json")).expect("rules.json is valid"));
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
 pub(crate) fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
@@ -169,6 +167,11 @@ impl RuleContext<'_> {
         match test {
             "is given" => self.is_explicit(name),
             "is not given" => !self.is_explicit(name),
+            "is default" => self.values.get(name).is_some_and(|it| it.origin == ValueOrigin::Default),
+            "is not true" => helm::get_bool(self.file.values(), name, false) == Some(false),
+            "is not false" => helm::get_bool(self.file.values(), name, true) == Some(true),
+            "is refused" => self.is_helm() && helm::versions::rejects(self.file.chart_version, name),
+            "may run" => helm::versions::parse_loki_version(name).is_some_and(|it| !self.file.predates(it)),
             "is empty" => value.is_empty(),
             "is not empty" => !value.is_empty(),
             "is set" => value != ConfigValue::Unknown && !value.is_empty(),
@@ -192,6 +195,9 @@ fn compare_to_literal(value: &ConfigValue, literal: &str) -> Option<Ordering> {
         ConfigValue::Bool(value) => Some(value.cmp(&parse_bool(literal)?)),
         ConfigValue::Int(value) => Some(value.cmp(&literal.parse().ok()?)),
         ConfigValue::Span(value) => Some(value.cmp(&duration::parse(literal).ok()?)),
+        ConfigValue::Text(value) if let Some(flag) = parse_bool(literal) => {
+            Some(parse_bool(value)?.cmp(&flag))
+        }
         ConfigValue::Text(value) => Some(value.as_str().cmp(literal)),
         ConfigValue::Unknown | ConfigValue::List(_) => None,
     }
@@ -210,8 +216,9 @@ mod tests {
             let texts = [("what", what), ("why", why), ("advice", advice), ("source", source)];
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        let mut problems = templates::validate_table(texts);
-        let fact_names = ["it", "chart", "ingesters", "program", "store", "factor", "zones"];
+        let mut problems = templates::tests::validate_table(texts);
+        let fact_names =
+            ["it", "chart", "deploymentMode", "ingesters", "program", "store", "factor", "zones"];
         let is_known =
             |name: &str| fact_names.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in
@@ -219,7 +226,9 @@ mod tests {
         {
             let tokens: Vec<_> = condition.split(' ').collect();
             let is_valid_test = match tokens[1..] {
-                ["is", "given" | "empty" | "set"] | ["is", "not", "given" | "empty"] => true,
+                // These are about a name of the chart's or a version.
+                ["is", "refused"] | ["is", "not", "true" | "false"] | ["may", "run"] => continue,
+                ["is", "given" | "empty" | "set" | "default"] | ["is", "not", "given" | "empty"] => true,
                 [operator, _] => ["=", "!=", "<", ">"].contains(&operator),
                 _ => false,
             };
@@ -232,7 +241,7 @@ mod tests {
 
     #[test]
     fn the_built_in_rules_are_valid() {
-        assert_eq!(table_problems(&parse_table(RULES_JSON).unwrap()), [""; 0]);
+        assert_eq!(table_problems(&parse_table(include_str!("rules.json")).unwrap()), [""; 0]);
     }
 
     #[test]

@@ -1,33 +1,15 @@
-//! Checks the zones of ingesters, memberlist's zone-aware routing, and how an upgrade restarts zoned
-//! ingesters.
+//! Checks memberlist's zone-aware routing, and how an upgrade restarts zoned ingesters.
 
 use super::{RuleContext, TemplateArgs};
 
-use crate::doctor::config::Severity::Look;
-use crate::doctor::config::{ConfigFinding, RolloutSettings, ValueOrigin};
+use crate::doctor::config::{ConfigFinding, RolloutSettings};
 
-const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-const ZONE_KEY: &str = "ingester.lifecycler.availability_zone";
 /// The number of zones that the Helm chart deploys.
 const CHART_ZONE_COUNT: usize = 3;
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
-    findings.extend(check_zone_name(context));
-
     findings.extend(check_zone_routing(context));
     findings.extend(check_rollout_strategy(context));
-}
-
-fn check_zone_name(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let lacks_zone_name = context.is_true(ZONE_AWARENESS_KEY) && context.text(ZONE_KEY) == Some("");
-    if !lacks_zone_name {
-        return None;
-    }
-    let finding = context.finding_for("ZONE-MISSING", ZONE_AWARENESS_KEY, &[]);
-    // The finding is only certain for the output of `/config` or for Helm values. With a plain file, each pod
-    // may set its zone with a flag.
-    let is_certain = context.is_helm() || context.values.get(ZONE_KEY)?.origin != ValueOrigin::Default;
-    Some(if is_certain { finding } else { ConfigFinding { severity: Look, ..finding } })
 }
 
 fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {

@@ -4,13 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::LogAnalysis;
 use super::groups::NO_PEER;
-use crate::base::text::format_short_list;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::model::Incident;
-
-/// The maximum number of addresses that are listed for one kind of connection failure. The rest appear as a
-/// count.
-const MAX_LISTED_ADDRESSES: usize = 3;
+use crate::doctor::logs::report::wording::list_names;
 
 /// For each kind of connection failure: the substrings that identify it in an error, and its description in
 /// the singular and the plural.
@@ -46,7 +42,7 @@ pub(crate) fn describe_connection_failures(
     let clauses = peers_by_failure.into_iter().map(|(failure_index, peers)| {
         let (_, [singular, plural]) = CONNECTION_FAILURES[failure_index];
         let phrase = if peers.len() > 1 { plural } else { singular };
-        format!("{} {phrase}", format_short_list(&Vec::from_iter(peers), MAX_LISTED_ADDRESSES))
+        format!("{} {phrase}", list_names(&Vec::from_iter(peers)))
     });
     let description = clauses.into_iter().collect::<Vec<_>>().join(", ");
     (!description.is_empty()).then_some(description)

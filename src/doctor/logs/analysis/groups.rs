@@ -8,12 +8,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::MAX_NAME_BYTES;
+use super::line_facts::WINDOW_GAP_SECS;
 use crate::doctor::logs::catalogue::{Catalogue, CatalogueEntry, EntryRole, FailureEffect};
 use crate::doctor::logs::model::EvidenceLine;
 use crate::doctor::logs::timestamp::{LogTime, earliest};
-
-/// After this long without a line, the next one starts a new group.
-const GROUP_GAP_SECS: i64 = 120;
 
 const MAX_GROUPS: usize = 16_384;
 
@@ -130,7 +128,7 @@ impl LineGroups {
         let indexes = self.by_key.entry(key).or_default();
         let is_within_gap = |group: &LineGroup| match (time, group.first_time, group.last_time) {
             (Some(time), Some(first), Some(last)) => {
-                time >= first.plus_secs(-GROUP_GAP_SECS) && time <= last.plus_secs(GROUP_GAP_SECS)
+                time >= first.plus_secs(-WINDOW_GAP_SECS) && time <= last.plus_secs(WINDOW_GAP_SECS)
             }
             _ => true,
         };
@@ -225,7 +223,7 @@ impl LineGroups {
         }
     }
 
-    /// Extends groups that have the same key and are at most `GROUP_GAP_SECS` apart, so that each covers
+    /// Extends groups that have the same key and are at most `WINDOW_GAP_SECS` apart, so that each covers
     /// their combined time span.
     pub(crate) fn merge_adjacent_spans(&mut self) {
         for indexes in self.by_key.values().filter(|indexes| indexes.len() > 1) {
@@ -233,7 +231,7 @@ impl LineGroups {
             indexes.sort_by_key(|index| self.all[*index as usize].first_time);
             let is_adjacent = |a: &u32, b: &u32| {
                 let (a, b) = (&self.all[*a as usize], &self.all[*b as usize]);
-                a.last_time.map(|last| last.plus_secs(GROUP_GAP_SECS)) >= b.first_time
+                a.last_time.map(|last| last.plus_secs(WINDOW_GAP_SECS)) >= b.first_time
             };
             let chains: Vec<_> = indexes.chunk_by(is_adjacent).map(<[u32]>::to_vec).collect();
             for chain in chains {

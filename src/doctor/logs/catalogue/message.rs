@@ -90,9 +90,9 @@ impl ClassifiedLine {
             LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry_index)), fields);
         let mut peer_failed_hits =
             hits.iter().filter(|hit| entry_of(hit).mark == Some(LifecycleMark::PeerFailed));
-        classified.declared_dead = peer_failed_hits.find_map(CatalogueHit::peer).map(str::to_owned);
+        classified.declared_dead = peer_failed_hits.find_map(|hit| hit.capture("peer")).map(str::to_owned);
         // Only lines about a memberlist push/pull have both the member's name and its address.
-        if let Some(peer) = hits.iter().find_map(CatalogueHit::peer).filter(|peer| !peer.contains(':'))
+        if let Some(peer) = hits.iter().find_map(|hit| hit.capture("peer")).filter(|peer| !peer.contains(':'))
             && let Some((_, address)) = fields.msg.split_once("dial tcp ")
         {
             let address = host_of(address.split(": ").next().unwrap_or_default());

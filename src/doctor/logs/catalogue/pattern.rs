@@ -24,7 +24,7 @@ struct Block {
 const MAX_CAPTURE_BYTES: usize = 300;
 
 /// Position of a match, and its captures.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PatternMatch<'t> {
     /// Start of the first literal.
     pub start: usize,
@@ -105,7 +105,7 @@ impl Pattern {
 
     /// Searches for the pattern. `lowercase_text` must be `text` in ASCII lower case.
     pub fn find<'t>(&'t self, text: &'t str, lowercase_text: &str) -> Option<PatternMatch<'t>> {
-        let mut found = PatternMatch { start: 0, end: 0, length: 0, captures: Vec::new() };
+        let mut found = PatternMatch::default();
         for (index, block) in self.blocks.iter().enumerate() {
             let is_anchored = self.anchored_start && index == 0;
             let (start, last_literal_end) =

@@ -6,8 +6,6 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-const PROGRAM_JSON: &str = include_str!("program.json");
-
 /// A substring that identifies a program.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -19,7 +17,7 @@ struct Signature {
 /// The order matters: the first signature that matches wins, and the lines of Loki's clients and sibling
 /// projects may also mention Loki.
 static SIGNATURES: LazyLock<Vec<Signature>> =
-    LazyLock::new(|| serde_json::from_str(PROGRAM_JSON).expect("program.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("program.json")).expect("program.json is valid"));
 
 pub(crate) const DOCKER: &str = "Docker";
 pub(crate) const ALLOY: &str = "Alloy";
@@ -56,7 +54,7 @@ mod tests {
 
     #[test]
     fn every_built_in_signature_is_reachable() {
-        let signatures = serde_json::from_str::<Vec<Signature>>(PROGRAM_JSON).unwrap();
+        let signatures = serde_json::from_str::<Vec<Signature>>(include_str!("program.json")).unwrap();
         for (index, Signature { text, program }) in signatures.iter().enumerate() {
             assert!(!text.is_empty() && !program.is_empty(), "{text:?} of {program:?} is empty");
             let earlier = signatures[..index]

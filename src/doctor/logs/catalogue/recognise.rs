@@ -2,6 +2,7 @@
 //! message, or else under the longest in its error fields. The other matches count as nested errors.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use super::pattern::PatternMatch;
 use super::{Catalogue, LinePart};
@@ -11,38 +12,27 @@ use crate::doctor::logs::parse::fields::LogFields;
 const MAX_FIELD_BYTES: usize = 16 << 10;
 
 /// A match of a catalogue entry.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Default)]
 pub(crate) struct CatalogueHit<'l> {
     /// The index of the entry in the catalogue.
     pub(crate) entry_index: usize,
-    /// Captured names and their values.
-    pub(crate) captures: Vec<(&'l str, &'l str)>,
-}
-
-impl<'l> CatalogueHit<'l> {
-    /// Returns the `peer` capture.
-    pub(crate) fn peer(&self) -> Option<&'l str> {
-        self.capture("peer")
-    }
-
-    pub(crate) fn capture(&self, wanted: &str) -> Option<&'l str> {
-        self.captures.iter().find(|(name, _)| *name == wanted).map(|(_, value)| *value)
-    }
-}
-
-struct Candidate<'l> {
     /// The index of the field that matched; the message is 0.
     field_index: usize,
-    entry_index: usize,
     found: PatternMatch<'l>,
     /// Whether a colon follows the match, in which case the text after it is a nested error.
     precedes_colon: bool,
 }
 
+impl<'l> CatalogueHit<'l> {
+    pub(crate) fn capture(&self, wanted: &str) -> Option<&'l str> {
+        self.found.captures.iter().find(|(name, _)| *name == wanted).map(|(_, value)| *value)
+    }
+}
+
 /// Returns the entry that the line is counted under, and then those that match its errors, each once.
 pub(crate) fn recognise<'l>(fields: &'l LogFields<'_>) -> Vec<CatalogueHit<'l>> {
     let catalogue = Catalogue::embedded();
-    let (mut candidates, mut pattern_indexes) = (Vec::<Candidate<'l>>::new(), Vec::new());
+    let (mut candidates, mut pattern_indexes) = (Vec::new(), Vec::new());
     for (field_index, text) in std::iter::once(&*fields.msg).chain(fields.errors()).enumerate() {
         let in_message = field_index == 0;
         let text = &text[..text.floor_char_boundary(MAX_FIELD_BYTES)];
@@ -69,7 +59,7 @@ pub(crate) fn recognise<'l>(fields: &'l LogFields<'_>) -> Vec<CatalogueHit<'l>> 
                 };
             let Some(found) = pattern.find(text, &lowercase_text).filter(|_| is_allowed) else { continue };
             let precedes_colon = text[found.end..].starts_with(':');
-            candidates.push(Candidate { field_index, entry_index: *entry, found, precedes_colon });
+            candidates.push(CatalogueHit { field_index, entry_index: *entry, found, precedes_colon });
         }
     }
     // Prefer matches in the message to those in errors, then longer matches, then earlier catalogue entries.
@@ -86,13 +76,9 @@ pub(crate) fn recognise<'l>(fields: &'l LogFields<'_>) -> Vec<CatalogueHit<'l>> 
     if let Some((index, _)) = outer_matches.min_by_key(|(_, candidate)| candidate.found.start) {
         candidates[..=index].rotate_right(1);
     }
-    let mut hits = Vec::<CatalogueHit<'l>>::new();
-    for Candidate { entry_index, found, .. } in candidates {
-        if hits.iter().all(|hit| hit.entry_index != entry_index) {
-            hits.push(CatalogueHit { entry_index, captures: found.captures });
-        }
-    }
-    let fragment_of = fields.fragment_of.filter(|_| hits.is_empty());
-    hits.extend(fragment_of.map(|entry_index| CatalogueHit { entry_index, captures: Vec::new() }));
-    hits
+    let mut seen = BTreeSet::new();
+    candidates.retain(|hit| seen.insert(hit.entry_index));
+    let fragment_of = fields.fragment_of.filter(|_| candidates.is_empty());
+    candidates.extend(fragment_of.map(|entry_index| CatalogueHit { entry_index, ..CatalogueHit::default() }));
+    candidates
 }

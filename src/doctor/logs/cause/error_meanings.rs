@@ -8,8 +8,6 @@ use serde::Deserialize;
 
 use crate::base::text::fill_template;
 
-const MEANINGS_JSON: &str = include_str!("meanings.json");
-
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct MeaningsFile {
@@ -36,7 +34,7 @@ struct ErrorMeaning {
 }
 
 static MEANINGS: LazyLock<MeaningsFile> =
-    LazyLock::new(|| serde_json::from_str(MEANINGS_JSON).expect("meanings.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("meanings.json")).expect("meanings.json is valid"));
 
 /// An explanation of an error (if it needs one), what to check first, and what to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -139,7 +137,7 @@ mod tests {
 
     #[test]
     fn the_built_in_meanings_are_valid() {
-        let MeaningsFile { errors, panics } = serde_json::from_str(MEANINGS_JSON).unwrap();
+        let MeaningsFile { errors, panics } = serde_json::from_str(include_str!("meanings.json")).unwrap();
         assert_eq!([table_problems(&errors), table_problems(&panics)].concat(), [""; 0]);
     }
 

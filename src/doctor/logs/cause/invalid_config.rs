@@ -5,7 +5,7 @@ use super::error_meanings::{ErrorAdvice, advice_for_error};
 use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES};
 use crate::base::text::{capitalize, format_short_list, join_sentences};
-use crate::doctor::changed_keys::{find_added, find_removed};
+use crate::doctor::changed_keys::{KEY_CHANGES, find_change};
 use crate::doctor::config::intended_path;
 use crate::doctor::logs::analysis::process::ProcessRun;
 
@@ -96,8 +96,9 @@ fn list_keys<'k>(keys: impl Iterator<Item = &'k UnknownKey<'k>>) -> String {
 /// The keys may belong to an older version, to a newer one or to another section, or be misspelled.
 fn advice_for_keys(keys: &[UnknownKey<'_>], is_loki: bool) -> ErrorAdvice {
     let loki_keys = if is_loki { keys } else { &[] }.iter();
-    let removed = loki_keys.clone().filter_map(|key| Some((key, find_removed(key.name, key.go_type)?)));
-    let added = loki_keys.clone().filter_map(|key| Some((key, find_added(key.name, key.go_type)?)));
+    let [removed, added] = [&KEY_CHANGES.removed, &KEY_CHANGES.brought].map(|table| {
+        loki_keys.clone().filter_map(move |key| Some((key, find_change(table, key.name, key.go_type)?)))
+    });
     let moves = loki_keys.filter_map(|key| Some(format!("{} to {}", key.describe(), key.intended_path()?)));
     let moves: Vec<_> = moves.collect();
     let (explanation, check) = if let Some((_, change)) = removed.clone().next() {

@@ -9,7 +9,7 @@ use super::user_impact::UserImpact;
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
-use crate::doctor::logs::analysis::process::{LogProcess, host_of};
+use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::EntryRole;
 use crate::doctor::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
@@ -34,10 +34,6 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
     })
 }
 
-fn has_address(process: &LogProcess, host: &str) -> bool {
-    process.addresses.iter().any(|address| host_of(address) == host)
-}
-
 fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
     let keeps_forgetting_itself = || {
         analysis.processes.iter().zip(0_u32..).find_map(|(process, index)| {
@@ -57,7 +53,7 @@ fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
             // A few lines that are hours apart are separate stalls.
             let is_persistent =
                 (MIN_PERSISTENT_SECS..instance.count as i64 * WINDOW_GAP_SECS).contains(&duration_secs);
-            (is_persistent && has_address(reporter, host))
+            (is_persistent && reporter.addresses.contains(host))
                 .then(|| (subject_name(analysis, reporter), instance.first_time))
         });
     let (name, since) = stays_unhealthy.or_else(keeps_forgetting_itself)?;
@@ -97,10 +93,10 @@ fn own_stale_entries<'a>(
     let is_alone = analysis.processes_by_pod.len() == 1
         && process.runs.iter().all(|run| run.facts.reached_seed_count <= 1);
     // Single-process Loki registers with a loopback address, and is all that its rings have.
-    let is_own = move |host: &str, is_whole_ring: bool| {
+    let is_own = move |host: &String, is_whole_ring: bool| {
         let is_loopback =
             host == "localhost" || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-        if is_loopback && is_alone { is_whole_ring } else { has_address(process, host) }
+        if is_loopback && is_alone { is_whole_ring } else { process.addresses.contains(host) }
     };
     let unhealthy =
         analysis.observations.unhealthy_instances.range((index, String::new())..(index + 1, String::new()));

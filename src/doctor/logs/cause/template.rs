@@ -11,18 +11,14 @@ use super::kind::CauseCase;
 use crate::base::text::{capitalize, fill_template, format_short_list};
 use crate::cluster::command::CommandTarget;
 use crate::doctor::finding::templates::{TemplateArgs, parse_table};
-use crate::doctor::finding::{Urgency, Verdict, scenarios};
+use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::analysis::process::LogProcess;
 use crate::doctor::logs::catalogue::program;
 use crate::doctor::logs::model::Incident;
+pub(super) use crate::doctor::logs::report::wording::MAX_LISTED_NAMES;
 
 use crate::doctor::logs::timestamp::LogTime;
-
-const CAUSES_JSON: &str = include_str!("causes.json");
-
-/// The maximum number of names that are listed in one sentence.
-pub(super) const MAX_LISTED_NAMES: usize = 3;
 
 /// The texts and properties of a cause, or of one of its cases.
 #[derive(Debug, Default, Deserialize)]
@@ -56,10 +52,12 @@ pub(crate) struct CauseTemplate {
     pub(super) fix: String,
     /// Completes the sentence "Wait until …".
     until: String,
+    /// A built-in scenario that demonstrates the cause, but not its other cases.
+    scenario: Option<String>,
 }
 
 static TEMPLATES: LazyLock<Vec<CauseTemplate>> =
-    LazyLock::new(|| parse_table(CAUSES_JSON).expect("causes.json is valid"));
+    LazyLock::new(|| parse_table(include_str!("causes.json")).expect("causes.json is valid"));
 
 impl CauseTemplate {
     /// A test ensures that `causes.json` has all cases, in their order.
@@ -120,7 +118,7 @@ impl Cause {
             id: case.kind().id().to_owned(),
             verdict: template.verdict,
             asks_rings: template.asks_rings,
-            scenario: scenarios::for_cause(&template.name),
+            scenario: template.scenario.clone().filter(|_| !template.name.contains('/')),
             told: true,
             count: 1,
             ..Incident::default()
@@ -249,7 +247,7 @@ mod tests {
 
     #[test]
     fn the_built_in_causes_are_valid() {
-        let causes: Vec<CauseTemplate> = parse_table(CAUSES_JSON).unwrap();
+        let causes: Vec<CauseTemplate> = parse_table(include_str!("causes.json")).unwrap();
         assert_eq!(causes.iter().map(|cause| cause.name.as_str()).collect::<Vec<_>>(), CauseCase::NAMES);
         let texts = causes.iter().map(|template| {
             let texts = [
@@ -260,7 +258,7 @@ mod tests {
             ];
             (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        assert_eq!(templates::validate_table(texts), [""; 0]);
+        assert_eq!(templates::tests::validate_table(texts), [""; 0]);
         for CauseTemplate { name, explains, passing: transient, lines, .. } in &causes {
             let mut ids = explains.iter().chain(transient).chain(lines).filter(|id| *id != "*");
             let unknown = ids.find(|id| Catalogue::embedded().index_of(id).is_none());

@@ -4,9 +4,6 @@ use std::io::Write;
 
 use flate2::write::MultiGzDecoder;
 
-/// The first bytes of a gzip file.
-pub(crate) const MAGIC: [u8; 2] = [0x1f, 0x8b];
-
 /// Decompresses a gzip file that arrives in chunks. The file may consist of several concatenated gzip
 /// members.
 pub(crate) struct GzipStreamDecoder {

@@ -1,13 +1,14 @@
 //! Turns the bytes of a file into lines. Detects gzip, byte order marks, UTF-16 and JSON documents
 //! from the first bytes.
 
-use super::gunzip::{self, GzipStreamDecoder};
+use super::gunzip::GzipStreamDecoder;
 use super::json_export::JsonExport;
 use super::lines::{LineSink, LineSplitter};
 use crate::base::encoding::{Encoding, Utf16Decoder};
 
 /// This many bytes are buffered to detect the encoding.
 const SNIFF_BYTES: usize = 256;
+pub(crate) const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 
 /// A file being read.
 #[derive(Default)]
@@ -49,7 +50,7 @@ impl FileStream {
     /// Detects the format from the buffered first bytes, then decodes them.
     fn detect_format(&mut self, sink: &mut impl LineSink) {
         let first_bytes = std::mem::take(&mut self.sniff_buffer);
-        if first_bytes.starts_with(&gunzip::MAGIC) && !self.is_compressed {
+        if first_bytes.starts_with(GZIP_MAGIC) && !self.is_compressed {
             self.is_compressed = true;
             self.gunzip = Some(Box::default());
             return self.feed(&first_bytes, sink);

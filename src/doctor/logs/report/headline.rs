@@ -1,7 +1,7 @@
 //! Words the headline and the explanation of a whole report, from its incidents.
 
 use super::message::find_reason;
-use super::wording::{EARLIER_PREFIX, format_repeat_count, list_names};
+use super::wording::{format_repeat_count, list_names};
 use crate::base::text::{join_sentences, plural_without_separators};
 use crate::doctor::finding::{Urgency, Verdict};
 use crate::doctor::logs::catalogue::Catalogue;
@@ -44,8 +44,7 @@ impl LogHeadline {
         if tense == Tense::Present {
             return headline;
         }
-        let [summary, brief] =
-            [&headline.summary, &headline.brief].map(|text| format!("{EARLIER_PREFIX}{text}"));
+        let [summary, brief] = [&headline.summary, &headline.brief].map(|text| format!("Earlier: {text}"));
         Self { summary, brief, ..Self::default() }
     }
 }

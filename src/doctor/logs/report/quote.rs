@@ -44,12 +44,7 @@ pub(crate) fn truncate(text: &str, max_chars: usize) -> String {
     if text.len() <= max_chars && text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return text.to_owned();
     }
-    let mut chars = text.chars().map(|c| if c.is_control() { ' ' } else { c });
-    let mut out: String = chars.by_ref().take(max_chars).collect();
-    if chars.next().is_some() {
-        out.push('…');
-    }
-    out
+    crate::base::text::ellipsize(text, max_chars).replace(char::is_control, " ")
 }
 
 /// Returns the first `max_chars` characters of a text, followed by an ellipsis and the key parts of the rest.

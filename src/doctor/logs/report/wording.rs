@@ -8,10 +8,7 @@ use crate::doctor::logs::model::Incident;
 use crate::doctor::logs::timestamp::LogTime;
 
 /// The maximum number of names that are listed in one sentence. The rest appear as a count.
-const MAX_LISTED_NAMES: usize = 3;
-
-/// Prefixes the title of an incident that is over.
-pub(crate) const EARLIER_PREFIX: &str = "Earlier: ";
+pub(crate) const MAX_LISTED_NAMES: usize = 3;
 
 /// Describes which pods logged an incident, how often, about which peers, and when.
 pub(crate) fn describe_occurrence(incident: &Incident) -> String {

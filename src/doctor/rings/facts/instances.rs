@@ -37,7 +37,7 @@ pub(crate) enum DownEvidence {
 }
 
 /// Everything that endpoint responses and logs show about one ingester.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct InstanceEvidence {
     pub(crate) id: Arc<str>,
     /// The instance's addresses in all processes' views of the ring. More than one indicates a problem.
@@ -174,15 +174,8 @@ pub(crate) fn collect_instance_evidence(
         for (id, desc) in &view.page.desc.ingesters {
             let instance = by_id.entry(Arc::clone(id)).or_insert_with(|| InstanceEvidence {
                 id: Arc::clone(id),
-                addrs: BTreeSet::new(),
-                state: desc.state,
                 heartbeat_at: i64::MIN,
-                registered_at: desc.registered_timestamp,
-                is_responding: false,
-                has_served_ring: false,
-                is_cut_off: false,
-                down_pod: None,
-                down_evidence: Vec::new(),
+                ..InstanceEvidence::default()
             });
             instance.addrs.insert(Arc::clone(&desc.addr));
             if desc.timestamp > instance.heartbeat_at {

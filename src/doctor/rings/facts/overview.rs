@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use super::background::{Background, PodCensus};
 use super::instances::{DownEvidence, InstanceEvidence};
-use super::process_outcome::RequestOutcome;
+use super::process_outcome::{RequestOutcome, outcome_if};
 use super::recent_logs::RecentLogFailures;
 use super::view::{self, ProcessView};
-use super::{instances, process_outcome, role};
+use super::{instances, role};
 use crate::base::text::is_or_are;
 use crate::base::time::WallTime;
 use crate::cluster::access::failure::host_of;
@@ -23,6 +23,7 @@ use crate::doctor::rings::{
 };
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::InstanceState;
+use crate::dskit::ring::RingConfig;
 use crate::loki::service::Availability;
 
 const MAX_HOSTS_IN_COMMAND: usize = 12;
@@ -54,7 +55,8 @@ impl<'w> ClusterEvidence<'w> {
         // With a skewed clock, log timestamps don't show the order of events, so the addresses in the log
         // can't be used.
         if skews.iter().any(ClockSkew::is_likely) {
-            log_failures.clear_addresses();
+            log_failures.unreachable.clear();
+            log_failures.unhealthy.clear();
         }
         let instances =
             instances::collect_instance_evidence(processes, &views, &skews, &log_failures, assumptions);
@@ -143,19 +145,18 @@ impl<'w> ClusterEvidence<'w> {
         &self,
         is_down: impl Fn(&InstanceEvidence) -> bool,
     ) -> Option<WorstOutcome<'_>> {
-        self.worst_outcome(|view| {
-            process_outcome::outcome_if_down(view, &self.assumptions.ring, &self.instances, &is_down)
-        })
+        self.worst_if(&self.assumptions.ring, is_down, |_| false)
     }
 
-    /// The worst outcome of requests through any process that gets traffic, with `outcome_for` computing each
-    /// view's own outcome.
-    pub(crate) fn worst_outcome(
+    /// The worst `outcome_if` of any process that gets traffic.
+    pub(crate) fn worst_if(
         &self,
-        outcome_for: impl Fn(&ProcessView<'_>) -> RequestOutcome,
+        config: &RingConfig,
+        is_down: impl Fn(&InstanceEvidence) -> bool,
+        is_forgotten: impl Fn(&InstanceEvidence) -> bool,
     ) -> Option<WorstOutcome<'_>> {
         let do_pushes_use_ring = self.background.kafka.is_none_or(|kafka| kafka.do_pushes_use_ring);
-        let outcome_for = |view: &ProcessView<'_>| match outcome_for(view) {
+        let outcome_for = |view| match outcome_if(view, config, &self.instances, &is_down, &is_forgotten) {
             outcome if do_pushes_use_ring => outcome,
             outcome => RequestOutcome { push: Availability::Works, failing_share: 0.0, ..outcome },
         };

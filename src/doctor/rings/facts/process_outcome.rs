@@ -31,18 +31,9 @@ impl RequestOutcome {
 /// larger ring, the result of each lookup is also used for the neighbouring tokens.
 const MAX_LOOKUPS: usize = 1 << 14;
 
-/// The outcome of requests through `view` if the instances that match `is_down` are down.
-pub(crate) fn outcome_if_down(
-    view: &ProcessView<'_>,
-    config: &RingConfig,
-    instances: &[InstanceEvidence],
-    is_down: impl Fn(&InstanceEvidence) -> bool,
-) -> RequestOutcome {
-    outcome_after_forgetting(view, config, instances, is_down, |_| false)
-}
-
-/// Like `outcome_if_down`, after the entries that match `is_forgotten` have been removed from the ring.
-pub(crate) fn outcome_after_forgetting(
+/// The outcome of requests through `view` if the instances that match `is_down` are down, and the
+/// entries that match `is_forgotten` have been removed from the ring.
+pub(crate) fn outcome_if(
     view: &ProcessView<'_>,
     config: &RingConfig,
     instances: &[InstanceEvidence],
@@ -119,12 +110,10 @@ fn apply_pending_joins(desc: &mut Desc, instances: &[InstanceEvidence]) -> bool 
 
 /// The ring as the viewing process sees it: with the health that its `/ring` response shows, whatever its
 /// timeout is, and with its own replication factor.
-fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, desc: &Desc) -> Ring {
-    let mut desc = desc.clone();
-    let unhealthy_flags: Vec<_> =
-        desc.ingesters.keys().map(|id| view.unhealthy_after_secs(id).is_some()).collect();
-    for (entry, is_unhealthy) in desc.ingesters.values_mut().zip(unhealthy_flags) {
-        entry.timestamp = if is_unhealthy { 0 } else { view.now.unix_secs() };
+fn ring_as_seen_by(view: &ProcessView<'_>, config: &RingConfig, original: &Desc) -> Ring {
+    let mut desc = original.clone();
+    for (id, entry) in original.ingesters.keys().zip(desc.ingesters.values_mut()) {
+        entry.timestamp = if view.unhealthy_after_secs(id).is_some() { 0 } else { view.now.unix_secs() };
     }
     if view.page.lacks_tokens() {
         assign_typical_tokens(&mut desc);

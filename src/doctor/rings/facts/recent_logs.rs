@@ -66,10 +66,8 @@ pub(crate) struct RecentLogFailures<'l> {
     pub(crate) earlier: Option<EarlierFailure>,
     /// The seconds since the newest of the failures in `requests`.
     age_secs: Option<i64>,
-    /// Addresses that refuse connections.
-    pub(crate) refused: Vec<AddressSighting<'l>>,
-    /// Addresses to which connections time out.
-    pub(crate) timed_out: Vec<AddressSighting<'l>>,
+    /// Addresses that don't accept connections, each after whether it refuses them. The others time out.
+    pub(crate) unreachable: Vec<(bool, AddressSighting<'l>)>,
     /// Instances that are UNHEALTHY in the ring of the process that wrote the line.
     pub(crate) unhealthy: Vec<AddressSighting<'l>>,
     /// Pods that run alone because their join address doesn't resolve.
@@ -106,8 +104,8 @@ impl<'l> RecentLogFailures<'l> {
             match kind {
                 LoggedFailure::Pushes => failures.requests_failing_at(last, log_end).pushes = true,
                 LoggedFailure::Queries => failures.requests_failing_at(last, log_end).queries = true,
-                LoggedFailure::Refused(address) => failures.refused.push(seen(address)),
-                LoggedFailure::Unanswered(address) => failures.timed_out.push(seen(address)),
+                LoggedFailure::Refused(address) => failures.unreachable.push((true, seen(address))),
+                LoggedFailure::Unanswered(address) => failures.unreachable.push((false, seen(address))),
                 LoggedFailure::Unhealthy(address) => failures.unhealthy.push(seen(address)),
             }
         }
@@ -149,13 +147,6 @@ impl<'l> RecentLogFailures<'l> {
         }
     }
 
-    /// Removes all addresses, and keeps only whether pushes and queries fail.
-    pub(crate) fn clear_addresses(&mut self) {
-        self.refused.clear();
-        self.timed_out.clear();
-        self.unhealthy.clear();
-    }
-
     pub(crate) const fn do_requests_fail(&self) -> bool {
         self.requests.pushes || self.requests.queries
     }
@@ -163,14 +154,14 @@ impl<'l> RecentLogFailures<'l> {
     /// Finds failed connections to an address, ignoring the gossip port. The flag is true if they
     /// were refused, and false if they timed out.
     pub(crate) fn connection_failure(&self, addr: &str) -> Option<(bool, AddressSighting<'l>)> {
-        let is_match = |it: &&AddressSighting<'_>| !it.is_gossip_port() && it.matches_host(addr);
-        let refused = self.refused.iter().find(is_match);
-        Some((refused.is_some(), *refused.or_else(|| self.timed_out.iter().find(is_match))?))
+        let matching =
+            self.unreachable.iter().filter(|(_, it)| !it.is_gossip_port() && it.matches_host(addr));
+        matching.copied().min_by_key(|(is_refused, _)| !is_refused)
     }
 
     /// Gossip ports that don't accept connections.
     pub(crate) fn gossip_failures(&self) -> impl Iterator<Item = &AddressSighting<'l>> {
-        self.timed_out.iter().chain(&self.refused).filter(|sighting| sighting.is_gossip_port())
+        self.unreachable.iter().map(|(_, sighting)| sighting).filter(|sighting| sighting.is_gossip_port())
     }
 }
 

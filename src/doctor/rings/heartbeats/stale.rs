@@ -1,8 +1,6 @@
 //! Checks for running processes that look dead: they hang, their heartbeats don't arrive, or a timeout is too
 //! short.
 
-use std::time::Duration;
-
 use crate::base::text::is_or_are;
 use crate::base::time::format_age;
 use crate::cluster::access::request_error::RequestError;
@@ -13,7 +11,7 @@ use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::role;
 use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::wording::{
-    KEEP_ENTRY_WARNING, agree, fetch_command, format_names, not_responding_text,
+    KEEP_ENTRY_WARNING, agree, fetch_command, format_names, format_secs, not_responding_text,
 };
 use crate::doctor::rings::{Check, Readiness};
 use crate::loki::service::Availability;
@@ -41,7 +39,7 @@ fn short_timeout<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let command = fetch_command(Some(view.process), Action::IngesterHeartbeats);
     let step = Step::new(format!("See the heartbeat_timeout of {name}"), command);
     Some(Diagnostic::new(Kind::ShortTimeout, Verdict::Act, step).about([name]).describe(move |text| {
-        let age = format_age(Duration::from_secs(age.max(0) as u64));
+        let age = format_secs(age.max(0));
         text.state(format!(
             "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after \
              {age} or less."
@@ -183,6 +181,6 @@ impl ClusterEvidence<'_> {
     pub(crate) fn format_time_to_unhealthy(&self, instance: &InstanceEvidence) -> Option<String> {
         let remaining_secs = self.timeout_secs() - self.heartbeat_age(instance)?;
         let is_predictable = self.skews.is_empty() && !instance.is_marked_unhealthy();
-        (is_predictable && remaining_secs > 0).then(|| format_age(Duration::from_secs(remaining_secs as u64)))
+        (is_predictable && remaining_secs > 0).then(|| format_secs(remaining_secs))
     }
 }

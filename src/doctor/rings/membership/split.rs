@@ -142,18 +142,15 @@ impl ClusterEvidence<'_> {
 
     /// Whether pushes keep working while all sides except the largest restart.
     pub(crate) fn tolerates_restarts(&self, largest_side: &[&ProcessView<'_>]) -> bool {
-        let is_on_largest_side = |instance: &InstanceEvidence| {
-            largest_side.iter().any(|view| view.own_id.as_ref() == Some(&instance.id))
+        let restarts = |instance: &InstanceEvidence| {
+            instance.is_responding
+                && largest_side.iter().all(|view| view.own_id.as_ref() != Some(&instance.id))
         };
-        let can_push = |view: &&ProcessView<'_>| {
-            let outcome =
-                process_outcome::outcome_if_down(view, &self.assumptions.ring, &self.instances, |instance| {
-                    instance.is_responding && !is_on_largest_side(instance)
-                });
-            outcome.push != Availability::Fails
-        };
+        let config = &self.assumptions.ring;
+        let push =
+            |view| process_outcome::outcome_if(view, config, &self.instances, restarts, |_| false).push;
         // With fewer replicas, a restarting ingester breaks the quorum as soon as the sides merge.
-        self.assumptions.ring.replication_factor > 2 && largest_side.iter().all(can_push)
+        config.replication_factor > 2 && largest_side.iter().all(|view| push(view) != Availability::Fails)
     }
 
     /// Says which pods to restart so that the sides merge.

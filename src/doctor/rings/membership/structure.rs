@@ -204,15 +204,12 @@ fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &Ring) -> Option<
     if contested_count == 0 {
         return None;
     }
-    let owner_of = |token: u32| {
-        ring.topology().tokens().binary_search(&token).map(|index| ring.topology().owners()[index])
-    };
-    let conflict = entries().find_map(|(id, desc)| {
-        let owner_ids =
-            desc.tokens.iter().filter_map(|token| owner_of(*token).ok()).map(|owner| ring.id(owner));
-        owner_ids.into_iter().find(|owner_id| *owner_id != id).map(|owner_id| (id, desc, owner_id))
-    });
-    let (id, desc, owner_id) = conflict?;
+    let (id, desc, owner_id) = entries().find_map(|(id, desc)| {
+        let indexes =
+            desc.tokens.iter().filter_map(|token| ring.topology().tokens().binary_search(token).ok());
+        let mut owner_ids = indexes.map(|index| ring.id(ring.topology().owners()[index]));
+        Some((id, desc, owner_ids.find(|owner_id| *owner_id != id)?))
+    })?;
     let is_new = |desc: &InstanceDesc| view.now.unix_secs() - desc.registered_timestamp < TOKEN_SETTLE_SECS;
     let is_settling = is_new(desc) || view.entry(owner_id).is_some_and(is_new);
     let verdict = if is_settling { Verdict::Wait } else { Verdict::Harmless };

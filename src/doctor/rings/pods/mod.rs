@@ -66,7 +66,7 @@ pub(super) fn not_running<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
         } else {
             text.state(each_with_its_reason(&pods));
         }
-        text.explain(reasons::lookup(pod).explain(name));
+        text.explain(explain_status(pod));
         text.explain(match role::impact_of_loss(name) {
             Some((_, consequence)) => consequence,
             None if running.is_empty() && !is_starting(pod) => {
@@ -102,7 +102,7 @@ pub(super) fn all_running<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
                 1 => describe_restart(name, pod),
                 _ => format!("{} are running again.", format_names(names)),
             });
-            text.explain(reasons::lookup(pod).explain(name));
+            text.explain(explain_status(pod));
         })
     } else if let Some(((name, pod), names)) = matching(|pod| pod.is_unready) {
         let step =

@@ -7,8 +7,6 @@ use serde::Deserialize;
 
 use crate::cluster::pod_list::{ListedPod, describe_status};
 
-const REASONS_JSON: &str = include_str!("reasons.json");
-
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ReasonTable {
@@ -38,7 +36,7 @@ pub(crate) struct PodReason {
 }
 
 /// Where to look for the cause.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum CauseLocation {
     /// In the container's log from before it exited.
@@ -46,7 +44,6 @@ pub(crate) enum CauseLocation {
     /// In the container's log and in its resource limits.
     LogAndLimits,
     /// In the pod's events, because no container has run.
-    #[default]
     Events,
     /// In the pod's events. There may be no fault, because the pod may just be starting.
     Start,
@@ -61,13 +58,7 @@ pub(crate) enum CauseLocation {
 }
 
 static REASONS: LazyLock<ReasonTable> =
-    LazyLock::new(|| serde_json::from_str(REASONS_JSON).expect("reasons.json is valid"));
-
-impl PodReason {
-    pub(crate) fn explain(&self, pod_name: &str) -> String {
-        self.means.replace("{}", pod_name)
-    }
-}
+    LazyLock::new(|| serde_json::from_str(include_str!("reasons.json")).expect("reasons.json is valid"));
 
 /// The prefix that Kubernetes adds to the status of an init container.
 pub(crate) const INIT_PREFIX: &str = "Init:";
@@ -93,7 +84,7 @@ pub(crate) fn down_reason(pod: &ListedPod) -> String {
 
 /// What the status of a pod that isn't running means.
 pub(crate) fn explain_status(pod: &ListedPod) -> String {
-    lookup(pod).explain(&pod.name)
+    lookup(pod).means.replace("{}", &pod.name)
 }
 
 #[cfg(test)]
@@ -102,7 +93,7 @@ mod tests {
 
     #[test]
     fn no_built_in_reason_is_shadowed() {
-        let ReasonTable { reasons, .. } = serde_json::from_str(REASONS_JSON).unwrap();
+        let ReasonTable { reasons, .. } = serde_json::from_str(include_str!("reasons.json")).unwrap();
         let prefixes: Vec<_> = reasons.iter().flat_map(|reason| &reason.words).collect();
         for (index, prefix) in prefixes.iter().enumerate() {
             let shadowed_by = prefixes[..index].iter().find(|earlier| prefix.starts_with(earlier.as_str()));

@@ -7,8 +7,6 @@ use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::Check;
 use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::view::ProcessView;
 use crate::doctor::rings::wording::{MAX_NAMES, agree, describe_requests, fetch_command, format_names};
 use crate::dskit::ring::{InstanceState, RingConfig};
 use crate::loki::service::Availability;
@@ -33,16 +31,7 @@ fn forgettable<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
     // Ingesters that weren't queried may also have died, so they count as down here.
     let outcome_after = |zone_awareness_enabled: bool| {
         let ring = RingConfig { zone_awareness_enabled, ..evidence.assumptions.ring.clone() };
-        let view_outcome = |view: &ProcessView<'_>| {
-            process_outcome::outcome_after_forgetting(
-                view,
-                &ring,
-                &evidence.instances,
-                |instance| !instance.is_responding,
-                is_dead,
-            )
-        };
-        evidence.worst_outcome(view_outcome).map(|worst| worst.outcome)
+        evidence.worst_if(&ring, |instance| !instance.is_responding, is_dead).map(|worst| worst.outcome)
     };
     let as_configured = outcome_after(evidence.assumptions.ring.zone_awareness_enabled)?;
     let with_zones = if zones_may_matter(evidence) { outcome_after(true)? } else { as_configured };

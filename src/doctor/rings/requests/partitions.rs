@@ -2,11 +2,10 @@
 //! of every partition.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use super::undecided::unverified_ingesters;
 use crate::base::text::{capitalize, format_short_list};
-use crate::base::time::{WallTime, format_age};
+use crate::base::time::WallTime;
 use crate::cluster::command::Action;
 use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::ProcessEvidence;
@@ -15,7 +14,7 @@ use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
 use crate::doctor::rings::pods::next_step::step_for_lost_instance;
 use crate::doctor::rings::wording::{
-    FORGET_WARNING, agree, describe_pushes, describe_requests, fetch_command, format_names,
+    FORGET_WARNING, agree, describe_pushes, describe_requests, fetch_command, format_names, format_secs,
 };
 use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
 use crate::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
@@ -304,7 +303,7 @@ fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Diag
     };
     let diagnostic = Diagnostic::new(Kind::PartitionPending, Verdict::CantTell, step);
     Some(diagnostic.about([stuck.id.to_string()]).describe(move |text| {
-        let age = format_age(Duration::from_secs(age_secs as u64));
+        let age = format_secs(age_secs);
         text.state(format!("Partition {} has been Pending for {age} and gets no logs.", stuck.id));
         text.explain(PENDING_EXPLANATION);
         if stuck.state_change_locked {

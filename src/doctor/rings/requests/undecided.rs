@@ -2,21 +2,19 @@
 //! `/ring` response contains.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use crate::base::text::{capitalize, format_short_percent};
-use crate::base::time::{DurationStyle, format_age};
+use crate::base::time::DurationStyle;
 use crate::cluster::command::Action;
 use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::facts::instances::InstanceEvidence;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::process_outcome;
 use crate::doctor::rings::facts::process_outcome::RequestOutcome;
 use crate::doctor::rings::pods::next_step::step_for_lost_instance;
 use crate::doctor::rings::requests::assessment::are_all_stopping;
 use crate::doctor::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
-    fetch_all_rings_step, fetch_command, format_names, not_responding_text, staleness_caveat,
+    fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
 };
 use crate::dskit::ring::RingConfig;
 use crate::loki::service::Availability;
@@ -48,10 +46,7 @@ pub(super) fn unknown_zone_awareness<'a>(evidence: &'a ClusterEvidence<'a>) -> O
     let differing_outcomes = |is_lost: fn(&InstanceEvidence) -> bool| {
         let outcome_with = |zone_awareness_enabled: bool| {
             let config = RingConfig { zone_awareness_enabled, ..evidence.assumptions.ring.clone() };
-            let worst = evidence.worst_outcome(|view| {
-                process_outcome::outcome_if_down(view, &config, &evidence.instances, is_lost)
-            });
-            worst.map(|worst| worst.outcome)
+            evidence.worst_if(&config, is_lost, |_| false).map(|worst| worst.outcome)
         };
         let (aware, unaware) = (outcome_with(true)?, outcome_with(false)?);
         // Ignore a difference that is too small to show in a percentage.
@@ -136,7 +131,7 @@ pub(super) fn unverified_ingesters<'a>(
             [view] => view.name.clone(),
             views => format!("{} ring pages", views.len()),
         };
-        let age = format_age(Duration::from_secs(max_age_secs.max(0) as u64));
+        let age = format_secs(max_age_secs.max(0));
         let verb = agree(presumed_alive.len(), "was", "were");
         format!("{subject} {verb} alive {age} ago, according to {source}.")
     };

@@ -179,11 +179,12 @@ fn predict(evidence: &ClusterEvidence<'_>, via: &str) -> Option<(Prediction, Pre
     let outcomes = [InstanceEvidence::is_down, InstanceEvidence::may_be_down].map(
         |is_down: fn(&InstanceEvidence) -> bool| {
             let outcome_of = |view| {
-                process_outcome::outcome_if_down(
+                process_outcome::outcome_if(
                     view,
                     &evidence.assumptions.ring,
                     &evidence.instances,
                     is_down,
+                    |_| false,
                 )
             };
             combine_with_queriers(
