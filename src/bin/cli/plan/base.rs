@@ -95,6 +95,19 @@ impl Base {
         Ok(Some(in_scratch(&resolved)).filter(|copy| copy.exists()))
     }
 
+    /// Of any other file, such as one that a job has just rendered, git can't say whether it changed.
+    pub(super) fn knows(&self, path: &Path) -> bool {
+        self.differs(path)
+            || git(&[
+                "--literal-pathspecs",
+                "ls-files",
+                "--error-unmatch",
+                "--",
+                &resolve(path).to_string_lossy(),
+            ])
+            .is_ok()
+    }
+
     pub(super) fn differs(&self, path: &Path) -> bool {
         let path = resolve(path);
         self.changes.keys().any(|file| file.starts_with(&path))
@@ -104,7 +117,8 @@ impl Base {
         !self.used.borrow().is_empty()
     }
 
-    /// The changed files that weren't read, but that `values` names, or that give it a chart.
+    /// The changed files that weren't read, but that `values` names, that give it a chart, or that hold the
+    /// defaults of its wrapper chart.
     pub(super) fn related_files(&self, values: &Path) -> Vec<String> {
         let values = resolve(values);
         let read = |path: &Path| input::read(path, MAX_BYTES).unwrap_or_default();
@@ -115,10 +129,13 @@ impl Base {
             paths.any(|word| resolve(&from.with_file_name(word)) == file || word.ends_with(&relative(file)))
         };
         let own_text = read(&values);
+        let is_in_wrapper = values.with_file_name("Chart.yaml").exists();
+
         let is_related = |file: &&PathBuf| {
             let text = read(file).to_lowercase();
             let is_chart_source = file.ends_with("Chart.yaml") || text.contains("ocirepository");
             names(&own_text, &values, file)
+                || is_in_wrapper && **file == values.with_file_name("values.yaml")
                 || text.contains("loki") && is_chart_source && file.parent() == values.parent()
                 || text.contains("loki") && text.contains("chart") && names(&read(file), file, &values)
         };

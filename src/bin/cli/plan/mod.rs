@@ -86,6 +86,11 @@ impl PlanCommand {
         Gate::new(fail_on, self.accept.clone())
     }
 
+    fn has_two_versions(&self, request: &PlanRequest) -> bool {
+        let [old, new] = ["old_chart", "chart"].map(|name| request.settings.get(name));
+        self.helm.has_old_chart() || old.is_some() && old != new
+    }
+
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let new_path = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
@@ -95,7 +100,7 @@ impl PlanCommand {
         let read_values = |path: &Path| input::read(path, MAX_MANIFEST_BYTES);
         let base = self.base.as_deref().map(Base::open).transpose()?;
         let old_path = match &base {
-            Some(base) => base.old_path(&self.old)?,
+            Some(base) => base.old_path(&self.old)?.filter(|_| base.knows(&self.old)),
             None => new_path.map(|_| self.old.clone()),
         };
         let request = PlanRequest {
@@ -106,9 +111,8 @@ impl PlanCommand {
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().cloned().collect(),
         };
-        let has_two_versions =
-            self.helm.has_old_chart() || request.settings.get("old_chart") != request.settings.get("chart");
-        let is_same_file = new_path.map(resolve) == Some(resolve(&self.old)) && !has_two_versions;
+        let is_same_file =
+            new_path.map(resolve) == Some(resolve(&self.old)) && !self.has_two_versions(&request);
         let context = PlanContext {
             missing_old: (base.is_some() && old_path.is_none()).then_some(MissingOld::NotInBase),
             shared_file: is_same_file.then(|| request.new_name.clone()),
@@ -152,7 +156,9 @@ impl PlanCommand {
         }
         if let Some(base) = base {
             context.other_files = base.related_files(&self.old);
-            if !base.was_any_change_read() && context.other_files.is_empty() && !self.helm.has_old_chart() {
+            let is_unchanged =
+                base.knows(&self.old) && !base.was_any_change_read() && context.other_files.is_empty();
+            if is_unchanged && !self.has_two_versions(&request) {
                 return Ok(None);
             }
         }
