@@ -278,7 +278,9 @@ impl ClusterComparison {
     /// template.
     pub(super) fn templated_keys(&self) -> Vec<&str> {
         let chart_values = self.new.chart().into_iter().flat_map(|chart| [&chart.strategy, &chart.operator]);
-        let values = RING_KEYS.iter().filter_map(|key| self.new.report.get(key)).chain(chart_values);
+        // Without ingesters, the ring's settings are unknown because no pod has any.
+        let ring_keys = RING_KEYS.iter().filter(|_| self.new.ingester_count() > 0);
+        let values = ring_keys.filter_map(|key| self.new.report.get(key)).chain(chart_values);
         values.filter(|it| it.value == ConfigValue::Unknown).map(|it| it.key.as_str()).collect()
     }
 }

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use crate::command;
 use crate::plan::empty_folder;
@@ -88,6 +89,48 @@ fn an_accepted_finding_hides_no_other() {
     fs::write(folder.join("new.yaml"), with_bucket("d")).unwrap();
     for options in ["--accept missing-values", "--helm --accept missing-values,no-chart"] {
         assert_plan(&folder, &words(&format!("old.yaml new.yaml {options} {ALONE}")), 3, "unknown-key");
+    }
+}
+
+#[test]
+fn a_comparison_with_a_commit_is_only_silent_if_git_shows_that_nothing_changed() {
+    let folder = empty_folder("silence");
+    let values = fs::read_to_string(case("headline-of-a-pass/old.yaml")).unwrap();
+    fs::write(folder.join("Chart.yaml"), "name: logs\ndependencies:\n- {name: loki, version: 6.55.0}\n")
+        .unwrap();
+    fs::write(folder.join("values.yaml"), &values).unwrap();
+    for line in [
+        "init -q",
+        "add .",
+        "-c user.name=test -c user.email=test@example.com commit -q --no-gpg-sign -m base",
+    ] {
+        assert!(Command::new("git").args(words(line)).current_dir(&folder).status().unwrap().success());
+    }
+    let plan = |line: &str, status, phrase| {
+        assert_plan(&folder, &words(&format!("{line} --base HEAD")), status, phrase)
+    };
+    assert_eq!(plan("Chart.yaml", 0, "") + &plan("values.yaml --set chart=6.55.0", 0, ""), "");
+    plan("values.yaml --fail-on worse --set old_chart=18.10.0 --set chart=18.11.0", 0, "was 18.10.0");
+    fs::write(folder.join("untracked.yaml"), &values).unwrap();
+    plan("untracked.yaml", 3, "nothing was compared");
+    fs::write(folder.join("values.yaml"), "loki: {write: {replicas: 1}}\n").unwrap();
+    plan("Chart.yaml", 3, "doesn’t have Loki’s values");
+}
+
+#[test]
+fn values_alone_claim_no_more_about_restarts_and_releases_than_the_chart_shows() {
+    let folder = empty_folder("claims");
+    let old = "deploymentMode: SingleBinary\nsingleBinary: {replicas: 1}\nwrite: {replicas: 0}\nread: {replicas: 0}\nbackend: {replicas: 0}\n\
+               loki: {useTestSchema: true, storage: {type: filesystem}, commonConfig: {replication_factor: 1}}\n";
+    fs::write(folder.join("old.yaml"), old).unwrap();
+    for (from, to, added, status, phrase) in [
+        ("6.44.0", "6.45.2", "", 3, "may refuse these values"),
+        ("6.49.0", "6.51.0", "", 0, "the ingesters may restart"),
+        ("13.2.0", "13.2.0", "chunksCache: {l2: {nodeSelector: {a: b}}}", 0, "no ingester restarts"),
+    ] {
+        fs::write(folder.join("new.yaml"), format!("{old}{added}")).unwrap();
+        let arguments = format!("old.yaml new.yaml --fail-on worse --set old_chart={from} --set chart={to}");
+        assert_plan(&folder, &words(&arguments), status, phrase);
     }
 }
 

@@ -111,7 +111,10 @@ fn no_quorum(comparison: &ClusterComparison) -> Option<Concern> {
             .then(|| question.fatal());
     }
     let (ingesters, factor) = (new.describe_ingesters(), new.options.replication_factor);
-    let explanation = format!("With {ingesters} and replication factor {factor}, no quorum is reached.");
+    let explanation = match new.ingester_count() {
+        0 => "No ingester runs.".to_owned(),
+        _ => format!("With {ingesters} and replication factor {factor}, no quorum is reached."),
+    };
     let running = old.filter(|old| !old.lacks_buckets() || new.lacks_buckets());
     let is_usual = running.is_some_and(|old| old.has_quorum() == Some(false));
     let summary = if is_usual { "all pushes fail, as they do today" } else { "afterwards, all pushes fail" };
@@ -139,7 +142,7 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Changed settings that keep old and new pods from seeing each other.
 fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
-    let (old, new) = (comparison.old.as_ref()?, &comparison.new);
+    let (old, new) = (comparison.old.as_ref().filter(|old| old.ingester_count() > 0)?, &comparison.new);
     // The only pod stops before its successor starts.
     if new.component == "singleBinary" && comparison.ingester_counts == (1, 1) {
         return None;

@@ -115,6 +115,8 @@ impl Refusal {
 pub(super) enum Flaw {
     RequestAboveLimit(&'static str),
     MountWithoutVolume,
+    RepeatedVolume,
+    NoTopologyKey,
     BadLabel,
     MinAboveMax,
     TwoBudgets,

@@ -65,7 +65,10 @@ pub(crate) fn read_installations(
     old: &str,
     new: &str,
 ) -> Result<Option<(Option<Installation>, Installation)>, PlanError> {
-    if !object::mentions_workload(old) && !object::mentions_workload(new) {
+    // The chart always renders this Service, so nothing was left out, even if no pod runs Loki.
+    let is_whole =
+        new.lines().any(|line| line.starts_with("# Source: ") && line.ends_with("/service-memberlist.yaml"));
+    if !is_whole && !object::mentions_workload(old) && !object::mentions_workload(new) {
         return Ok(None);
     }
     let old_documents = object::parse_manifests(old, MAX_WORKLOADS).map_err(PlanError::Old)?;
@@ -82,10 +85,12 @@ pub(crate) fn read_installations(
     let after = Installation::new(index(new_documents, 1), "new")?;
     let kinds = |old: &str, new: &str| PlanError::Kinds { old: old.to_owned(), new: new.to_owned() };
     let (manifests, other) = ("a set of Kubernetes manifests that runs Loki", "something else");
-    match (before.runs_loki(), after.runs_loki()) {
+    match (before.runs_loki(), after.runs_loki() || is_whole) {
         (false, false) => Ok(None),
         (false, true) if old.trim().is_empty() => Ok(Some((None, after))),
-        (false, true) if before.workloads.is_empty() => Err(kinds(other, manifests)),
+        (false, true) if before.workloads.is_empty() && before.services.is_empty() => {
+            Err(kinds(other, manifests))
+        }
         (true, false) if after.workloads.is_empty() => Err(kinds(manifests, other)),
         _ => Ok(Some((Some(before), after))),
     }

@@ -618,3 +618,31 @@ fn an_ingress_may_gain_a_host_but_not_lose_one() {
         assert_plan(&request(&two, &new), PlanVerdict::Unknown, "Ingress x goes away, or changes a host");
     }
 }
+
+#[test]
+fn repeated_volumes_and_broken_placement_rules_block_the_change() {
+    let grace = "terminationGracePeriodSeconds: 300";
+    let term = "affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{podAffinityTerm: {topologyKey: KEY}}]}}";
+    let spread = "topologySpreadConstraints: [{topologyKey: zone, labelSelector: {matchLabels: {app: '{{ .Release.Name }}'}}}]";
+    for (edit, phrase) in [
+        (("volumes: [", "volumes: [{name: c, configMap: {name: settings}}, "), "the same name"),
+        (
+            ("{name: data, mountPath", "{name: data, mountPath: /var/loki}, {name: data, mountPath"),
+            "the same path",
+        ),
+        ((grace, &term.replace("KEY", "''")), "no topologyKey"),
+        ((grace, spread), "A label’s value"),
+    ] {
+        assert_change(&[edit], PlanVerdict::Worse, phrase);
+    }
+    assert_change(&[(grace, term)], PlanVerdict::Safe, "--dry-run=server");
+}
+
+#[test]
+fn a_chart_that_renders_no_loki_pod_is_not_taken_for_its_configuration() {
+    let service =
+        "---\n# Source: loki/templates/service-memberlist.yaml\n{kind: Service, metadata: {name: gossip}}\n";
+    let empty = format!("{CONFIG}{service}");
+    assert_plan(&request("", &empty), PlanVerdict::Worse, "0 ingesters");
+    assert_plan(&request(&base(), &empty), PlanVerdict::Worse, "run no ingester");
+}

@@ -14,10 +14,21 @@ pub(super) fn check_object(id: &ObjectId, old: &Node, new: &Node) -> Option<Haza
     let volumes: BTreeSet<_> = read_volumes(spec).map(|(name, _)| name).collect();
     let mut mounts = containers().flat_map(|container| container.get("volumeMounts").items());
     let mut labels = new.at("metadata.labels").entries().chain(spec.at("template.metadata.labels").entries());
+    let terms = placement_terms(pod);
+    let mut selected = terms.iter().flat_map(|term| term.at("labelSelector.matchLabels").entries());
     let old_strategy = old.at("spec.strategy");
     let flaw = if mounts.any(|mount| !volumes.contains(mount.text_at("name"))) {
         Flaw::MountWithoutVolume
-    } else if labels.any(|(_, value)| value.text().is_some_and(is_bad_label)) {
+    } else if repeats(pod.get("volumes"), "name")
+        || containers().any(|container| repeats(container.get("volumeMounts"), "mountPath"))
+    {
+        Flaw::RepeatedVolume
+    } else if terms.iter().any(|term| term.text_at("topologyKey").is_empty()) {
+        Flaw::NoTopologyKey
+    } else if labels.any(|(_, value)| value.text().is_some_and(is_bad_label))
+// The chart doesn't run the templates in every value.
+|| selected.any(|(_, value)| value.text().is_some_and(|text| text.contains("{{")))
+    {
         Flaw::BadLabel
     } else if spec.text_at("strategy.type") == "Recreate"
         && !old.is_null()
@@ -30,6 +41,22 @@ pub(super) fn check_object(id: &ObjectId, old: &Node, new: &Node) -> Option<Haza
         sections.find_map(|section| check_section(|path| section.at(path).text()))?
     };
     Some(Hazard::Invalid(id.to_string(), flaw))
+}
+
+fn repeats(list: &Node, field: &str) -> bool {
+    let mut seen = BTreeSet::new();
+    list.items().iter().any(|item| !seen.insert(item.text_at(field)))
+}
+
+/// The rules that place a pod by where other pods run.
+fn placement_terms(pod: &Node) -> Vec<&Node> {
+    let mut terms: Vec<_> = pod.get("topologySpreadConstraints").items().iter().collect();
+    for rules in ["affinity.podAffinity", "affinity.podAntiAffinity"].map(|path| pod.at(path)) {
+        terms.extend(rules.get("requiredDuringSchedulingIgnoredDuringExecution").items());
+        let preferred = rules.get("preferredDuringSchedulingIgnoredDuringExecution").items();
+        terms.extend(preferred.iter().map(|rule| rule.get("podAffinityTerm")));
+    }
+    terms
 }
 
 /// Checks the sections that the chart copies into its objects.

@@ -121,6 +121,8 @@ fn describe_flaw(flaw: Flaw) -> String {
     match flaw {
         Flaw::RequestAboveLimit(resource) => format!("The request for {resource} is above its limit."),
         Flaw::MountWithoutVolume => "A volume mount names no volume.".into(),
+        Flaw::RepeatedVolume => "Two volumes have the same name, or two mounts the same path.".into(),
+        Flaw::NoTopologyKey => "An affinity term or a spread constraint has no topologyKey.".into(),
         Flaw::BadLabel => "A label’s value may only have 63 letters, digits and inner - _ or dots.".into(),
         Flaw::MinAboveMax => "The minimum of replicas is above the maximum.".into(),
         Flaw::TwoBudgets => "A budget may have minAvailable or maxUnavailable, but not both.".into(),

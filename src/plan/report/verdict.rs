@@ -9,6 +9,7 @@ use crate::base::time::DurationStyle;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
+use crate::plan::concerns::doubt::Doubt;
 use crate::plan::context::MissingOld;
 use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
 use crate::plan::gate::{Gate, Scope, worst_verdict};
@@ -39,10 +40,12 @@ pub(crate) fn evaluate_plan(
         && comparison.new.has_quorum() != Some(false)
         && !comparison.gate.accepts(main_concern.key)
     {
+        let restart =
+            if comparison.doubts.contains(&Doubt::MayNotRestart) { "may restart" } else { "restart" };
         let pods = if comparison.restarts_pods() { "the ingesters" } else { "some pods" };
         return (
             verdict,
-            format!("{NO_WORSE}: {pods} restart."),
+            format!("{NO_WORSE}: {pods} {restart}."),
             format!("{}. {reason}", capitalize(&main_concern.summary)),
         );
     }

@@ -12,8 +12,16 @@ use crate::plan::kubernetes::settings::is_risky_setting;
 use crate::sim::Target;
 
 /// The keys that the chart either copies into a pod template or ignores.
-const POD_FIELDS: [&str; 7] =
-    ["affinity", "extraEnv", "extraEnvFrom", "initContainers", "nodeSelector", "resources", "tolerations"];
+const POD_FIELDS: [&str; 8] = [
+    "affinity",
+    "extraEnv",
+    "extraEnvFrom",
+    "initContainers",
+    "nodeSelector",
+    "resources",
+    "tolerations",
+    "topologySpreadConstraints",
+];
 
 /// Each changed key with its effect. `Effect::Unclear` also stands for a key that the table doesn't have.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -160,6 +168,8 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         {
             Effect::Nothing
         }
+        // The table has one effect for the whole section.
+        ["chunksCache", "l2", field, ..] if POD_FIELDS.contains(&field) => Effect::OtherPods,
         ["rollout_operator", ..] => Effect::OtherPods,
         [component, "replicas"] if component == ingesters || component == old.cluster.component => {
             Effect::Nothing
@@ -276,7 +286,9 @@ fn upgrade_effect(old: &Side<'_>, new: &Side<'_>) -> Effect {
         let is_major = pair[0].major_minor().0 != pair[1].major_minor().0;
         (is_major || FACTS.new_checks.contains(pair[1])) && may_be_broken_by(*pair[1], old, new)
     });
-    if may_break || old.layout != new.layout || treats_a_value_differently {
+    // These releases ask for a bucket even with storage in the filesystem.
+    let lacks_bucket = to.major_minor() == (6, 45) && !new.has("loki.storage.bucketNames.chunks");
+    if may_break || lacks_bucket || old.layout != new.layout || treats_a_value_differently {
         Effect::Unclear
     } else if old.value(IMAGE_TAG_KEY) != new.value(IMAGE_TAG_KEY) {
         effect.union(Effect::RestartsAll)

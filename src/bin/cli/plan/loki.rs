@@ -76,7 +76,7 @@ pub(super) fn verify(
     let (old, new) = request.resolve_texts().unwrap_or_default();
     let [old, new] = [old, new].map(|manifests| read_launches(&manifests));
     if new.is_empty() {
-        let note = "Whether Loki accepts its configuration: --loki needs manifests, or --chart.";
+        let note = "Whether Loki accepts its configuration: --loki needs a workload that runs it, from manifests or --chart.";
         context.loki_gaps = Some(vec![note.to_owned()]);
         return Ok(());
     }
