@@ -84,6 +84,16 @@ impl Page {
         page
     }
 
+    /// Opens an address in WebKit, with the same limits as in Firefox.
+    #[track_caller]
+    pub(crate) fn open_in_webkit(address: &str) -> Self {
+        let page = Self { session: Session::start(Browser::WebKit).into(), address: address.to_owned() };
+        let Screen { width, height, .. } = Screen::DESKTOP;
+        expect_ok(page.session.post("/window/rect", json!({ "width": width, "height": height })));
+        page.navigate("");
+        page
+    }
+
     /// Navigates to a route of the site, such as `#/learn`.
     #[track_caller]
     pub(crate) fn navigate(&self, route: &str) {
@@ -188,6 +198,21 @@ impl Page {
         let up = keys.iter().rev().map(|key| json!({ "type": "keyUp", "value": key }));
         let actions: Vec<_> = down.chain(up).collect();
         let body = json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": actions }] });
+        expect_ok(self.session.post("/actions", body));
+    }
+
+    /// Drags the mouse horizontally through the centre of an element, over `distance` pixels.
+    #[track_caller]
+    pub(crate) fn drag_across(&self, selector: &str, distance: i32) {
+        let origin = json!({ ELEMENT_KEY: self.wait_for_element(selector) });
+        let actions = json!([
+            { "type": "pointerMove", "origin": origin, "x": -distance / 2, "y": 0 },
+            { "type": "pointerDown", "button": 0 },
+            { "type": "pointerMove", "origin": "pointer", "x": distance / 2, "y": 0 },
+            { "type": "pointerMove", "origin": "pointer", "x": distance / 2, "y": 0 },
+            { "type": "pointerUp", "button": 0 },
+        ]);
+        let body = json!({ "actions": [{ "type": "pointer", "id": "mouse", "actions": actions }] });
         expect_ok(self.session.post("/actions", body));
     }
 

@@ -1,8 +1,9 @@
 //! A minimal W3C WebDriver client: JSON over HTTP, to a driver that the tests start themselves.
 
 use std::io::{BufRead as _, BufReader};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::os::unix::process::CommandExt as _;
-use std::process::{ChildStdin, Command, Stdio};
+use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -44,14 +45,44 @@ pub(crate) struct DriverError(pub(crate) String);
 pub(crate) enum Browser {
     Chromium,
     Firefox,
+    /// WebKitGTK, which has the engine of Safari.
+    WebKit,
+}
+
+/// How the tests learn the port of a driver.
+enum DriverPort {
+    PrintedAfter(&'static str),
+    Given(u16),
 }
 
 impl Browser {
-    /// The driver's name, the text that it prints before its port, and the `make` target that installs it.
-    fn driver_info(self) -> (&'static str, &'static str, &'static str) {
+    fn make_target(self) -> &'static str {
         match self {
-            Self::Chromium => ("chromedriver", "ChromeDriver was started successfully on port ", "chromium"),
-            Self::Firefox => ("geckodriver", "Listening on 127.0.0.1:", "firefox"),
+            Self::Chromium => "chromium",
+            Self::Firefox => "firefox",
+            Self::WebKit => "webkit",
+        }
+    }
+
+    fn driver_command(self) -> (String, DriverPort) {
+        match self {
+            Self::Chromium => (
+                "chromedriver --port=0".into(),
+                DriverPort::PrintedAfter("ChromeDriver was started successfully on port "),
+            ),
+            Self::Firefox => {
+                ("geckodriver --port=0".into(), DriverPort::PrintedAfter("Listening on 127.0.0.1:"))
+            }
+            Self::WebKit => {
+                let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port is free");
+                let port = listener.local_addr().expect("a listener has an address").port();
+                // WebKitGTK has no headless mode. Xvfb picks a free display and prints its number.
+                let command = format!(
+                    "Xvfb -displayfd 1 -nolisten tcp -screen 0 1600x1100x24 | \
+                     {{ read -r number && DISPLAY=:$number WebKitWebDriver --port={port}; kill 0; }}"
+                );
+                (command, DriverPort::Given(port))
+            }
         }
     }
 
@@ -65,6 +96,7 @@ impl Browser {
             Self::Firefox => {
                 json!({ "browserName": "firefox", "moz:firefoxOptions": { "args": ["-headless", "-width=1440", "-height=900"] } })
             }
+            Self::WebKit => json!({}),
         }
     }
 }
@@ -169,7 +201,7 @@ struct Driver {
 const GUARD_SCRIPT: &str = r#"
     TMPDIR=$(mktemp -d); export TMPDIR; trap : TERM; exec 3<&0
     { cat <&3; kill 0; } >/dev/null &
-    "$0" --port=0 </dev/null 3<&-
+    sh -c "$0" </dev/null 3<&-
     kill 0; exec >&-; sleep 1; rm -rf "$TMPDIR"
 "#;
 
@@ -180,15 +212,14 @@ impl Driver {
         const MAX_ATTEMPTS: u32 = 10;
 
         (0..MAX_ATTEMPTS).find_map(|_| Self::try_start(browser)).unwrap_or_else(|| {
-            let (name, _, make_target) = browser.driver_info();
-            panic!("{name} does not say its port; `make {make_target}` gets it")
+            panic!("the driver of {browser:?} doesn't start; `make {}` gets it", browser.make_target())
         })
     }
 
     fn try_start(browser: Browser) -> Option<Self> {
-        let (name, port_prefix, _) = browser.driver_info();
+        let (command, port) = browser.driver_command();
         let mut process = Command::new("sh")
-            .args(["-c", GUARD_SCRIPT, name])
+            .args(["-c", GUARD_SCRIPT, &command])
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -198,10 +229,13 @@ impl Driver {
         let stdin = process.stdin.take().expect("the input is piped");
         let output = BufReader::new(process.stdout.take().expect("the output is piped"));
         let mut lines = output.lines().map_while(Result::ok);
-        let port = lines.by_ref().find_map(|line| {
-            let (_, port) = line.split_once(port_prefix)?;
-            port.trim_end_matches('.').parse().ok()
-        });
+        let port = match port {
+            DriverPort::PrintedAfter(prefix) => lines.by_ref().find_map(|line| {
+                let (_, port) = line.split_once(prefix)?;
+                port.trim_end_matches('.').parse().ok()
+            }),
+            DriverPort::Given(port) => wait_for_port(port, &mut process).then_some(port),
+        };
         // Keep draining the driver's output so that it doesn't block. It exits once its input is closed.
         thread::spawn(move || {
             lines.for_each(drop);
@@ -213,4 +247,15 @@ impl Driver {
     fn url(&self) -> String {
         format!("http://127.0.0.1:{}", self.port)
     }
+}
+
+/// Returns `false` if the process exits before it listens.
+fn wait_for_port(port: u16, process: &mut Child) -> bool {
+    while let Ok(None) = process.try_wait() {
+        if TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok() {
+            return true;
+        }
+        thread::sleep(Duration::from_millis(25));
+    }
+    false
 }

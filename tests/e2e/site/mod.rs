@@ -11,3 +11,4 @@ mod learn;
 pub(crate) mod screens;
 mod search;
 mod smoke;
+mod webkit;
