@@ -24,6 +24,7 @@ endif
 export REPOSITORY
 
 SHELL := bash
+comma := ,
 export PATH := $(CURDIR)/.tools/bin:$(PATH)
 # The rules below expect cargo's output in target/.
 unexport CARGO_TARGET_DIR
@@ -40,7 +41,8 @@ endif
 # Cargo's arguments for the browser: without and with the web UI.
 WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
-MODULES := $(foreach name,web simulator whatif figure views explainer gossip,--bin ringside-$(name))
+MODULE_NAMES := web simulator whatif figure views explainer gossip
+MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
@@ -58,12 +60,15 @@ help: ## This list
 
 # The site
 
-serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change
+serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change; PAGE=simulator only rebuilds that module
+	$(if $(filter-out $(MODULE_NAMES),$(PAGE))$(word 2,$(PAGE)),$(error PAGE must be one of: $(MODULE_NAMES). My cluster is `web`))
 	@test -d target/quick || echo 'The first build takes about 5 minutes on 2 cores. Later ones take seconds.'
 	@$(PARALLEL) quick-modules trunk wasm-bindgen
 	@cargo fetch --quiet --locked
 	@rm -rf target/served
-	env -u NO_COLOR SERVING=http://127.0.0.1:$(PORT)/ trunk serve --offline --no-spa --port $(PORT) --dist target/served
+	@PAGE=$(PAGE) scripts/one-module.sh $(MODULE_NAMES)
+	env -u NO_COLOR PAGE=$(PAGE) SERVING=http://127.0.0.1:$(PORT)/ \
+		trunk serve --offline --no-spa --port $(PORT) --dist target/served $(if $(PAGE),target/one-module/index.html)
 
 page: toolchain ## Build the page to publish into dist/, optimised and compressed, and print its sizes
 	@$(PARALLEL) dist/index.html.br $(SITE)
@@ -84,7 +89,7 @@ quick-modules: toolchain
 # It has the same features as the tests, so that they can reuse the library; build.rs asks for fewer. Only the program itself is
 # optimised, for the sake of compression. The tests would replace it, so it is copied.
 $(SITE): $(SOURCES) | toolchain
-	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=2 -C debug-assertions=off -C overflow-checks=off
+	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=2 -C overflow-checks=off
 	cp target/debug/ringside-site $@
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
@@ -112,28 +117,39 @@ clean: ## Delete what was built, but keep the tools
 
 # Tests
 
+# Long sweeps over seeds and scenarios take a `sample`, or are `full`.
+SWEEPS ?= $(if $(filter test-all,$(MAKECMDGOALS)),full,sample)
+export RINGSIDE_SWEEPS ?= $(SWEEPS)
+
+test: rust ## Tests of the engine, the library, the command line and the site generator; needs nothing but Rust
+	cargo test --locked --quiet
+	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
+
 # The browser tests come last, so that no compiler takes their cores.
-test: toolchain chromium firefox nginx caddy promtool ## All tests, except those that need Node or Kubernetes
-	@$(PARALLEL) dist/index.html.br test-native test-web
+test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the tests that need browsers, proxies or promtool
+	@$(PARALLEL) dist/index.html.br test-web test-proxies test-alerts
 	@$(MAKE) --no-print-directory test-e2e
-	@if command -v helm >/dev/null; then cargo test --locked --quiet --test cli helm -- --ignored; \
-	else echo 'Skipped: the tests that need Helm. `make test-helm` installs it and runs them.'; fi
 
-check: toolchain ## Lints and native tests, without a browser: run it before a commit
-	@$(MAKE) --no-print-directory lint test-native
+check: toolchain ## Lints and `test`: run it before a commit
+	@$(MAKE) --no-print-directory lint test
 
-test-engine: toolchain ## Tests of the engine alone
+test-engine: rust ## Tests of the engine alone
 	cargo test --locked --quiet --package ringside-engine
 
-# The page waits for the site generator, so that is compiled first.
-test-native: nginx caddy promtool | $(SITE) ## Tests of the library, the command line, and proxies in front of Loki
-	cargo test --locked --quiet
+test-native: test test-proxies test-alerts ## All of `test-all` that needs no browser
+
+test-proxies: rust nginx caddy ## Tests with nginx and Caddy in front of Loki
+	@scripts/install.sh system openssl openssl openssl
+	cargo test --locked --quiet --test reach -- --ignored --skip traefik
+
+test-alerts: rust promtool ## Tests of the alert rules with promtool
+	cargo test --locked --quiet --test alerts
 
 # With the features and the profile of the page, to reuse its library.
 test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Chromium
 	CHROMEDRIVER=chromedriver WASM_BINDGEN_TEST_TIMEOUT=300 cargo test $(WEB) --profile wasm-release --test web
 
-test-e2e: page chromium firefox nginx ## Tests of the built page in headless Chromium and Firefox
+test-e2e: page browsers nginx ## Tests of the built page in Chromium, Firefox and WebKit
 	cargo test --locked --quiet --test e2e
 
 test-helm: toolchain .tools/helm-$(HELM) ## Tests of `plan --chart` with the real Helm; needs micromamba
@@ -226,9 +242,10 @@ bench-cluster: toolchain kubernetes ## Time and memory of `check -n` with 3 and 
 # Tools. The file .tools/NAME-VERSION records that one is installed.
 
 # rustup installs what rust-toolchain.toml names, unless it is set up not to.
-toolchain:
+rust:
 	@command -v rustup >/dev/null || { echo 'rustup is missing: https://rustup.rs' >&2; exit 1; }
 	@rustc --version >/dev/null 2>&1 || rustup toolchain install --no-self-update
+toolchain: rust
 	@rustup target list --installed | grep -q '^wasm32-unknown-unknown$$' || rustup target add wasm32-unknown-unknown
 	@cargo clippy --version >/dev/null 2>&1 && cargo fmt --version >/dev/null 2>&1 || rustup component add clippy rustfmt
 
@@ -264,10 +281,16 @@ kubernetes: .tools/kubernetes-$(KUBERNETES) .tools/etcd-$(ETCD)
 	@scripts/install.sh system ip iproute2 iproute2mac
 	@scripts/install.sh system openssl openssl openssl
 
+browsers: chromium firefox webkit
 chromium:
 	@scripts/install.sh system chromedriver 'chromium chromium-driver fonts-liberation' '--cask chromium chromedriver'
 firefox: .tools/geckodriver-$(GECKODRIVER)
 	@scripts/install.sh system firefox firefox-esr '--cask firefox'
+webkit:
+ifeq ($(shell uname -s),Linux)
+	@scripts/install.sh system WebKitWebDriver webkit2gtk-driver webkitgtk
+	@scripts/install.sh system Xvfb xvfb xorg-server
+endif
 nginx:
 	@scripts/install.sh system nginx nginx-light nginx
 caddy:

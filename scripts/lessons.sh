@@ -13,7 +13,10 @@ generate() {
 # their style sheets from index.html.
 add_lessons() {
   local folder=$1 generator=target/quick/ringside-site inputs
-  cargo build --quiet --locked --profile quick --package ringside --no-default-features --features site --bin ringside-site
+  # With PAGE, only the first build compiles the generator.
+  if [[ -z ${PAGE:-} || $folder == "$TRUNK_DIST_DIR" || ! -x $generator ]]; then
+    cargo build --quiet --locked --profile quick --package ringside --no-default-features --features site --bin ringside-site
+  fi
   inputs=$(
     echo "${ADDRESS:-} ${REPOSITORY:-}"
     grep -o '<link [^>]*>' "$folder/index.html"

@@ -5,12 +5,36 @@ permissions: { contents: read }
 concurrency: { group: "ci-${{ github.ref }}", cancel-in-progress: true }
 jobs:
   test:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      # Together, these are the targets of .ci/run.
+      matrix:
+        include:
+          - { name: lints, targets: lint lint-js lint-scripts }
+          - { name: tests, targets: test SWEEPS=full }
+          - name: servers
+            targets: test-proxies test-alerts test-helm test-traefik test-cluster SWEEPS=full
+            packages: nginx-light caddy prometheus
+          - name: browsers
+            targets: page test-web test-e2e test-package SWEEPS=full
+            packages: nginx-light webkit2gtk-driver xvfb
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
-      - name: Allow the network namespace of the Kubernetes tests
-        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: bash .ci/run
+      - uses: Swatinem/rust-cache@v2
+        with: { key: "${{ matrix.name }}" }
+      - uses: actions/cache@v4
+        with:
+          path: .tools
+          key: tools-${{ matrix.name }}-${{ hashFiles('Makefile', 'Cargo.lock', 'scripts/install.sh') }}
+      - if: matrix.packages
+        run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends ${{ matrix.packages }}
+      - if: matrix.name == 'servers'
+        name: Get promtool where it is a package of its own, and allow the network namespace of the Kubernetes tests
+        run: |
+          command -v promtool || sudo apt-get install -qq promtool
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make ${{ matrix.targets }}

@@ -1,4 +1,4 @@
-# Tests the site, builds it, and publishes it on GitHub Pages.
+# Builds the site and publishes it on GitHub Pages.
 name: pages
 on:
   push: { branches: [main] }
@@ -13,10 +13,8 @@ jobs:
       - uses: actions/checkout@v4
       - id: pages
         uses: actions/configure-pages@v5
-      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
-      # Newer releases have it in a package of its own.
-      - run: command -v promtool || sudo apt-get install -qq promtool
-      - run: make test lint ADDRESS="${{ steps.pages.outputs.base_url }}/" REPOSITORY="${{ github.server_url }}/${{ github.repository }}"
+      - uses: Swatinem/rust-cache@v2
+      - run: make page ADDRESS="${{ steps.pages.outputs.base_url }}/" REPOSITORY="${{ github.server_url }}/${{ github.repository }}"
       - uses: actions/upload-pages-artifact@v3
         with: { path: dist }
       - id: deploy

@@ -16,10 +16,10 @@ jobs:
       - uses: actions/checkout@v4
       - name: Compare the tag with the version
         run: grep -qxF "version = \"${TAG#v}\"" Cargo.toml
-      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus
+      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends nginx-light caddy prometheus webkit2gtk-driver xvfb
       # Newer releases have it in a package of its own.
       - run: command -v promtool || sudo apt-get install -qq promtool
-      - run: make test lint site-archive package
+      - run: make test-all lint site-archive package
         env:
           ADDRESS: ${{ vars.ADDRESS }}
       - uses: actions/upload-artifact@v4

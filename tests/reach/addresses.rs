@@ -59,6 +59,7 @@ fn assert_says(output: &str, expected: &str) {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn each_obstacle_is_named_and_none_is_taken_for_an_outage() {
     let gateway = Gateway::start("obstacles", "");
     let (url, cert) = (gateway.url(), gateway.file("cert.pem"));
@@ -76,6 +77,7 @@ fn each_obstacle_is_named_and_none_is_taken_for_an_outage() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn check_and_ring_log_in_with_variables_files_headers_or_the_address() {
     let gateway = Gateway::start("login", "");
     let (url, cert) = (format!("{}/ring", gateway.url()), gateway.file("cert.pem"));
@@ -98,6 +100,7 @@ fn check_and_ring_log_in_with_variables_files_headers_or_the_address() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn a_redirect_to_https_keeps_the_login_and_one_to_another_server_loses_it() {
     let (gateway, loki) = (Gateway::start("redirect", ""), FakeLoki::start());
     let plain = start_plain(
@@ -119,6 +122,7 @@ fn a_redirect_to_https_keeps_the_login_and_one_to_another_server_loses_it() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_proxy_variables_are_used_and_a_dead_proxy_is_not_a_dead_loki() {
     let (proxy, loki) = (FakeLoki::start(), FakeLoki::start());
     let variables = [("http_proxy", &*proxy.origin), ("RINGSIDE_BEARER_TOKEN", "hunter-four")];
@@ -137,6 +141,7 @@ fn the_proxy_variables_are_used_and_a_dead_proxy_is_not_a_dead_loki() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_ring_of_mimir_or_tempo_is_found_at_its_own_path() {
     let gateway = Gateway::start(
         "mimir",
@@ -148,6 +153,7 @@ fn the_ring_of_mimir_or_tempo_is_found_at_its_own_path() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_relay_logs_in_to_an_https_address_for_the_page() {
     let loki = FakeLoki::start();
     let gateway = Gateway::start("relayed", &format!("location / {{ proxy_pass {}; }}", loki.origin));

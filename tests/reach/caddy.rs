@@ -33,6 +33,7 @@ fn send(proxy: &Proxy, request_line: &str, extra_headers: &[(&str, &str)]) -> Ra
 }
 
 #[test]
+#[ignore = "skipped: it needs Caddy, which `make test-proxies` installs"]
 fn caddy_proxies_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
     let proxy = start_caddy("plain", &upstream.origin, false);
@@ -80,6 +81,7 @@ fn caddy_proxies_ring_endpoints_and_nothing_else() {
 }
 
 #[test]
+#[ignore = "skipped: it needs Caddy, which `make test-proxies` installs"]
 fn caddy_answers_preflights_and_returns_502_when_loki_is_down() {
     let proxy = start_caddy("password", "http://127.0.0.1:9", true);
     let preflight_headers =

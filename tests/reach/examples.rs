@@ -1,4 +1,4 @@
-//! Generates `examples/proxy/` from the snippets that the web UI offers, and parses those that `make test` doesn't run.
+//! Generates `examples/proxy/` from the snippets that the web UI offers, and parses those that `make test-proxies` doesn't run.
 
 use expect_test::expect_file;
 use ringside::cluster::access::cors;

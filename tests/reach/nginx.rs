@@ -65,6 +65,7 @@ fn preflight(proxy: &Proxy, path: &str) -> RawResponse {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_charts_gateway_lets_the_web_ui_read_rings_and_nothing_else() {
     let upstream = FakeLoki::start();
     let proxy = start_chart_gateway("values", &upstream, false);
@@ -93,6 +94,7 @@ fn the_charts_gateway_lets_the_web_ui_read_rings_and_nothing_else() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_charts_gateway_requires_the_password_except_for_preflights() {
     let upstream = FakeLoki::start();
     let proxy = start_chart_gateway("password", &upstream, true);
@@ -121,6 +123,7 @@ fn the_charts_gateway_requires_the_password_except_for_preflights() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn error_responses_also_have_cors_headers() {
     let upstream = FakeLoki::start();
     for proxy in [
@@ -140,6 +143,7 @@ fn error_responses_also_have_cors_headers() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn a_standalone_server_proxies_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
     let text = cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &origin(&upstream.origin), false).text;
@@ -180,6 +184,7 @@ fn a_standalone_server_proxies_ring_endpoints_and_nothing_else() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a_body() {
     let upstream = FakeLoki::start();
     let proxy = Proxy::start_nginx(
@@ -194,6 +199,7 @@ fn a_standalone_server_accepts_localhost_and_proxies_read_only_queries_without_a
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
     let dead_upstream = Origin::parse("http://127.0.0.1:9").unwrap();
     let proxy =
@@ -207,6 +213,7 @@ fn a_standalone_server_answers_preflights_and_returns_502_when_loki_is_down() {
 }
 
 #[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
 fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
     let upstream = FakeLoki::start();
     let folder = format!("{}/nginx-page-dist", env!("CARGO_TARGET_TMPDIR"));
