@@ -54,7 +54,7 @@ pub(crate) fn build_page(
                 p class="assumed" {
                     "Assumes " (assumed("megabytes", "MB/s of logs", 10, 100_000)) " MB/s of logs, pushes of "
                     (assumed("streams_per_push", "Streams in a push", 1, 10_000)) " " span id="streams" { "stream" } ", and each ingester down "
-                    (assumed("down_minutes", "Minutes a month that each ingester is down", 60, 1_440)) " min a month."
+                    (assumed("down_minutes", "Minutes a month that each ingester is down", 60, 1_440)) " min a month. Ingesters keep their disks."
                 }
             }
             section id="route" { (part("route")) }

@@ -100,6 +100,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
         if !cost.queries_are_slow.is_zero() {
             detail += &format!(" Queries are slow for {}.", describe_estimate(cost.queries_are_slow));
         }
+        detail += " Without disks, recent logs can be lost.";
         return Line {
             answer: format!("nothing fails, and it takes about {duration}"),
             detail,

@@ -1,5 +1,6 @@
 //! The steps from one cluster to the other, and what fails when a change of size is simulated.
 
+use std::cmp::Ordering;
 use std::iter::repeat;
 use std::time::Duration;
 
@@ -12,6 +13,7 @@ use crate::whatif::design::{Design, build_scenario};
 
 const START_SECS: u64 = 5;
 /// The time from one removal to the next: enough to flush, and for all to hear that the ingester has left.
+/// The steps wait longer, for the index, which the simulator doesn't have.
 const STAGE_SECS: u64 = 45;
 /// Of more removals, only the last ones are simulated. They are the riskiest, because the ring is smallest.
 pub(super) const MAX_SIMULATED_REMOVALS: usize = 12;
@@ -72,13 +74,7 @@ pub(super) fn list_steps(designs @ [now, after]: [Design; 2]) -> Vec<Step> {
     let resizes_first = resized.spare() > after.spare() || after.ingesters > now.ingesters;
     let to = if resizes_first { resized } else { after };
     let resize = Resize { from: Design { ingesters: now.ingesters, ..to }, to };
-    let mut ring_steps = match after.ingesters {
-        _ if moves_zones => vec![Step::StartNewZones, Step::SwitchZones, Step::RetireOldZones],
-        count if count == now.ingesters => Vec::new(),
-        count if count > now.ingesters => vec![Step::Grow(resize)],
-        _ if resize.stages().len() == 1 => vec![Step::RemoveFirst(resize)],
-        _ => vec![Step::RemoveFirst(resize), Step::RemoveOthers(resize)],
-    };
+    let mut ring_steps = if moves_zones { list_zone_steps(now, to) } else { resize.steps() };
     if now.replication_factor != after.replication_factor {
         let is_last = resizes_first && resized.spare().is_some();
         ring_steps.insert(if is_last { ring_steps.len() } else { 0 }, Step::ChangeFactor);
@@ -91,7 +87,24 @@ pub(super) fn list_steps(designs @ [now, after]: [Design; 2]) -> Vec<Step> {
     steps.into_iter().flatten().chain(ring_steps).chain(timeout).collect()
 }
 
+fn list_zone_steps(now: Design, to: Design) -> Vec<Step> {
+    let mut steps = vec![Step::StartNewZones, Step::SwitchZones, Step::RetireOldZones];
+    if now.strategy != to.strategy {
+        steps.push(Step::ChangeStrategy);
+    }
+    // In the chart's migration, `ingester.replicas` also sizes the old StatefulSet, so it changes afterwards.
+    if (now.zones, to.zones) == (0, 3) {
+        let from = Design { ingesters: now.ingesters, ..to }.deployed();
+        steps.extend(Resize { from, to }.steps());
+    }
+    steps
+}
+
+/// `None` if the zones change, because a run of the resize alone would say nothing about that.
 pub(super) fn find_resize(steps: &[Step]) -> Option<Resize> {
+    if steps.contains(&Step::StartNewZones) {
+        return None;
+    }
     steps.iter().find_map(|step| match step {
         Step::Grow(resize) | Step::RemoveFirst(resize) => Some(*resize),
         _ => None,
@@ -114,6 +127,15 @@ pub(super) fn simulate(steps: &[Step]) -> Runs {
 impl Resize {
     pub(super) const fn is_growth(self) -> bool {
         self.to.ingesters > self.from.ingesters
+    }
+
+    fn steps(self) -> Vec<Step> {
+        match self.to.ingesters.cmp(&self.from.ingesters) {
+            Ordering::Equal => Vec::new(),
+            Ordering::Greater => vec![Step::Grow(self)],
+            Ordering::Less if self.stages().len() == 1 => vec![Step::RemoveFirst(self)],
+            Ordering::Less => vec![Step::RemoveFirst(self), Step::RemoveOthers(self)],
+        }
     }
 
     /// The commands that may run together, in their order.

@@ -163,6 +163,42 @@ fn ingesters_leave_under_the_replication_factor_that_can_spare_one() {
 }
 
 #[test]
+fn the_steps_name_the_waits_and_settings_that_keep_logs_complete() {
+    for (settings, facts) in [
+        ("after_ingesters=3", &["6 minutes"][..]),
+        ("zones=3&after_ingesters=3", &["25 minutes"]),
+        ("zones=3&after_zones=0", &["25 minutes"]),
+        ("after_ingesters=9", &["use_owned_stream_count"]),
+        ("after_heartbeat_timeout=120", &["prepare_shutdown"]),
+        ("after_zones=3&after_how=zone-after-zone", &["nodeSelector", "ruler.extraArgs", "OnDelete"]),
+    ] {
+        let steps = compare(&query("compare", settings)).step_texts();
+        for fact in facts {
+            assert!(steps.iter().any(|step| step.text.contains(fact)), "{settings}: {fact}");
+        }
+    }
+}
+
+#[test]
+fn a_move_to_zones_changes_the_size_after_the_old_ingesters_are_gone() {
+    let steps = |count| compare(&query("compare", &format!("after_zones=3&after_ingesters={count}"))).steps;
+
+    assert!(matches!(steps(6)[..], [.., Step::RetireOldZones]));
+    assert!(matches!(steps(9)[..], [.., Step::RetireOldZones, Step::Grow(_)]));
+    assert!(matches!(steps(3)[..], [.., Step::RetireOldZones, Step::RemoveFirst(_), Step::RemoveOthers(_)]));
+}
+
+#[test]
+fn a_step_that_restarts_pods_has_a_warning_only_if_requests_can_fail() {
+    let warns = |settings| !compare(&query("compare", settings)).warning().is_empty();
+
+    assert!(warns("zones=3&after_heartbeat_timeout=120"));
+    assert!(warns("after_replication_factor=2"));
+    assert!(!warns("after_heartbeat_timeout=120"));
+    assert!(!warns("zones=3&after_heartbeat_timeout=120&after_how=zone-after-zone"));
+}
+
+#[test]
 fn comparisons_match_their_snapshots() {
     let cases = [
         ("6-to-4", "after_ingesters=4"),
@@ -174,6 +210,8 @@ fn comparisons_match_their_snapshots() {
         ("factor-3-to-2", "after_replication_factor=2"),
         ("factor-1-to-3", "replication_factor=1&after_replication_factor=3"),
         ("into-zones", "after_zones=3"),
+        ("into-larger-zones", "after_zones=3&after_ingesters=9&after_how=zone-after-zone"),
+        ("timeout-in-zones", "ingesters=3&zones=3&after_heartbeat_timeout=120"),
         ("out-of-zones", "zones=3&after_zones=0"),
         ("operator", "zones=3&after_how=zone-after-zone"),
         ("short-timeout", "after_heartbeat_timeout=10"),

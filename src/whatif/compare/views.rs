@@ -75,7 +75,7 @@ fn question_link(comparison: &Comparison, metric: Metric) -> String {
 pub(super) fn route(comparison: &Comparison) -> Markup {
     html! {
         @if !comparison.steps.is_empty() {
-            div { h2 { "Get there safely" } p class="bad" { (comparison.warning().unwrap_or_default()) } }
+            div { h2 { "Get there safely" } p class="bad" { (comparison.warning()) } }
             ol {
                 @for step in comparison.step_texts() {
                     li {
@@ -118,13 +118,13 @@ pub(super) fn markdown(comparison: &Comparison) -> String {
     }
     let assumed = comparison.assumptions;
     text += &format!(
-        "\nAssumes {} MB/s of logs, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL.\n",
+        "\nAssumes {} MB/s of logs, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL. Ingesters keep their disks.\n",
         assumed.megabytes,
         plural(assumed.streams_per_push, "stream"),
         plural(assumed.down_minutes, "minute"),
     );
     if !comparison.steps.is_empty() {
-        text += format!("\n**Get there safely.** {}", comparison.warning().unwrap_or_default()).trim_end();
+        text += format!("\n**Get there safely.** {}", comparison.warning()).trim_end();
         text += "\n\n";
     }
     for (number, step) in (1..).zip(comparison.step_texts()) {

@@ -16,6 +16,13 @@ const ZONE_GUIDE: &str = "https://grafana.com/docs/loki/latest/operations/zone-i
 const FACTOR_GUIDE: &str = "https://grafana.com/docs/loki/latest/get-started/components/#replication-factor";
 const SHUTDOWN: &str = "`POST /ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false`";
 const PREPARE: &str = "`POST /ingester/prepare_shutdown`";
+/// An ingester uploads its index as it exits. Queriers download that every 5 minutes, from a listing that can
+/// be a minute old.
+const WAIT_AFTER_EXIT: &str = "6 minutes";
+/// A drained ingester keeps running, and so takes up to 17 minutes more to cut and upload its index.
+const WAIT_AFTER_DRAIN: &str = "25 minutes";
+/// With fewer copies, the ingester that a query does without may have the last copy in the ring.
+const MIN_FACTOR_FOR_COMPLETE_QUERIES: usize = 3;
 /// From this factor on, a ratio says more than a difference.
 const LARGE_RATIO: f64 = 10.0;
 
@@ -31,7 +38,7 @@ impl Metric {
     pub(super) const fn label(self) -> (&'static str, &'static str) {
         match self {
             Self::SpareIngesters => ("Ingesters you may lose", "anywhere, and nothing fails"),
-            Self::SpareZones => ("Zones you may lose", "with all their ingesters"),
+            Self::SpareZones => ("Zones you may lose", "if each runs in its own cloud zone"),
             Self::RestartFailures => ("Failures in a restart", "the time in which requests fail"),
             Self::HeartbeatTimeout => ("Time until UNHEALTHY", "for a dead or a hung ingester, at most"),
             Self::Load => ("Load on the busiest ingester", "copies included"),
@@ -170,7 +177,7 @@ impl Comparison {
             (Metric::SpareZones, Trend::Worse, _) => "you can no longer lose a whole zone".into(),
             (Metric::SpareZones, ..) => "you can lose a whole zone".into(),
             (Metric::RestartFailures, Trend::Worse, _) => "requests fail in every rolling restart".into(),
-            (Metric::RestartFailures, Trend::Better, _) => "nothing fails in a restart".into(),
+            (Metric::RestartFailures, Trend::Better, _) => "no request fails in a restart".into(),
             (Metric::HeartbeatTimeout, ..) => match after.short_pause_secs() {
                 Some(pause) => format!("a pause of {pause}\u{202f}s can make an ingester UNHEALTHY"),
                 None => format!("a silent ingester is UNHEALTHY after {after_text}"),
@@ -241,20 +248,57 @@ impl Comparison {
     fn describe_way(&self) -> String {
         let way = match find_resize(&self.steps) {
             None => return String::new(),
-            Some(resize) if resize.is_growth() => "Add them all at once",
-            Some(resize) if resize.to.zones > 0 => "Shrink one zone at a time",
-            Some(resize) if resize.stages().len() == 1 => "Let it flush its logs first",
-            Some(_) => "Remove one at a time",
+            Some(resize) if resize.is_growth() => "Add them once the stream limit has room".into(),
+            Some(resize) if resize.to.zones > 0 => format!("Shrink the zones {WAIT_AFTER_DRAIN} apart"),
+            Some(resize) if resize.stages().len() == 1 => "Let it flush its logs first".into(),
+            Some(_) => format!("Remove them {WAIT_AFTER_EXIT} apart"),
         };
         match self.runs.as_ref().filter(|runs| runs.link.is_some()) {
             None => format!("{way}."),
-            Some(runs) if runs.is_safe => format!("{way}, and nothing fails."),
+            Some(runs) if runs.is_safe => format!("{way}, and no request fails."),
             Some(_) => format!("{way}, but some requests can fail."),
         }
     }
 
     /// What fails on the way, with the steps or without them.
-    pub(super) fn warning(&self) -> Option<String> {
+    pub(super) fn warning(&self) -> String {
+        let grows = self.steps.iter().any(|step| matches!(step, Step::Grow(_)));
+        let stream_limit = if grows { "Growing the ring can trip the stream limit." } else { "" };
+        join_sentences([&*self.ring_warning().unwrap_or_default(), stream_limit, self.restart_warning()])
+    }
+
+    /// Empty unless a step restarts more ingesters at once than the cluster can spare.
+    fn restart_warning(&self) -> &'static str {
+        let [mut current, after] = self.designs;
+        let mut restarted = Vec::new();
+        for step in &self.steps {
+            match step {
+                Step::ChangeStrategy => current.strategy = after.strategy,
+                Step::Grow(_) | Step::RemoveFirst(_) | Step::RetireOldZones => {
+                    current = Design { ingesters: after.ingesters, zones: after.zones, ..current };
+                }
+                Step::ChangeFactor => {
+                    // Pods with the old and the new factor run side by side.
+                    restarted.extend([
+                        current,
+                        Design { replication_factor: after.replication_factor, ..current },
+                    ]);
+                }
+                Step::ChangeTimeout => restarted.push(after),
+                _ => {}
+            }
+        }
+        match restarted.into_iter().filter(|design| design.restart_breaks_quorum()).map(Design::spare).min() {
+            None => "",
+            Some(None | Some(0)) => "Requests can fail while the pods restart, because no ingester is spare.",
+            Some(_) => {
+                "Requests fail while the pods restart, unless the rollout operator takes zone after zone."
+            }
+        }
+    }
+
+    /// What fails while ingesters come and go.
+    fn ring_warning(&self) -> Option<String> {
         if self.steps.contains(&Step::StartNewZones) {
             return Some(
                 "Not in one upgrade: Helm would replace all ingesters at once, and pushes would fail.".into(),
@@ -273,7 +317,16 @@ impl Comparison {
 
     pub(super) fn step_texts(&self) -> Vec<StepText> {
         let to_text = |(index, step): (usize, &Step)| {
-            let (title, text) = self.describe_step(*step);
+            let (title, mut text) = self.describe_step(*step);
+            // A restart takes another copy of the removed ingesters' logs out of the ring.
+            if let [
+                ..,
+                Step::RemoveFirst(_) | Step::RemoveOthers(_),
+                Step::ChangeFactor | Step::ChangeTimeout,
+            ] = self.steps[..=index]
+            {
+                text = format!("Wait {WAIT_AFTER_EXIT} after the last pod has exited. {text}");
+            }
             let guide = match step {
                 Step::StartNewZones | Step::SwitchZones | Step::RetireOldZones => Some(ZONE_GUIDE),
                 Step::ChangeFactor => Some(FACTOR_GUIDE),
@@ -313,7 +366,13 @@ impl Comparison {
                 ("change how pods restart", format!("Set {key} to {settings}."))
             }
             Step::Grow(_) => {
-                ("add the ingesters", format!("Set `ingester.replicas: {ingesters}`. No logs are moved."))
+                let text = format!(
+                    "Each one’s share of `max_global_streams_per_user` falls at once, so the old ones can refuse \
+                     new streams. In the runtime overrides, raise that limit or set \
+                     `use_owned_stream_count: true` (from Loki 3.1). Then set `ingester.replicas: {ingesters}`. \
+                     No logs are moved."
+                );
+                ("add the ingesters", text)
             }
             Step::RemoveFirst(resize) => return describe_first_removal(resize),
             Step::RemoveOthers(resize) => return describe_other_removals(resize),
@@ -321,59 +380,106 @@ impl Comparison {
                 let setting = format!("`loki.commonConfig.replication_factor: {replication_factor}`");
                 // Queriers then do without more ingesters than recent logs have spare copies.
                 let misses_logs = replication_factor / 2 > now.replication_factor / 2;
-                let caveat =
-                    if misses_logs { " Queries can miss older logs until those are flushed." } else { "" };
-                ("change the replication factor", format!("Set {setting}, which restarts every pod.{caveat}"))
+                let mut text = describe_restart(&setting);
+                if misses_logs {
+                    text += &format!(
+                        " Queries can miss older logs until those are flushed, and for up to {WAIT_AFTER_DRAIN} more."
+                    );
+                }
+                if replication_factor < MIN_FACTOR_FOR_COMPLETE_QUERIES {
+                    text += " From then on, queries can lack recent logs whenever one ingester leaves the ring, \
+                             even for a restart.";
+                }
+                ("change the replication factor", text)
             }
-            Step::StartNewZones => {
-                let how = match (now.zones, after.zones) {
-                    (0, 3) => "Under `ingester.zoneAwareReplication`, set `enabled` and `migration.enabled`.",
-                    _ => "Run them beside the old ones; the Helm chart only does that from no zones to 3.",
-                };
-                ("start the new ingesters", format!("Double the stream limits that are half used. {how}"))
-            }
-            Step::SwitchZones => {
-                let text = match (now.zones, after.zones) {
-                    (0, 3) => "Set `migration.writePath`, and 3 hours later `migration.readPath`.",
-                    (0, _) => "Turn on zone awareness for distributors, and 3 hours later for queriers.",
-                    (_, 0) => "Turn off zone awareness for queriers, and only then for distributors.",
-                    _ => "Wait until `/ring` shows all of them as ACTIVE, with their zones.",
-                };
-                ("switch over", text.to_owned())
-            }
-            Step::RetireOldZones => {
-                let removal = if (now.zones, after.zones) == (0, 3) { "`migration`" } else { "them" };
-                ("retire the old ones", format!("Send {SHUTDOWN} to each in turn. Then remove {removal}."))
-            }
+            Step::StartNewZones => ("start the new ingesters", describe_new_zones(now, after)),
+            Step::SwitchZones => ("switch over", describe_zone_switch(now, after).to_owned()),
+            Step::RetireOldZones => ("retire the old ones", describe_retirement(now, after)),
             Step::ChangeTimeout => {
                 let setting =
                     format!("`loki.ingester.lifecycler.ring.heartbeat_timeout: {heartbeat_timeout_secs}s`");
-                ("change the timeout", format!("Set {setting}, which restarts every pod."))
+                ("change the timeout", describe_restart(&setting))
             }
         };
         (title.to_owned(), text)
     }
 }
 
-fn describe_first_removal(Resize { from, to }: Resize) -> (String, String) {
-    if to.zones > 0 {
-        return (
-            "drain zone-a".into(),
-            format!("Send {SHUTDOWN} to its pods from number {} up.", to.set_size()),
-        );
+/// Advises the endpoint, because `flush_on_shutdown` only applies from a pod's next start.
+fn describe_restart(setting: &str) -> String {
+    format!(
+        "Set {setting}, which restarts every pod. If ingesters have no disks, as by default, first send each \
+         {PREPARE}, or recent logs can be lost. Queries still lack those for up to {WAIT_AFTER_EXIT}."
+    )
+}
+
+fn describe_new_zones(now: Design, after: Design) -> String {
+    let how = match (now.zones, after.zones) {
+        (0, 3) => "Have 3 nodes without an ingester, in different cloud zones. Under \
+                   `ingester.zoneAwareReplication`, set `enabled`, `migration.enabled` and each zone’s \
+                   `nodeSelector`; without that, zones are only names."
+            .into(),
+        _ => format!(
+            "Run {} beside the old ones; the Helm chart only does that from no zones to 3.",
+            describe_size(after)
+        ),
+    };
+    format!("In the runtime overrides, double the stream limits that are half used. {how}")
+}
+
+const fn describe_zone_switch(now: Design, after: Design) -> &'static str {
+    match (now.zones, after.zones) {
+        (0, 3) => {
+            "Set `migration.writePath`, and 3 hours later `migration.readPath`. The chart leaves out \
+                   rulers, so then add `-distributor.zone-awareness-enabled=true` to `ruler.extraArgs`."
+        }
+        (0, _) => "Turn on zone awareness for distributors, and 3 hours later for queriers and rulers.",
+        (_, 0) => "Turn off zone awareness for queriers and rulers, and only then for distributors.",
+        _ => "Wait until `/ring` shows all of them as ACTIVE, with their zones.",
     }
+}
+
+fn describe_retirement(now: Design, after: Design) -> String {
+    match (now.zones, after.zones) {
+        // The chart puts the old ingesters in one zone, so together they have at most one copy of a line.
+        (0, 3) => format!(
+            "Send {SHUTDOWN} to each in turn. Then remove `migration`, and stop no other ingester for \
+             {WAIT_AFTER_DRAIN}."
+        ),
+        _ => format!(
+            "Send {SHUTDOWN} to each in turn. Wait {WAIT_AFTER_DRAIN} after each has left the ring, or \
+             queries lack recent logs. Then remove them."
+        ),
+    }
+}
+
+fn describe_first_removal(Resize { from, to }: Resize) -> (String, String) {
     let last = from.ingesters - 1;
-    (format!("remove ingester-{last}"), format!("Send it {PREPARE} and set `ingester.replicas: {last}`."))
+    let (title, mut text, wait) = if to.zones > 0 {
+        let text = format!("Send {SHUTDOWN} to its pods from number {} up.", to.set_size());
+        ("drain zone-a".into(), text, WAIT_AFTER_DRAIN)
+    } else {
+        let text = format!("Send it {PREPARE} and set `ingester.replicas: {last}`.");
+        (format!("remove ingester-{last}"), text, WAIT_AFTER_EXIT)
+    };
+    if to.replication_factor < MIN_FACTOR_FOR_COMPLETE_QUERIES {
+        text += &format!(" With so few copies, each removal can hide recent logs for up to {wait}.");
+    }
+    (title, text)
 }
 
 fn describe_other_removals(Resize { from, to }: Resize) -> (String, String) {
-    let (last, setting) = (from.ingesters - 1, format!("`ingester.replicas: {}`", to.ingesters));
+    let setting = format!("`ingester.replicas: {}`", to.ingesters);
     if to.zones > 0 {
-        let text =
-            format!("Do the same in each, once those pods have left the ring. Only then set {setting}.");
+        let text = format!(
+            "Once a zone’s pods have left the ring, wait {WAIT_AFTER_DRAIN}, or queries lack recent logs. \
+             Then do the same in the next. Only after the last, set {setting}."
+        );
         return ("drain the other zones".into(), text);
     }
-    let text = format!("Once ingester-{last} has left the ring, do the same");
+    let text = format!(
+        "Wait {WAIT_AFTER_EXIT} after the previous pod has exited, or queries lack recent logs. Do the same"
+    );
     match from.ingesters - to.ingesters {
         2 => (format!("remove ingester-{}", to.ingesters), format!("{text} and set {setting}.")),
         ..=MAX_SIMULATED_REMOVALS => {

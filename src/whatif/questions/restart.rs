@@ -239,14 +239,17 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
-    let missing_logs_clause = match selected_point.value("streams_missing") {
+    let missing_logs_note = match selected_point.value("streams_missing") {
+        0.0 if selected_point.value("runs_with_failures") == 0.0 => {
+            ". Without disks, recent logs can be lost".into()
+        }
         0.0 => String::new(),
         share => {
             format!(", but queries silently miss logs of {}", describe_share(share, "stream", "streams"))
         }
     };
     let (main_failure, other_failure) = describe_failures(selected_point);
-    let headline = format!("{}, and {main_failure}{missing_logs_clause}.", plan.describe());
+    let headline = format!("{}, and {main_failure}{missing_logs_note}.", plan.describe());
     let duration = match selected_point.value("lasts") {
         // A simulated rollout stops after an hour, so longer times aren't measured.
         3_600.0.. => "more than an hour".into(),
@@ -277,7 +280,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         headline,
         detail,
         method: format!(
-            "Median of {} simulated rollouts for each point, with continuous requests; lines show 9 of 10 runs",
+            "Median of {} simulated rollouts for each point, with continuous requests and with disks, which the \
+             chart’s Distributed mode lacks by default; lines show 9 of 10 runs",
             query.runs
         ),
         axis,
