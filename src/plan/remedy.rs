@@ -128,7 +128,7 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
             ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
         };
         manual_steps.push(format!(
-            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}."
+            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}. Wait 6 minutes after each one exits, or queries lack recent logs."
         ));
     }
     if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {

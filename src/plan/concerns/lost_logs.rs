@@ -48,8 +48,9 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
     };
     let summary = format!("afterwards, recent logs {logs} missing");
     let explanation = format!("{names} {explanation}, and {reason}.");
+    let merge_step = "Merge. Queries can lack those logs for up to 6 minutes after the last exit.";
     (lost_copies >= push_quorum(comparison.current().options.replication_factor))
-        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, "Merge."]))
+        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, merge_step]))
 }
 
 /// Ingesters whose only copy of their logs goes with them are killed before they have flushed.

@@ -18,7 +18,7 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
         ""
     } else {
         // The old ingesters stop without unregistering.
-        " The old entries stay in the ring, and queries fail until you forget them."
+        " The old entries stay in the ring, and queries fail until you forget them. Queries can then lack lines that weren’t flushed, so keep the old volumes."
     };
     let lost_logs_note = if old.flushes_on_shutdown() {
         ""
@@ -47,8 +47,8 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     )
 }
 
-const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart.";
-const DRAIN_WRITE_STEP: &str = "When /ring shows all ingesters as ACTIVE, lower write.replicas by 1 at a time. Keep the last pod as long as clients or the gateway send pushes to it.";
+const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first POST /ingester/prepare_shutdown to each.";
+const DRAIN_WRITE_STEP: &str = "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. Wait 6 minutes after each one exits, or queries lack recent logs. Keep the last pod as long as clients or the gateway send pushes to it.";
 
 /// The stages of Loki's guide `ssd-to-ha-monolithic`.
 const TO_MONOLITHIC_STEPS: [&str; 4] = [
@@ -87,9 +87,9 @@ pub(super) fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// The steps for migrating to zone-aware ingesters without an outage.
 const ZONE_MIGRATION_STEPS: [&str; 3] = [
-    "Add ingester.zoneAwareReplication.migration.enabled: true. The new ingesters then run beside the old ones.",
-    "When they are Ready, set migration.writePath: true. After 3 hours (query_ingesters_within), set migration.readPath: true.",
-    "POST /ingester/shutdown?flush=true&terminate=false to each old ingester, one after the other, and remove migration.",
+    "Add ingester.zoneAwareReplication.migration.enabled: true. The new ingesters then run beside the old ones, and by default need 3 nodes without an ingester. Give each zone a nodeSelector, or all can share one cloud zone.",
+    "When they are Ready, set migration.writePath: true. After 3 hours (query_ingesters_within), set migration.readPath: true, and add -distributor.zone-awareness-enabled=true to ruler.extraArgs.",
+    "POST /ingester/shutdown?flush=true&terminate=false to each old ingester, one after the other, and remove migration. Wait 25 minutes before you stop any other ingester, or queries can lack recent logs.",
 ];
 
 /// A step of the migration to zones that is too large, or whose precondition the files can't show.

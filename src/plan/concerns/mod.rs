@@ -128,6 +128,13 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
         return None;
     }
     let (names, verb) = (format_short_list(&inactive_ids, 3), is_or_are(inactive_ids.len()));
+    let first_step = match inactive_ids.len() {
+        1 => "Start it again, or forget its entry if its pod is gone for good.",
+        _ => {
+            "Start them again, or forget those whose pods are gone for good. Keep their volumes: queries can \
+              lack recent lines until those pods return."
+        }
+    };
     Some(
         regression(
             "not-active",
@@ -135,7 +142,7 @@ fn ingesters_not_active(comparison: &ClusterComparison) -> Option<Concern> {
             "An ingester that restarts becomes Ready only when all others in the ring are healthy, so the upgrade would \
              get stuck.",
         )
-        .with_steps(&["Start it again, or forget its entry if its pod is gone for good.", "Merge when all ingesters are ACTIVE."])
+        .with_steps(&[first_step, "Merge when all ingesters are ACTIVE."])
         .without_simulation(),
     )
 }
@@ -183,16 +190,22 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         1 => ("the removed ingester stops", "its entry".to_owned()),
         count => ("the removed ingesters stop", format!("their {count} entries")),
     };
+    let cause = "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.";
+    let forget_cost = if stale_count > 1 && !old.flushes_on_shutdown() {
+        "Once you forget them, queries can lack recent lines until those pods return, so keep their volumes."
+    } else {
+        ""
+    };
     Some(
         regression(
             "stale-entries",
             format!("{subject} {} until you forget {entries_text}", describe_failing_requests(loss)),
-            "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.",
+join_sentences([cause, forget_cost]),
         )
         .without_simulation()
         .with_steps(&[
-            "POST /ingester/shutdown?flush=true&terminate=false to the last ingester of one zone, and wait until it has left the ring.",
-            "Do the same in the other zones, one after the other.",
+            "POST /ingester/shutdown?flush=true&terminate=false to the ingesters that one zone loses, and wait until they have left the ring.",
+            "Do the same in the other zones, but wait 25 minutes before each. Queriers need that long to find the flushed logs.",
             "Merge.",
         ]),
     )

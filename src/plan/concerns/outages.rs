@@ -64,7 +64,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         steps: removed_set.map_or_else(Vec::new, |set| {
             let name = safe_name_or(&set.name, "the old ingesters");
             vec![
-                Step::Words(format!("Scale {name} down by 1 pod at a time, each when the one before has left the ring. Keep the last pod as long as pushes are sent to it.")),
+                Step::Words(format!("Scale {name} down by 1 pod at a time. Wait 6 minutes after each one exits, or queries lack recent logs. Keep the last pod as long as pushes are sent to it.")),
                 "Merge.".into(),
             ]
         }),

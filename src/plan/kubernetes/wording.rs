@@ -197,7 +197,7 @@ fn describe_question(question: &Question) -> Concern {
             format!("{min} to {max} ingesters may be running, and up to {} go at once", max - new_max),
             format!("The manifests don’t show how many the autoscaler has started. Afterwards there are at most {new_max}."),
         )
-        .with_steps(&["Count the running ingesters, and remove any surplus one at a time.", "Merge."]),
+        .with_steps(&["Count the running ingesters, and remove any surplus one at a time. Let each flush, and wait 6 minutes after it exits.", "Merge."]),
         Question::RiskySettings(keys) => open_question(
             "risky-setting",
             format!("this changes {}", format_short_list(keys, 3)),

@@ -414,6 +414,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         (comparison.ring_page.is_none(), "The cluster is healthy now."),
         (is_completed, "What this excerpt leaves out has the chart’s defaults."),
         (new.report.flavour == ConfigFlavour::Helm, &ESTIMATE_NOTE.concat()),
+        (new.is_zoned(), "Each zone runs in its own cloud zone, and any rulers have zone awareness."),
         (!new.describes_pods(), "Pods restart one at a time, each when the one before is Ready."),
     ] {
         found.extend(applies.then(|| Assumption { key: None, label: label.into(), value: None }));

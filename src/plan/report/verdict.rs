@@ -110,9 +110,10 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
                 join_sentences([&*format!("No {unaffected} restarts."), &gain]),
             );
         }
-        RolloutStrategy::NoRestart if new_count < old_count => {
-            ("no request fails while ingesters leave".into(), "")
-        }
+        RolloutStrategy::NoRestart if new_count < old_count => (
+            "no request fails while ingesters leave".into(),
+            "Let each flush, and wait 6 minutes after it exits before you remove another, or queries lack recent logs.",
+        ),
         RolloutStrategy::NoRestart if transition.changes.is_empty() => (
             "nothing changes in the cluster".into(),
             match new.installation {
