@@ -181,7 +181,11 @@ fn stale_entries(builder: &mut IncidentBuilder) {
     builder.description =
         "`/ring` lists 2 ingesters that have no pod. They never come back, but queries still count on them."
             .into();
-    builder.claims = &[(Helps(Forget), "With 1 entry forgotten, the ring tolerates the other. Forget both.")];
+    builder.claims = &[(
+        Helps(Forget),
+        "With 1 entry forgotten, the ring tolerates the other. Forget both, but keep their volumes: \
+         queries can lack recent lines until those pods return.",
+    )];
 }
 
 /// An ingester is starved of CPU time, and logs warnings whenever it gets to run.

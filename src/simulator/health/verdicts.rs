@@ -115,7 +115,8 @@ impl PushOutcomeCache {
 fn recovery_hint(ring: &Ring, now: WallTime) -> &'static str {
     let health = ring.health_at(now);
     if ring.instances().iter().any(|(_, instance)| !health.is_recent(instance.timestamp)) {
-        "This lasts until enough ingesters are back, or until you forget the entries of those that are gone for good."
+        "This lasts until enough ingesters are back, or until you forget the entries of those that are gone for good. \
+         Keep their volumes: if you forget 2 or more, queries can lack recent lines."
     } else {
         "This lasts until enough ingesters are running and have joined the ring."
     }
