@@ -132,6 +132,20 @@ fn old_and_future_lines_point_at_clocks_and_not_at_limits() {
 }
 
 #[test]
+fn the_stream_limit_gets_the_advice_for_a_ring_that_has_grown() {
+    let error = "maximum active stream limit exceeded when trying to create stream";
+    for (line, id) in [
+        (error.to_owned(), "H42"),
+        (format!(r#"level=error msg="{error}""#), "H42"),
+        (format!(r#"level=error msg="write operation failed" details="{error}""#), "H42"),
+        (format!(r#"level=warn msg=gRPC err="{error}""#), "H42"),
+        (format!(r#"level=error msg="final error sending batch" status=429 error="{error}""#), "H70"),
+    ] {
+        assert_needs_action(&line, id, &["use_owned_stream_count"]);
+    }
+}
+
+#[test]
 fn startup_failures_are_reported_with_their_specific_reason() {
     assert_needs_action(
         "panic: runtime error: index out of range [0] with length 0\n\ngoroutine 1 [running]:\n\
@@ -181,7 +195,11 @@ fn a_configured_interface_is_distinguished_from_the_defaults() {
         1,
         "level=error msg=\"error running loki\" err=\"No address found for [eth0 en0]\nfailed to get frontend address\"",
     );
-    assert_needs_action(&(line("eth0") + &exit_line), "G31", &["common.instance_interface_names"]);
+    assert_needs_action(
+        &(line("eth0") + &exit_line),
+        "G31",
+        &["common.instance_interface_names", "common.ring.kvstore.store"],
+    );
 }
 
 #[test]

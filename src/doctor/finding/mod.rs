@@ -17,6 +17,11 @@ pub use verdict::Verdict;
 use crate::base::text::join_sentences;
 use crate::base::time::WallTime;
 
+/// A query does without one ingester of the ring, and a forgotten one doesn't count as that one. So after
+/// two are forgotten, it may skip the last copy of a line.
+pub(super) const FORGET_COST: &str = "If you forget 2 or more ingesters, queries can succeed but lack recent \
+    lines until those pods return with their disks. Keep their volumes.";
+
 /// The first thing to do about a finding. It only inspects the cluster and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct NextStep {

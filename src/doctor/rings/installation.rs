@@ -2,7 +2,7 @@
 
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use crate::doctor::finding::{Diagnostic, FORGET_COST, FindingKind as Kind, Step, Verdict};
 use crate::doctor::logs::{CauseKind, Incident};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::unix_secs;
@@ -162,7 +162,7 @@ pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Inciden
     Some(Diagnostic::new(Kind::Log, Verdict::Act, fetch_all_rings_step()).describe(move |text| {
         text.state(format!("Requests fail since {names} went away in a scale-down."));
         text.explain("A pod that is killed stays in the ring, and its StatefulSet won’t start it again.");
-        text.fix = "Forget the entries that are still there and UNHEALTHY.".into();
+        text.fix = format!("Forget the entries that are still there and UNHEALTHY. {FORGET_COST}");
     }))
 }
 

@@ -6,6 +6,7 @@ use crate::base::go::duration;
 use crate::base::text::{format_short_list, format_short_percent, is_or_are};
 use crate::cluster::access::failure::host_of;
 use crate::cluster::command::{Action, Command};
+use crate::doctor::finding::FORGET_COST;
 use crate::doctor::finding::Step;
 use crate::doctor::rings::ProcessEvidence;
 use crate::doctor::rings::facts::instances::InstanceEvidence;
@@ -140,4 +141,9 @@ pub(super) fn describe_states(instances: &[&InstanceEvidence]) -> String {
     let groups = sorted.chunk_by(|a, b| a.state == b.state);
     let clauses = groups.map(|it| format!("{} {} {}", format_names(it), is_or_are(it.len()), it[0].state));
     clauses.collect::<Vec<_>>().join(", and ")
+}
+
+/// Adds what it costs to `advice` about forgetting `count` ingesters, if they are several.
+pub(super) fn with_forget_cost(advice: &str, count: usize) -> String {
+    if count > 1 { format!("{advice} {FORGET_COST}") } else { advice.to_owned() }
 }

@@ -180,6 +180,12 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "GRPC-LOOPBACK",
         "server:\n  grpc_listen_address: 127.0.0.1\n  grpc_listen_port: 9095\ncommon:\n  instance_addr: 10.0.0.1\n  replication_factor: 1\n",
     ),
+    ("BIND-PORT", "memberlist:\n  bind_port: 7947\n  join_members: [\"dns+loki:7947\"]\n"),
+    ("BIND-PORT", "loki:\n  extraMemberlistConfig:\n    bind_port: 7947\n"),
+    (
+        "BIND-PORT",
+        "loki:\n  image: {tag: 3.3.2}\n  extraMemberlistConfig:\n    bind_port: 7947\n    advertise_addr: 10.0.0.1\n",
+    ),
     ("BIND-FORM", "memberlist:\n  bind_addr:\n    - not-an-ip\n  bind_port: 7946\n"),
     ("BIND-FORM", "memberlist:\n  bind_addr: [\"127.0.0.300\"]\n"),
     ("BIND-TWICE", "memberlist:\n  bind_addr: [10.0.0.1, 10.0.0.1]\n  join_members: [\"dns+loki:7946\"]\n"),

@@ -7,8 +7,9 @@ use super::kind::{CauseCase, CauseKind};
 use super::members::{MemberLoss, MemberLossKind, find_losses};
 use super::template::{Cause, CauseTemplate, time_phrase};
 use super::user_impact::UserImpact;
-use crate::base::text::{fill_template, format_short_list};
+use crate::base::text::{fill_template, format_short_list, join_sentences};
 use crate::cluster::platform::{is_deployment_pod, safe_name_or};
+use crate::doctor::finding::FORGET_COST;
 use crate::doctor::finding::templates::{TemplateArgs, lookup_arg};
 use crate::doctor::logs::analysis::LogAnalysis;
 use crate::doctor::logs::model::PeerCount;
@@ -158,6 +159,8 @@ fn new_cause(case: CauseCase, losses: &[&MemberLoss], end: Option<LogTime>) -> O
     };
     let missing: Vec<_> =
         losses.iter().filter(|loss| loss.back_at.is_none()).map(|loss| &loss.name).collect();
+    let advises_forget = matches!(manner(first), CauseCase::BySilence | CauseCase::ByHeartbeat);
+    let cost = if advises_forget && missing.len() > 1 { FORGET_COST } else { "" };
     let args: &TemplateArgs<'_> = &[
         ("missing", &format_short_list(&missing, MAX_LISTED_NAMES)),
         ("who", &describe(losses, |texts| &texts.title).join(", and ")),
@@ -165,7 +168,7 @@ fn new_cause(case: CauseCase, losses: &[&MemberLoss], end: Option<LogTime>) -> O
         ("count", &losses.len()),
         ("by", &time_phrase("by", end)),
         ("check", check),
-        ("fix", &advice.fix),
+        ("fix", &join_sentences([advice.fix.as_str(), cost])),
     ];
     let mut cause = Cause::new(case, args).with_pods(losses.iter().map(|loss| loss.name.clone()));
     let peer =

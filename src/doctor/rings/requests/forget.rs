@@ -7,7 +7,9 @@ use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::doctor::rings::Check;
 use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::wording::{MAX_NAMES, agree, describe_requests, fetch_command, format_names};
+use crate::doctor::rings::wording::{
+    MAX_NAMES, agree, describe_requests, fetch_command, format_names, with_forget_cost,
+};
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::Availability;
 
@@ -47,13 +49,16 @@ fn forgettable<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
         };
         text.state(format!("Forget the {entry} of {ids} on /ring only if {pods} gone for good."));
         text.state(format!("After that, {}.", describe_requests(&worse)));
+        if dead.len() > 1 {
+            text.state("Queries can lack recent lines until those pods return with their disks.");
+        }
         text.explain(agree(
             dead.len(),
             "Nothing is listening on its address, and its heartbeats have stopped. The other ingesters take \
              over its streams. Logs that only this ingester held are lost unless its disk comes back.",
             "Nothing is listening on their addresses, and their heartbeats have stopped. The other \
-             ingesters take over their streams. Logs that only these ingesters held are lost unless their \
-             disks come back.",
+             ingesters take over their streams. Keep the volumes: logs that only these ingesters held are lost \
+             without them.",
         ));
         if dead.iter().any(|instance| instance.state == InstanceState::Leaving) {
             text.explain("During a rollout, leave LEAVING entries alone.");
@@ -74,7 +79,7 @@ pub(crate) fn add_fix<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut [Diagno
             let forget = fetch_command(evidence.views.first().map(|view| view.process), Action::Forget);
             let commands = gone.iter().take(MAX_NAMES).map(|gone| forget.clone().with_instance(&gone.id));
             let commands: Vec<_> = commands.filter_map(|it| it.render(&evidence.environment)).collect();
-            text.fix = format!(
+            let advice = format!(
                 "If so, forget {}: click Forget on /ring of a running pod, or run `{}`. Loki answers with a \
                  redirect (302), so the command may print an error and exit with 1 although it worked: check \
                  /ring. If it wasn’t on purpose, scale up again: the volumes may hold logs that weren’t \
@@ -82,6 +87,7 @@ pub(crate) fn add_fix<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut [Diagno
                 format_names(&gone),
                 commands.join("` and `")
             );
+            text.fix = with_forget_cost(&advice, gone.len());
         });
     }
 }

@@ -19,6 +19,7 @@ use crate::doctor::rings::requests::assessment::{Assessment, Obstacles, Reason, 
 use crate::doctor::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, all_instances_subject,
     describe_states, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
+    with_forget_cost,
 };
 use crate::dskit::ring::push_quorum;
 use crate::loki::service::{Availability, describe_failures};
@@ -258,7 +259,7 @@ impl ClusterEvidence<'_> {
             text.warn(&format!("Don’t restart other ingesters {until}."));
         }
         if !are_stopping && lost.iter().any(|instance| !instance.is_scaled_away()) {
-            text.warn(FORGET_WARNING);
+            text.warn(&with_forget_cost(FORGET_WARNING, lost.len()));
         }
     }
 

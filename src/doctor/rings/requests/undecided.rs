@@ -15,6 +15,7 @@ use crate::doctor::rings::requests::assessment::are_all_stopping;
 use crate::doctor::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
     fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
+    with_forget_cost,
 };
 use crate::loki::service::Availability;
 
@@ -85,7 +86,7 @@ pub(super) fn unknown_zone_awareness<'a>(evidence: &'a ClusterEvidence<'a>) -> O
         }
         evidence.explain_losses(text, &lost);
         text.explain("To see whether zone awareness is on, check zone_awareness_enabled on /config.");
-        text.warn(FORGET_WARNING);
+        text.warn(&with_forget_cost(FORGET_WARNING, lost.len()));
     }))
 }
 

@@ -1,7 +1,7 @@
 //! Tests the warning that accompanies the first step of a diagnosis.
 
 use super::situations::{HEALTHY_RING, RingRow, process_with_ring};
-use crate::doctor::finding::Urgency;
+use crate::doctor::finding::{FORGET_COST, Urgency};
 use crate::doctor::logs::LogReport;
 use crate::doctor::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
 
@@ -50,4 +50,15 @@ fn healthy_cluster_has_no_warning() {
         diagnosis.explanation_for(&diagnosis.findings[0]),
         diagnosis.findings[0].explanation_and_advice()
     );
+}
+
+#[test]
+fn the_cost_of_forgetting_is_named_from_the_second_lost_ingester_on() {
+    let names_cost =
+        |diagnosis: ClusterDiagnosis| diagnosis.findings[0].explanation_and_advice().contains(FORGET_COST);
+    let rows = [HEALTHY_RING[0], HEALTHY_RING[1], ("loki-3", "UNHEALTHY", 90), ("loki-4", "UNHEALTHY", 200)];
+    let processes = ["loki-1", "loki-2"].map(|name| process_with_ring(name, &rows));
+
+    assert!(names_cost(diagnose(&processes, &RingAssumptions::default())));
+    assert!(!names_cost(diagnose_with_third_row(rows[2])));
 }
