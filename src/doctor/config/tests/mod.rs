@@ -2,6 +2,7 @@
 
 mod charts;
 mod effective;
+mod error_pages;
 mod examples;
 mod fixes;
 mod hostile;

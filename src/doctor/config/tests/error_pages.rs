@@ -1,0 +1,86 @@
+//! Applies the settings that the error pages advise to working configurations.
+
+use serde_json::{Value, json};
+
+use super::examples::VALID_CONFIG;
+use super::triggered_rules;
+use crate::doctor::config::Severity;
+
+const PAGES: &str = include_str!("../../../../content/errors.md");
+const HELM_VALUES: &str = include_str!("../../../../content/values.yaml");
+const SINGLE_PROCESS: &str = "common: {replication_factor: 1, ring: {kvstore: {store: inmemory}}}";
+
+fn parse(yaml: &str) -> Value {
+    serde_saphyr::from_str(yaml).unwrap_or_else(|error| panic!("{error}\n{yaml}"))
+}
+
+fn merge(config: &mut Value, snippet: &Value) {
+    match snippet {
+        Value::Object(entries) => entries.iter().for_each(|(key, value)| merge(&mut config[key], value)),
+        value => *config = value.clone(),
+    }
+}
+
+/// The rules that `base` only triggers with `snippet`.
+fn new_faults(base: &str, snippet: &Value) -> Vec<&'static str> {
+    let mut config = parse(base);
+    merge(&mut config, snippet);
+
+    let known = triggered_rules(base, Severity::Look);
+    let mut faults = triggered_rules(&format!("{config:#}"), Severity::Look);
+    faults.retain(|rule| !known.contains(rule));
+    faults
+}
+
+/// Combines a paragraph's code spans of the form `section.key: value`.
+fn inline_settings(paragraph: &str) -> Option<Value> {
+    let spans = paragraph.split('`').skip(1).step_by(2);
+    let mut settings = None;
+    for (path, value) in spans.filter_map(|span| span.split_once(": ")) {
+        if path.contains('.') && !path.contains(' ') {
+            let setting = path.rsplit('.').fold(parse(value), |inner, key| json!({ key: inner }));
+            merge(settings.get_or_insert_default(), &setting);
+        }
+    }
+    settings
+}
+
+#[test]
+fn no_block_of_yaml_adds_a_fault() {
+    let blocks = PAGES.split("```").filter_map(|block| block.strip_prefix("yaml\n"));
+    // A container's arguments belong in a manifest.
+    let snippets: Vec<_> = blocks.map(parse).filter(|snippet| snippet.get("args").is_none()).collect();
+    assert!(snippets.len() >= 9, "{snippets:?}");
+
+    for snippet in snippets {
+        let is_for_helm = snippet.pointer("/memberlist/service").is_some();
+        let base = if is_for_helm { HELM_VALUES } else { VALID_CONFIG };
+        // The first of three rollouts turns this check off on purpose, and the last turns it back on.
+        let is_temporary = snippet.pointer("/memberlist/cluster_label_verification_disabled").is_some();
+        let expected: &[&str] = if is_temporary { &["LABEL-UNCHECKED"] } else { &[] };
+        assert_eq!(new_faults(base, &snippet), expected, "{snippet}");
+    }
+}
+
+#[test]
+fn no_setting_in_a_sentence_adds_a_fault() {
+    let mut count = 0;
+    for section in PAGES.split("\n##") {
+        let base = if section.starts_with("# Single process") { SINGLE_PROCESS } else { VALID_CONFIG };
+        for snippet in section.lines().filter_map(inline_settings) {
+            assert_eq!(new_faults(base, &snippet), [""; 0], "{snippet}");
+            count += 1;
+        }
+    }
+    assert!(count >= 15, "{count}");
+}
+
+#[test]
+fn a_snippet_that_lacks_its_second_key_adds_a_fault() {
+    for (snippet, rule) in [
+        ("common: {instance_interface_names: [ens5]}", "COMMON-RING-STORE"),
+        ("memberlist: {bind_port: 7947}", "BIND-PORT"),
+    ] {
+        assert_eq!(new_faults(VALID_CONFIG, &parse(snippet)), [rule]);
+    }
+}
