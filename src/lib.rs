@@ -33,6 +33,8 @@ pub mod plan;
 pub mod simulator;
 #[cfg(test)]
 mod snapshots;
+#[cfg(test)]
+mod sweep;
 #[cfg(feature = "web")]
 pub mod web;
 pub mod whatif;

@@ -44,6 +44,18 @@ pub(crate) fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl
     );
 }
 
+/// Like [`assert_snapshots`], for a sweep whose sample leaves out some cases.
+#[track_caller]
+pub(crate) fn assert_sampled_snapshots(
+    area: &str,
+    cases: impl IntoIterator<Item = (impl AsRef<str>, String)>,
+) {
+    if crate::sweep::is_full() {
+        return assert_snapshots(area, cases);
+    }
+    cases.into_iter().for_each(|(case, text)| assert_snapshot(area, case.as_ref(), &text));
+}
+
 fn snapshot_dir(area: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/snapshots").join(area)
 }

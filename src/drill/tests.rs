@@ -10,6 +10,7 @@ use super::moral::Claim;
 use super::result::DrillResult;
 use super::*;
 use crate::base::time::DurationStyle;
+use crate::sweep;
 
 /// A drill on a three-pod cluster that runs `steps` and alerts after `alert_secs` seconds.
 fn drill_with(alert_secs: u64, steps: &str) -> Drill {
@@ -143,7 +144,7 @@ fn investigating_first_beats_restarting_everything() {
     let (mut investigate_secs, mut restart_secs, mut do_nothing_secs, mut best_secs) = (0, 0, 0, 0);
     let mut unsolved = Vec::new();
     let tries_all_actions = seeds_from_env().is_some();
-    for seed in seeds_from_env().unwrap_or(1..31) {
+    for seed in seeds_from_env().unwrap_or(1..sweep::size(7, 31)) {
         let level = Difficulty::ALL[(seed % 3) as usize];
         let mut drill = Drill::generate(level, seed).unwrap();
         let action = choose_from_symptoms(&mut drill);
@@ -189,7 +190,7 @@ fn investigating_first_beats_restarting_everything() {
 fn every_drill_has_a_moral_that_agrees_with_its_bars() {
     // Five seeds in a row have every kind of incident of a level.
     let seeds = seeds_from_env().unwrap_or(1..11);
-    for (seed, level) in seeds.flat_map(|seed| Difficulty::ALL.map(|level| (seed, level))) {
+    for (seed, level) in sweep::one_in(7, seeds.flat_map(|seed| Difficulty::ALL.map(|level| (seed, level)))) {
         let mut drill = Drill::generate(level, seed).unwrap();
         let actions = drill.offered_actions();
         let run = |action: &Action| Trial::new(&drill, action.clone()).unwrap().run();

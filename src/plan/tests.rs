@@ -7,6 +7,7 @@ use crate::base::time::Instant;
 use crate::sim::Simulation;
 use crate::simulator::share::Permalink;
 use crate::snapshots::assert_snapshots;
+use crate::sweep;
 
 const SCALABLE_VALUES: &str = "deploymentMode: SimpleScalable
 loki:
@@ -440,7 +441,7 @@ fn invalid_input_gives_an_error_with_advice() {
 
 #[test]
 fn damaged_files_do_not_cause_a_panic() {
-    for end in (0..ZONED_VALUES.len()).step_by(41) {
+    for end in (0..ZONED_VALUES.len()).step_by(sweep::size(197, 41)) {
         let _ = plan_request(&ZONED_VALUES[..end], ZONED_VALUES).preliminary_plan();
         let _ = plan_request(SCALABLE_VALUES, &ZONED_VALUES[end..]).preliminary_plan();
         let _ =

@@ -7,3 +7,5 @@ mod promtool;
 mod recorded;
 mod scrape;
 mod simulated;
+#[path = "../../src/sweep.rs"]
+mod sweep;

@@ -9,7 +9,7 @@ use ringside::sim::experiment::catalog;
 use serde::{Deserialize, Serialize};
 
 use crate::promtool::{self, Firing, LOKI_ALERT, Series};
-use crate::scrape;
+use crate::{scrape, sweep};
 
 /// The outages and their results, which the site shows as a table. `UPDATE_EXPECT=1` rewrites the results.
 const OUTAGES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/content/alerts/outages.json");
@@ -106,7 +106,7 @@ fn a_lost_spare_warns_and_never_pages() {
 fn no_scenario_in_which_nothing_fails_pages() {
     // The larger ones take long, and have no fault.
     let is_small = |scenario: &Scenario| scenario.options.groups.iter().all(|group| group.count < 100);
-    for scenario in catalog::all().filter(is_small) {
+    for scenario in sweep::one_in(4, catalog::all().filter(is_small)) {
         let name = scenario.name.clone();
         let (firings, has_failures) = play(scenario);
         assert!(has_failures || !firings.iter().any(|firing| firing.pages), "{name}: {firings:?}");

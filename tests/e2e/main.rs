@@ -18,5 +18,7 @@ mod proxy;
 mod server;
 mod simulator;
 mod site;
+#[path = "../../src/sweep.rs"]
+mod sweep;
 mod webdriver;
 mod whatif;

@@ -106,7 +106,7 @@ fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
 fn layer_violations(file: &str, text: &str) -> Vec<String> {
     let module = module_of(file);
     if source_path(file).is_none()
-        || matches!(module[0], "bin" | "compat" | "internal" | "lib" | "main" | "snapshots")
+        || matches!(module[0], "bin" | "compat" | "internal" | "lib" | "main" | "snapshots" | "sweep")
         || module.contains(&"tests")
     {
         return Vec::new();
@@ -119,7 +119,7 @@ fn layer_violations(file: &str, text: &str) -> Vec<String> {
     let is_allowed = |path: &ModulePath| match path[..] {
         ["compat", compat_module, ..] => compat_module.starts_with("in_"),
         // Only tests have this module.
-        ["snapshots", ..] => true,
+        ["snapshots" | "sweep", ..] => true,
         [target, ..] => target == module[0] || may_depend_on(layer, target),
         [] => true,
     };

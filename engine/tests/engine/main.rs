@@ -14,4 +14,6 @@ mod models;
 mod restarts;
 mod settled;
 mod swarm;
+#[path = "../../../src/sweep.rs"]
+mod sweep;
 mod timelines;

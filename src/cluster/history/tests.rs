@@ -3,6 +3,7 @@
 use super::*;
 use crate::cluster::endpoints::ring;
 use crate::dskit::ring::DisplayedState;
+use crate::sweep;
 
 const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 
@@ -97,7 +98,8 @@ fn frames_of_a_large_ring_share_their_tokens() {
     let ids: Vec<String> = (0..1000).map(|id| format!("ingester-{id:04}")).collect();
     let mut history = SourceHistory::default();
     let mut initial_bytes = 0;
-    for second in 0..2_000 {
+    let frame_count: usize = sweep::size(200, 2_000);
+    for second in 0..frame_count as i64 {
         let entries = ids.iter().map(|id| (&**id, "ACTIVE", 1000 + second, &*tokens));
         let page = if second < 3 {
             ring_page(1000 + second, &entries.into_iter().collect::<Vec<_>>())
@@ -112,7 +114,7 @@ fn frames_of_a_large_ring_share_their_tokens() {
         }
     }
     assert!(initial_bytes > 2_000_000, "{initial_bytes}");
-    assert!(history.memory_bytes() < initial_bytes + 2_000 * 10_300, "{}", history.memory_bytes());
+    assert!(history.memory_bytes() < initial_bytes + frame_count * 10_300, "{}", history.memory_bytes());
     assert!(
         history.frames().all(|frame| Arc::ptr_eq(&frame.roster, &history.latest_frame().unwrap().roster))
     );

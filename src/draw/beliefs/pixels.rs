@@ -137,6 +137,7 @@ mod tests {
     use crate::draw::palette::Role;
     use crate::draw::tests::fixtures::healthy_cluster;
     use crate::dskit::memberlist::MemberState;
+    use crate::sweep;
 
     /// Paints a cluster with one wrong belief. Returns the number of highlighted texels and the number of
     /// markers.
@@ -159,9 +160,9 @@ mod tests {
 
     #[test]
     fn a_single_wrong_belief_is_visible_at_every_size_and_position() {
-        for nodes in [60, 299, 1_000] {
+        for nodes in [60, 299, 1_000].into_iter().take(sweep::size(2, 3)) {
             for (observer, subject) in [(0, 0), (7, 1), (nodes - 1, nodes as usize - 1), (nodes / 2, 17)] {
-                for ratio in [1.0, 1.5, 2.0] {
+                for ratio in sweep::one_in(3, [1.5, 1.0, 2.0]) {
                     let (highlighted, markers) = count_highlights(nodes, observer, subject, ratio);
                     assert!(highlighted > 0, "{observer} about {subject} of {nodes} at {ratio}");
                     assert_eq!(markers, 2, "beside its row and above its column");

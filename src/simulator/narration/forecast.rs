@@ -108,6 +108,7 @@ mod tests {
     use crate::simulator::narration::event_text::events_around;
     use crate::simulator::story::opening_time;
     use crate::simulator::tests::{finish_pending_work, go_to};
+    use crate::sweep;
 
     fn open_at(name: &str, second: u64) -> Simulator {
         let mut simulator = Simulator::new(catalog::find(name).unwrap()).unwrap();
@@ -147,7 +148,7 @@ mod tests {
 
     #[test]
     fn predicted_events_happen_at_the_predicted_times_in_every_scenario() {
-        for scenario in catalog::all() {
+        for scenario in sweep::one_in(4, catalog::all()) {
             let (mut forecast, at) = (Forecast::default(), opening_time(&scenario));
             let mut simulator = Simulator::new(scenario).unwrap();
             if simulator.simulation().pods.len() > MAX_PODS {

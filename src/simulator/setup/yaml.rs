@@ -299,6 +299,7 @@ mod tests {
     use super::*;
     use crate::sim::PodGroup;
     use crate::sim::experiment::swarm;
+    use crate::sweep;
 
     /// Strings that some YAML parsers would misread without quotes.
     const TRICKY_STRINGS: [&str; 22] = [
@@ -434,7 +435,7 @@ index_gateway:
 
     #[test]
     fn the_yaml_parses_back_to_the_same_values() {
-        for seed in 0..200 {
+        for seed in sweep::seeds(40, 200) {
             let mut options = swarm::generate_scenario(seed).options;
             options.memberlist.cluster_label = TRICKY_STRINGS[seed as usize % TRICKY_STRINGS.len()].into();
             for include_defaults in [false, true] {

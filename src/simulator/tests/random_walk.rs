@@ -32,6 +32,7 @@ use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
 use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
+use crate::sweep;
 
 const SIZE: Size = Size { width: 720.0, height: 480.0 };
 /// The latest time that a walk seeks to.
@@ -43,7 +44,7 @@ fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
     let walk_count = std::env::var("RINGSIDE_WALKS").map_or(1, |walk_count| walk_count.parse().unwrap());
     // Skip large clusters: a walk with a thousand ingesters would take longer than all the others together.
     let is_small = |scenario: &Scenario| scenario.options.groups.iter().all(|group| group.count <= 100);
-    for scenario in catalog::all().filter(is_small).chain(dead_ring_scenarios()) {
+    for scenario in sweep::one_in(6, catalog::all().filter(is_small).chain(dead_ring_scenarios())) {
         for seed in 0..walk_count {
             let mut actions = vec![format!("open {}", scenario.title)];
             let mut prng = Prng::stream(seed, &scenario.name, 0);

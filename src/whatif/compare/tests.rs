@@ -9,6 +9,7 @@ use crate::plan::PlanRequest;
 use crate::sim::Simulation;
 use crate::simulator::share::Permalink;
 use crate::snapshots::assert_snapshots;
+use crate::sweep;
 use crate::whatif::respond;
 
 const ASSUMED: Assumptions = Assumptions { megabytes: 10, streams_per_push: 1, down_minutes: 60 };
@@ -19,7 +20,8 @@ fn query(name: &str, settings: &str) -> WhatIfQuery {
 
 /// `RINGSIDE_SEEDS` multiplies the number of random cases.
 fn case_count(usual: u64) -> u64 {
-    usual * std::env::var("RINGSIDE_SEEDS").map_or(1, |factor| factor.parse().unwrap())
+    sweep::size(usual.div_ceil(5), usual)
+        * std::env::var("RINGSIDE_SEEDS").map_or(1, |factor| factor.parse().unwrap())
 }
 
 fn random_design(prng: &mut Prng, max_ingesters: u64) -> Design {

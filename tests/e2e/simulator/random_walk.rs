@@ -5,6 +5,7 @@
 //! `RINGSIDE_WALK_SEEDS=3` walks through every scenario with 3 seeds. A seed fixes the choices but not the
 //! timing, so a failure lists the steps that led to it.
 
+use crate::sweep;
 use ringside::base::prng::Prng;
 use ringside::sim::experiment::catalog;
 use serde::Deserialize;
@@ -186,7 +187,7 @@ fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation
     routes.push("#/drill".to_owned());
     let on_desktop = routes.iter().map(|route| (route, Screen::DESKTOP));
     let on_phone = routes.iter().step_by(2).map(|route| (route, Screen::PHONE));
-    let places: Vec<_> = on_desktop.chain(on_phone).collect();
+    let places: Vec<_> = sweep::one_in(2, on_desktop.chain(on_phone)).collect();
     let walks =
         (0..seed_count).flat_map(|seed| places.iter().map(move |(route, screen)| (route, *screen, seed)));
     let failures: Vec<String> =

@@ -159,7 +159,7 @@ fn collect_sections(events: &[Event<'_>]) -> Vec<ManualSection> {
     let (mut sections, mut is_heading, mut is_code) = (Vec::<ManualSection>::new(), false, false);
     for event in events {
         if let Event::Start(Tag::Heading { level, .. }) = event {
-            debug_assert_eq!(*level == HeadingLevel::H1, sections.is_empty(), "a page has one title");
+            assert_eq!(*level == HeadingLevel::H1, sections.is_empty(), "a page has one title");
             sections.push(ManualSection::default());
             is_heading = true;
         }

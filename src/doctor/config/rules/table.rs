@@ -63,7 +63,7 @@ impl ConfigRule {
         static EMPTY_RULE: LazyLock<ConfigRule> = LazyLock::new(ConfigRule::default);
 
         let rule = RULES.iter().find(|rule| rule.name == name);
-        assert!(rule.is_some() || !cfg!(any(test, debug_assertions)), "rules.json has no rule {name}");
+        assert!(rule.is_some() || !cfg!(test), "rules.json has no rule {name}");
         rule.unwrap_or(&EMPTY_RULE)
     }
 

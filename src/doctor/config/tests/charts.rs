@@ -2,6 +2,7 @@
 
 use crate::base::prng::Prng;
 use crate::doctor::config::{Severity, examine};
+use crate::sweep;
 
 /// A values file, with an independent model of the chart's templates: which pods run, and what Helm rejects.
 struct ValuesCase {
@@ -119,7 +120,7 @@ impl ValuesCase {
 fn only_rejected_or_broken_values_need_action() {
     let mut prng = Prng::stream(1, "charts", 0);
     let (mut working_count, mut broken_count) = (0, 0);
-    for _ in 0..300 {
+    for _ in 0..sweep::size(60, 300) {
         let values = ValuesCase::random(&mut prng);
         let text = values.to_yaml();
         let report = examine(&text).unwrap();
@@ -133,7 +134,7 @@ fn only_rejected_or_broken_values_need_action() {
         }
         *if works { &mut working_count } else { &mut broken_count } += 1;
     }
-    assert!(working_count > 10 && broken_count > 10, "{working_count} and {broken_count}");
+    assert!(working_count.min(broken_count) > sweep::size(1, 10), "{working_count} and {broken_count}");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use crate::doctor::config::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
 use crate::snapshots::assert_snapshot;
+use crate::sweep;
 
 fn error_message(text: &str) -> String {
     examine(text).unwrap_err().to_string()
@@ -111,12 +112,13 @@ fn keys_in_curly_quotes_are_read() {
 
 #[test]
 fn many_keys_and_members_give_a_bounded_number_of_findings() {
-    let keys = (0..50_000).map(|index| format!("  k{index}: 1\n")).collect::<String>();
-    let members = "    - localhost\n".repeat(50_000);
+    let count = sweep::size(2_000, 50_000);
+    let keys = (0..count).map(|index| format!("  k{index}: 1\n")).collect::<String>();
+    let members = "    - localhost\n".repeat(count);
     let text = format!("memberlist:\n{keys}  join_members:\n{members}common:\n  ring: {{a: b}}\n");
     let report = examine(&text).unwrap();
     assert!(report.findings.len() < 600, "{}", report.findings.len());
-    let duplicate_keys = "common:\n  replication_factor: 1\n".repeat(20_000);
+    let duplicate_keys = "common:\n  replication_factor: 1\n".repeat(count * 2 / 5);
     assert!(examine(&duplicate_keys).unwrap().findings.len() < 600);
 }
 
@@ -149,7 +151,7 @@ fn secrets_next_to_a_finding_are_not_shown() {
 #[test]
 fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
     let mut checked_fix_count = 0;
-    for (rule, text) in super::examples::EXAMPLES {
+    for (rule, text) in sweep::one_in(8, super::examples::EXAMPLES) {
         let fixable_findings = |text: &str| {
             let findings = examine(text).map(|report| report.findings).unwrap_or_default();
             findings
@@ -171,7 +173,7 @@ fn trailing_comments_are_hidden_and_do_not_prevent_fixes() {
             }
         }
     }
-    assert!(checked_fix_count > 50, "{checked_fix_count}");
+    assert!(checked_fix_count > sweep::size(5, 50), "{checked_fix_count}");
 }
 
 #[test]
@@ -184,7 +186,7 @@ fn http_headers_are_skipped_and_line_numbers_kept() {
 #[test]
 fn mutated_examples_never_panic() {
     let examples = super::examples::EXAMPLES.iter().map(|(_, text)| *text);
-    for (index, text) in examples.enumerate() {
+    for (index, text) in sweep::one_in(20, examples.enumerate()) {
         for offset in (index % 7..text.len()).step_by(29).filter(|offset| text.is_char_boundary(*offset)) {
             for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
                 if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..offset], &text[offset..])) {

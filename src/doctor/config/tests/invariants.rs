@@ -6,6 +6,7 @@ use super::examples::{EXAMPLES, VALID_CONFIG};
 use super::triggered_rules;
 use crate::doctor::config::rules::RULES;
 use crate::doctor::config::{Severity, examine, redact_changed_config};
+use crate::sweep;
 
 /// Rules without a fix, because none exists or because it would be a guess.
 const RULES_WITHOUT_FIX: [&str; 22] = [
@@ -155,7 +156,7 @@ fn a_valid_configuration_has_no_findings() {
 #[test]
 fn every_example_triggers_its_rule_with_crlf_and_a_bom() {
     for (rule, text) in
-        EXAMPLES.iter().filter(|(_, text)| !text.contains('\r') && !text.starts_with('\u{feff}'))
+        sweep::one_in(5, EXAMPLES).filter(|(_, text)| !text.contains('\r') && !text.starts_with('\u{feff}'))
     {
         let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
         assert!(triggered_rules(&text, Severity::Note).contains(rule), "{rule}");

@@ -16,7 +16,9 @@ use crate::doctor::logs::{LogAnalyzer, LogReport};
 use crate::doctor::rings::facts::gather;
 use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, ProcessEvidence, RingAssumptions};
 use crate::sim::{Simulation, WorkloadOptions};
+use crate::snapshots::assert_sampled_snapshots;
 use crate::snapshots::assert_snapshots;
+use crate::sweep;
 
 pub(super) fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
     diagnose_with_log(processes, assumptions, None)
@@ -106,10 +108,9 @@ fn diagnoses_of_recorded_clusters_match_their_snapshots() {
 
 #[test]
 fn diagnoses_of_simulated_clusters_match_their_snapshots() {
-    const SEED_COUNT: u64 = 40;
-
-    let cases = (0..SEED_COUNT).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
-    assert_snapshots("doctor/simulated", cases);
+    let cases =
+        (0..sweep::size(5, 40)).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
+    assert_sampled_snapshots("doctor/simulated", cases);
 }
 
 fn diagnose_random_cluster(seed: u64) -> String {

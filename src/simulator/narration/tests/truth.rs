@@ -17,6 +17,7 @@ use crate::simulator::narration::{Narrator, narrate};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::StreamSelection;
+use crate::sweep;
 
 const IDLE_HINT: &str = "Nothing to see.";
 const SEED_COUNT: u64 = 24;
@@ -141,19 +142,21 @@ fn assert_failures_have_reasons(scenarios: impl Iterator<Item = Scenario>) {
         unexplained.len(),
         &unexplained[..unexplained.len().min(20)]
     );
-    assert!(checked_count > 500, "only {checked_count} failures were checked");
+    assert!(checked_count > sweep::size(50, 500), "only {checked_count} failures were checked");
 }
 
 #[test]
 fn every_failure_in_a_built_in_scenario_has_a_reason() {
     let pod_count =
         |scenario: &Scenario| scenario.options.groups.iter().map(|group| group.count).sum::<usize>();
-    assert_failures_have_reasons(catalog::all().filter(|scenario| pod_count(scenario) <= MAX_PODS));
+    assert_failures_have_reasons(
+        sweep::one_in(4, catalog::all()).filter(|scenario| pod_count(scenario) <= MAX_PODS),
+    );
 }
 
 #[test]
 fn every_failure_in_a_random_run_has_a_reason() {
-    assert_failures_have_reasons((0..SEED_COUNT).map(random_scenario));
+    assert_failures_have_reasons(sweep::seeds(6, SEED_COUNT).map(random_scenario));
 }
 
 #[test]

@@ -14,6 +14,7 @@ use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict
 use crate::dskit::ring::DisplayedState;
 use crate::sim::experiment::swarm;
 use crate::sim::{Command, NetworkOptions, Pod, Scenario, Simulation};
+use crate::sweep;
 
 /// Requests may still be in flight for this long after a process dies.
 const IN_FLIGHT_SECS: u64 = 2;
@@ -340,15 +341,12 @@ fn check_diagnoses_at(
 
 #[test]
 fn diagnoses_and_advice_hold_in_random_scenarios() {
-    /// Set `RINGSIDE_SEEDS=5000` for more seeds, or `95..96` for a range.
-    const DEFAULT_SEED_COUNT: u64 = 24;
+    const FULL_SEED_COUNT: u64 = 24;
     /// The minimum number of points in time to check in scenarios without network faults, where the whole
     /// diagnosis can be checked.
     const MIN_CHECKED_INSTANTS: u32 = 100;
 
-    let seeds_setting = std::env::var("RINGSIDE_SEEDS").unwrap_or(DEFAULT_SEED_COUNT.to_string());
-    let (from, to) = seeds_setting.split_once("..").unwrap_or(("0", &seeds_setting));
-    let seeds = from.parse::<u64>().unwrap()..to.parse().unwrap();
+    let seeds = sweep::seeds(4, FULL_SEED_COUNT);
     let mut verdict_counts = BTreeMap::<(Verdict, &str), u32>::new();
     let (mut failures, mut skipped_seeds) = (Vec::new(), Vec::new());
     for seed in seeds.clone() {
@@ -390,7 +388,7 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
     assert!(undecided_count * 20 <= total, "{undecided_count} of {total} can't be told: {verdict_counts:?}");
     // A short range of seeds is used to reproduce a failure, so it is exempt from the coverage checks.
     let seed_count = seeds.end - seeds.start;
-    if seed_count >= DEFAULT_SEED_COUNT {
+    if seed_count >= FULL_SEED_COUNT {
         assert!(total >= MIN_CHECKED_INSTANTS, "only {total} instants were checked");
         assert!(
             skipped_seeds.len() as u64 * 6 <= seed_count,

@@ -11,6 +11,7 @@ use crate::base::time::Instant;
 use crate::doctor::logs::{LogAnalyzer, LogReport};
 use crate::doctor::rings::{ClusterDiagnosis, Verdict, diagnose_all};
 use crate::sim::{Command, JournalEvent, Simulation};
+use crate::sweep;
 
 /// The number of log lines that users typically copy.
 const MAX_LINES: usize = 10;
@@ -71,14 +72,13 @@ fn find_reassurance(diagnosis: &ClusterDiagnosis) -> Option<&str> {
 
 #[test]
 fn never_claims_that_pushes_work_while_the_log_shows_failures() {
-    const SEED_COUNT: u64 = 40;
     /// All pods are up after this time.
     const STARTUP_SECS: u64 = 100;
     /// The time between killing a pod and the moment when the user copies the log lines.
     const COPY_DELAY_SECS: u64 = 8;
 
     let (mut failures, mut verdict_counts) = (Vec::new(), BTreeMap::<&str, u32>::new());
-    for seed in 0..SEED_COUNT {
+    for seed in sweep::seeds(8, 40) {
         let mut scenario = harmless_advice::random_scenario(seed, false);
         scenario.steps.clear();
         let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
@@ -130,5 +130,8 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
         failures.len(),
         failures[..failures.len().min(12)].join("\n")
     );
-    assert!(verdict_counts.values().sum::<u32>() > 80, "{verdict_counts:?}: too few to prove anything");
+    assert!(
+        verdict_counts.values().sum::<u32>() > sweep::size(10, 80),
+        "{verdict_counts:?}: too few to prove anything"
+    );
 }
