@@ -23,6 +23,8 @@ mod proof;
 mod reference;
 #[cfg(unix)]
 mod release;
+#[path = "../../src/sweep.rs"]
+mod sweep;
 mod terminal;
 
 use std::path::Path;

@@ -38,7 +38,8 @@ fn the_tail_of_a_huge_line_is_skipped() {
 fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
     let mut analyzer = LogAnalyzer::new();
     let mut text = String::new();
-    for n in 0..300_000u32 {
+    let line_count: u64 = crate::sweep::size(20_000, 300_000);
+    for n in 0..line_count {
         let unique_word: String =
             n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();
         text.push_str(&format!("level=error ts=2026-11-22T10:00:00Z msg=\"unheard of {unique_word}\"\n"));
@@ -52,8 +53,8 @@ fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
     }
     analyzer.feed(text.as_bytes());
     let report = analyzer.finish();
-    assert_eq!(report.unknown.iter().map(|line| line.count).sum::<u64>() + report.unknown_others, 300_000);
-    assert_eq!(report.totals.matched, 75_000);
+    assert_eq!(report.unknown.iter().map(|line| line.count).sum::<u64>() + report.unknown_others, line_count);
+    assert_eq!(report.totals.matched, line_count / 4);
     assert!(json_size(&report) < 600_000, "{}", json_size(&report));
 }
 

@@ -19,6 +19,8 @@ mod pasted;
 mod pieces;
 mod scenarios;
 mod starts;
+#[path = "../../src/sweep.rs"]
+mod sweep;
 mod truth;
 mod verdicts;
 
@@ -33,11 +35,8 @@ fn fixture_path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
 }
 
-/// `RINGSIDE_SEEDS` is a count, or a range such as `10000..12000`.
-fn seeds(default_count: u64) -> std::ops::Range<u64> {
-    let setting = std::env::var("RINGSIDE_SEEDS").unwrap_or_else(|_| default_count.to_string());
-    let (from, to) = setting.split_once("..").unwrap_or(("0", &setting));
-    from.parse().unwrap()..to.parse().unwrap()
+fn seeds(full_count: u64) -> std::ops::Range<u64> {
+    sweep::seeds(full_count.div_ceil(4), full_count)
 }
 
 /// Analyzes one text as a file called `log`.

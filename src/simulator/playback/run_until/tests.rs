@@ -5,7 +5,6 @@ use crate::base::time::WallTime;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState};
 use crate::sim::experiment::swarm;
 use crate::sim::{Command, Scenario, TimedCommand};
-use crate::sweep;
 
 fn new_timeline(extra_fields: &str) -> Timeline {
     Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{extra_fields}}}"#)).unwrap())
@@ -189,7 +188,7 @@ fn naive_is_stale(simulation: &Simulation, id: &str, at: Instant) -> bool {
 fn incremental_checks_match_the_naive_ones_after_every_event() {
     const MAX_EVENTS: u64 = 60_000;
     let (mut agreed_count, mut stale_count) = (0, 0);
-    for seed in sweep::seeds(8, 30) {
+    for seed in 0..30 {
         let scenario = swarm::generate_scenario(seed);
         if scenario.options.groups.iter().map(|group| group.count).sum::<usize>() > 8 {
             continue;
@@ -234,7 +233,7 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
             simulation.step();
         }
     }
-    assert!(agreed_count > 1000 && stale_count >= sweep::size(1, 101), "{agreed_count} {stale_count}");
+    assert!(agreed_count > 1000 && stale_count > 100, "{agreed_count} {stale_count}");
 }
 
 #[test]
