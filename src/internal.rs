@@ -1,7 +1,7 @@
 //! What Ringside's own programs need of the library besides its released items. Nothing here is released, so it
 //! may change at any time.
 
-pub use ringside_engine::internal::Trace;
+pub use ringside_engine::internal::{LineAccount, RunSpec, Trace, generate_run, run_with_line_checks};
 
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
@@ -9,13 +9,24 @@ pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
 pub use crate::doctor::case::live::{add_found_file, has_unread_input};
 pub use crate::draw::adaptive_svg::render_adaptive_svg;
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
+use crate::figure::Figure;
 pub use crate::figure::block::{BlockError, parse_block, resolve_options, scenario_from_ring_page};
 pub use crate::figure::explainer::drawing::Drawing;
 pub use crate::figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
+pub use crate::figure::spec::FigureSpec;
 pub use crate::figure::views::{View, find_view, paint_still};
 pub use crate::plan::context::{MissingOld, PlanContext};
 pub use crate::plan::kubernetes::launch::{Launch, read_launches};
+use crate::simulator::playback::SimulatorError;
 pub use crate::simulator::share::outage_picture::{Picture, paint_lanes};
+pub use crate::simulator::share::run_link::RunLink;
 #[cfg(feature = "web")]
 pub use crate::web::figure::setup::{apply_action, start_figure};
 pub use crate::whatif::compare::comparison_as_markdown;
+
+impl FigureSpec {
+    /// Like [`Figure::new`].
+    pub fn start(self) -> Result<Figure, SimulatorError> {
+        Figure::from_spec(self)
+    }
+}

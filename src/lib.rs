@@ -21,6 +21,8 @@
 //!
 //! ARCHITECTURE.md says which module may use which, and where to start reading.
 
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests also cover the released methods"))]
+
 pub mod cluster;
 mod compat;
 pub mod doctor;

@@ -1,23 +1,32 @@
 //! What the crate `ringside` needs of the engine besides its released items. Nothing here is released, so it
 //! may change at any time.
 
-use std::time::Duration;
-
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::StoredRing;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
-use crate::dskit::ring::{LookupBuffer, Ring};
+use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
+use crate::sim::experiment::ScenarioReport;
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
-use crate::sim::experiment::rolling_update::RolloutOutcome;
+pub use crate::sim::experiment::retried_rollout::RetriedRollout;
+pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
+pub use crate::sim::lines::account::{LineAccount, LineSpan, Outcome};
+pub use crate::sim::lines::fate::{Cause, CopyPlace, Fate, LineCopy, LineState, Refusal};
+pub use crate::sim::lines::queries::QueryPlan;
+pub use crate::sim::lines::shares::{LineGap, LineShares};
 pub use crate::sim::network::dns::DnsAnswer;
+pub use crate::sim::spec::RunSpec;
+pub use crate::sim::spec::change::{Change, PodSettings};
+pub use crate::sim::spec::condition::{LineCondition, RunCondition, RunExpectation};
+pub use crate::sim::spec::settings::{IndexIntervals, RunSettings};
+pub use crate::sim::spec::step::{RunAction, RunStep};
 pub use crate::sim::trace::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
-use crate::sim::{PodGroup, Process, Simulation, Timeline};
+use crate::sim::{CommandError, PodGroup, Process, Simulation, SimulationError, Timeline};
 
 pub mod sort {
     pub use crate::base::sort::{by, by_key};
@@ -47,11 +56,6 @@ pub fn shares_entries(ring: &StoredRing, other: &StoredRing) -> bool {
     ring.shares_entries(other)
 }
 
-/// See [`RolloutOutcome::apply_query_retries`].
-pub fn apply_query_retries(outcome: &mut RolloutOutcome, tries: u8) -> Duration {
-    outcome.apply_query_retries(tries)
-}
-
 /// See [`Process::serves_http`].
 pub fn serves_http(process: &Process) -> bool {
     process.serves_http()
@@ -66,4 +70,48 @@ pub fn checkpoint_before(timeline: &Timeline, at: Instant) -> Simulation {
 /// See [`PodGroup::pod_name`].
 pub fn pod_name(group: &PodGroup, ordinal: usize) -> String {
     group.pod_name(ordinal)
+}
+
+/// See [`Simulation::ring_config`].
+pub fn ring_config(simulation: &Simulation, observer: Option<u32>) -> RingConfig {
+    simulation.ring_config(observer)
+}
+
+impl RunSpec {
+    /// Like [`Simulation::from_scenario`].
+    pub fn start(&self) -> Result<Simulation, SimulationError> {
+        Simulation::from_spec(self)
+    }
+
+    /// Like [`ScenarioReport::run`].
+    pub fn run(&self) -> Result<ScenarioReport, SimulationError> {
+        ScenarioReport::run_spec(self)
+    }
+
+    /// Like [`Timeline::new`].
+    #[inline]
+    pub fn into_timeline(self) -> Result<Timeline, SimulationError> {
+        Timeline::from_spec(self)
+    }
+
+    /// What reproduces a timeline, with its current steps.
+    pub fn of(timeline: &Timeline) -> &Self {
+        &timeline.spec
+    }
+}
+
+/// Like [`Timeline::with_steps`].
+#[inline]
+pub fn with_run_steps(timeline: &Timeline, steps: Vec<RunStep>) -> Result<Timeline, SimulationError> {
+    timeline.with_run_steps(steps)
+}
+
+/// Like [`Simulation::commands`].
+pub fn run_steps(simulation: &Simulation) -> &[RunStep] {
+    &simulation.steps
+}
+
+/// Like [`Simulation::schedule_command`].
+pub fn schedule_step(simulation: &mut Simulation, step: RunStep) -> Result<(), CommandError> {
+    simulation.schedule_step(step)
 }

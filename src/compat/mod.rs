@@ -11,6 +11,7 @@
 #[path = "../../engine/src/compat/macros.rs"]
 mod macros;
 mod kubectl_text;
+#[allow(clippy::disallowed_methods, reason = "old names stand for the methods of version 1")]
 mod methods;
 mod removed;
 mod superseded;

@@ -9,6 +9,7 @@ pub mod explainer;
 mod goal;
 mod options;
 mod probe;
+pub(crate) mod spec;
 mod status;
 mod stream;
 #[cfg(test)]
@@ -22,6 +23,8 @@ pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
+use ringside_engine::internal::RunAction;
+use spec::FigureSpec;
 pub use status::StatusBadge;
 
 use crate::base::time::Instant;
@@ -38,7 +41,7 @@ use crate::simulator::playback::run_until::StopCondition;
 use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 use crate::simulator::story::stream_to_trace;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::{RequestStatus, StreamSelection};
@@ -50,7 +53,7 @@ pub struct Figure {
     diagram: ClusterDiagram,
     /// The user's hover and selection state.
     pub look: Interaction,
-    options: FigureOptions,
+    options: FigureSpec,
     /// The ingester whose next heartbeat is followed once the seek to the start time has finished.
     pending_heartbeat_follow: Option<String>,
     /// The user's goal and their progress towards it.
@@ -61,9 +64,13 @@ impl Figure {
     /// Creates the cluster and begins seeking to the configured start time. The seek advances with each call
     /// to [`Self::advance_frame`].
     pub fn new(options: FigureOptions) -> Result<Self, SimulatorError> {
+        Self::from_spec(options.into())
+    }
+
+    pub(crate) fn from_spec(options: FigureSpec) -> Result<Self, SimulatorError> {
         let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
-            simulator: Simulator::new(options.shared.scenario.clone())?,
+            simulator: Simulator::from_spec(options.shared.scenario.clone())?,
             diagram: ClusterDiagram::new(traced_stream),
             look: Interaction::default(),
             pending_heartbeat_follow: options.follow.clone(),
@@ -80,7 +87,7 @@ impl Figure {
     pub fn restart(&mut self) -> Result<(), SimulatorError> {
         let reduced_motion = self.look.reduced_motion;
         let goal = self.goal_progress.take().map(|progress| progress.goal);
-        *self = Self::new(self.options.clone())?;
+        *self = Self::from_spec(self.options.clone())?;
         self.set_goal(goal);
         self.look.reduced_motion = reduced_motion;
         self.set_playing(true);
@@ -116,7 +123,7 @@ impl Figure {
 
     /// Sets the playback speed to a number from 0.01 to 1000. Other values are ignored.
     pub fn set_speed(&mut self, speed: &str) {
-        if let Some(speed) = options::parse_speed(speed) {
+        if let Some(speed) = spec::parse_speed(speed) {
             self.simulator.clock.speed = speed;
         }
     }
@@ -198,9 +205,9 @@ impl Figure {
     }
 
     /// Applies commands and shows their effect immediately, even while paused.
-    pub(crate) fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+    pub(crate) fn apply_all(&mut self, commands: Vec<impl Into<RunAction>>) -> Result<(), SimulatorError> {
         let was_playing = std::mem::replace(&mut self.simulator.clock.playing, false);
-        let result = self.simulator.apply_commands(commands);
+        let result = self.simulator.apply_actions(commands.into_iter().map(Into::into).collect());
         if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
             progress.steps += 1;
         }
@@ -329,7 +336,7 @@ impl Figure {
         if let Some(mode) = self.cloud_mode() {
             let cloud = self.branch().record().stream_cloud(self.now(), self.ring_view(), mode);
             self.diagram.show_cloud(cloud);
-        } else if self.options.shared.picture == options::SHOW_PODS {
+        } else if self.options.shared.picture == spec::SHOW_PODS {
             self.diagram.hide_stream();
             self.diagram.hide_tokens();
         }
@@ -352,11 +359,11 @@ impl Figure {
         let initial_permalink = &self.options.shared;
         let default_stream = stream_to_trace(&initial_permalink.scenario.name);
         let stream = Some(self.diagram.traced.labels.to_string()).filter(|stream| stream != default_stream);
-        let permalink = Permalink {
+        let permalink = RunLink {
             observer: initial_permalink.observer.clone(),
             stream,
             picture: self.cloud_mode().map_or("", CloudMode::view_name).into(),
-            ..Permalink::from_branch(self.simulator.current())
+            ..RunLink::from_branch(self.simulator.current())
         };
         permalink.to_query_string().or_else(|_| initial_permalink.to_query_string()).ok()
     }

@@ -1,6 +1,7 @@
 //! Tests of `Figure`: its controls, badges, narration and links.
 
 use super::*;
+use crate::simulator::share::Permalink;
 
 fn open_figure(attributes: &str) -> Figure {
     let attribute = |key: &str| {
@@ -224,4 +225,15 @@ fn a_figure_of_pods_draws_no_stream_and_no_tokens_but_still_lists_them() {
         "{texts}"
     );
     assert!(disc_count < 6 * 8 && token_count == 8, "{disc_count} discs, {token_count} tokens");
+}
+
+#[test]
+fn a_figure_keeps_a_run_of_version_2_through_a_restart_and_into_its_link() {
+    let link = RunLink::new(ringside_engine::internal::generate_run(1));
+    let attribute = |name: &str| (name == "state").then(|| link.to_query_string().unwrap());
+    let mut figure = Figure::from_spec(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
+    figure.restart().unwrap();
+    let reopened = RunLink::from_query_string(&figure.permalink_query().unwrap()).unwrap().unwrap();
+    assert_eq!(reopened.scenario, link.scenario);
+    assert!(FigureOptions::from_attributes(attribute).unwrap_err().to_string().contains("version 2"));
 }

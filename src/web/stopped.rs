@@ -8,7 +8,7 @@ use web_sys::EventTarget;
 
 use super::browser;
 use crate::simulator::Branch;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 
 thread_local! {
     static SLOTS: RefCell<Vec<Weak<RecoverySlot>>> = const { RefCell::new(Vec::new()) };
@@ -17,7 +17,7 @@ thread_local! {
 struct RecoverySlot {
     target: EventTarget,
     /// The version of the run, and a permalink to the last frame that was drawn.
-    last_drawn: RefCell<Option<(u64, Permalink)>>,
+    last_drawn: RefCell<Option<(u64, RunLink)>>,
 }
 
 /// Keeps the permalink of one element's last frame, until it is dropped.
@@ -37,8 +37,7 @@ impl RecoveryPoint {
         match &mut *self.0.last_drawn.borrow_mut() {
             Some((stored_version, permalink)) if *stored_version == version => permalink.at = branch.now(),
             last_drawn => {
-                *last_drawn =
-                    Some((version, Permalink { at: branch.now(), ..Permalink::new(branch.scenario()) }))
+                *last_drawn = Some((version, RunLink { at: branch.now(), ..RunLink::new(branch.spec()) }))
             }
         }
     }

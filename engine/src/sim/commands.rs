@@ -8,13 +8,14 @@ use super::clients::workload::PushStream;
 use super::events::event::{EventKind, WORLD_POD_INDEX};
 use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;
+use super::lines::storage::StorageEvent;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver_to_process;
+use super::spec::step::{RunAction, RunStep};
 use super::trace::ProcessChange;
 use super::world::recorder::Step;
 use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
 use crate::base::prng::Ratio;
-use crate::base::sort;
 use crate::loki::Labels;
 
 impl Simulation {
@@ -28,18 +29,26 @@ impl Simulation {
     /// Schedules a future command. It runs before all other events with the same timestamp, so the result
     /// doesn't depend on when it was scheduled.
     pub fn schedule_command(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
-        self.check(&timed_command.command)?;
-        let at = crate::base::time::Instant::START + timed_command.at.0;
-        if at < self.world.now || at == self.world.now && self.event_count() > 0 {
-            return Err(CommandError::Past { at: timed_command.at });
+        self.schedule_step(timed_command.into())
+    }
+
+    pub(crate) fn schedule_step(&mut self, step: RunStep) -> Result<(), CommandError> {
+        match &step.action {
+            RunAction::Command(command) => self.check(command)?,
+            RunAction::Change(change) => self.check_change(change)?,
         }
-        self.commands.push(timed_command);
-        self.enqueue_command(self.commands.len() - 1);
+        let at = step.instant();
+        if at < self.world.now || at == self.world.now && self.event_count() > 0 {
+            return Err(CommandError::Past { at: step.at });
+        }
+        self.commands.extend(step.to_timed_command());
+        Arc::make_mut(&mut self.steps).push(step);
+        self.enqueue_command(self.steps.len() - 1);
         Ok(())
     }
 
     fn enqueue_command(&mut self, index: usize) {
-        let at = crate::base::time::Instant::START + self.commands[index].at.0;
+        let at = self.steps[index].instant();
         let command_index = index as u32;
         let event = super::events::event::Event {
             pod: WORLD_POD_INDEX,
@@ -54,13 +63,14 @@ impl Simulation {
         &self.commands
     }
 
-    /// Replaces the command list. `commands` must still contain the commands that have already run, and those
+    /// Replaces the command list. `steps` must still contain the commands that have already run, and those
     /// must come first in execution order.
-    pub(super) fn replace_commands(&mut self, commands: &[TimedCommand]) {
+    pub(super) fn replace_commands(&mut self, steps: &[RunStep]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
-        self.commands = commands.to_vec();
+        self.steps = Arc::new(steps.to_vec());
+        self.commands = steps.iter().filter_map(RunStep::to_timed_command).collect();
         let pending: Vec<_> =
-            execution_order(commands).into_iter().skip(self.executed_command_count).collect();
+            RunStep::execution_order(steps).into_iter().skip(self.executed_command_count).collect();
         pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
@@ -230,7 +240,7 @@ impl Simulation {
                 let streams = [PushStream { labels: parse_labels(labels)?, line_count: lines }];
                 self.with_process(via, |process, _, world| process.push(&streams, world))?;
             }
-            Command::Query { via } => self.with_process(via, |process, _, world| process.query(world))?,
+            Command::Query { via } => self.with_process(via, |process, _, world| process.query(0, world))?,
             Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
                 let (status, body) = process.handle_ready_request(world);
                 world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
@@ -258,6 +268,9 @@ impl Simulation {
                 for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].exit(ExitReason::Killed, &mut self.world);
                     self.world.hosts[pod as usize].dark = *is_host_down;
+                    if *is_host_down {
+                        self.pods[pod as usize].delete(&mut self.world);
+                    }
                 }
             }
             Command::Terminate { pod } => {
@@ -273,6 +286,7 @@ impl Simulation {
                     self.pods[pod as usize].paused = self.pods[pod as usize].is_up();
                     if self.pods[pod as usize].paused {
                         self.world.report(pod, Step::Change(ProcessChange::Paused));
+                        self.world.record_storage(pod, StorageEvent::Paused);
                     }
                 }
             }
@@ -378,6 +392,7 @@ impl Simulation {
     /// Sends SIGTERM, then SIGKILL when the grace period ends.
     pub(super) fn terminate(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
+        pod.delete(&mut self.world);
         if !pod.is_up() {
             return;
         }
@@ -405,12 +420,13 @@ impl Simulation {
         if let Some(address) = address {
             let ip = self.parse_free_address(address)?;
             self.world.move_host(index, ip);
+            self.pods[index as usize].delete(&mut self.world);
         }
         if let Some(name) = new_name {
             self.rename_pod(index, name);
-            let pod = &mut self.pods[index as usize];
-            pod.tokens.clear();
-            self.world.ledger.discard_wal(&std::mem::take(&mut pod.wal));
+            // Saved scenarios of version 1 expect totals in which a flushed line outlives a renamed pod.
+            self.world.ledger.count_flushed_as_stored(index, self.world.now);
+            self.pods[index as usize].lose_disk(&mut self.world);
         }
         self.pods[index as usize].start(&mut self.world);
         Ok(())
@@ -421,6 +437,7 @@ impl Simulation {
         let pod = &mut self.pods[index as usize];
         if std::mem::take(&mut pod.paused) {
             self.world.report(index, Step::Change(ProcessChange::Resumed));
+            self.world.record_storage(index, StorageEvent::Resumed);
         }
         for event in std::mem::take(&mut pod.events_while_paused) {
             if pod.process.is_some() {
@@ -441,7 +458,7 @@ impl Simulation {
             let is_up = self.pods[pod as usize].is_up();
             if ordinal < count && !is_up {
                 self.world.schedule(self.world.now, pod, 0, EventKind::Start);
-            } else if ordinal >= count && is_up {
+            } else if ordinal >= count {
                 self.terminate(pod);
             }
         }
@@ -516,13 +533,6 @@ impl Command {
             _ => {}
         }
     }
-}
-
-/// The indices of `commands` in execution order.
-pub(super) fn execution_order(commands: &[TimedCommand]) -> Vec<usize> {
-    let mut indices: Vec<_> = (0..commands.len()).collect();
-    sort::by_key(&mut indices, |index| commands[*index].at);
-    indices
 }
 
 fn check_loss(millionths: u32) -> Result<(), CommandError> {

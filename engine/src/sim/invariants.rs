@@ -66,7 +66,7 @@ impl InvariantChecker {
             }
         }
         simulation.run_until(until);
-        simulation.check_accounting().map_err(|detail| Violation {
+        simulation.world.ledger.check_accounting(simulation.now()).map_err(|detail| Violation {
             at: until,
             rule: "the books balance",
             detail,
@@ -184,14 +184,6 @@ impl Simulation {
             }
         }
         self.pods.iter().filter(|pod| pod.is_responsive()).try_for_each(|pod| self.check_own_entry(pod))
-    }
-
-    /// Checks that the ledger accounts for every log line.
-    fn check_accounting(&self) -> Result<(), String> {
-        let wal_records = self.pods.iter().flat_map(|pod| pod.wal.iter().map(|(_, record)| *record));
-        let processes = self.pods.iter().filter_map(|pod| pod.process.as_ref());
-        let memory_records = processes.flat_map(|process| process.requests.record_indices());
-        self.world.ledger.check_accounting(wal_records.chain(memory_records))
     }
 
     /// Checks a connected component: its processes must know each other as members and have each other's

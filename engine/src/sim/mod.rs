@@ -11,6 +11,7 @@
 //! ```
 
 mod central_store;
+mod changes;
 mod clients;
 mod commands;
 mod endpoints;
@@ -18,10 +19,12 @@ mod events;
 pub mod experiment;
 mod invariants;
 mod kubernetes;
+pub(crate) mod lines;
 pub(crate) mod network;
 pub(crate) mod process;
 mod scenario;
 mod simulation;
+pub(crate) mod spec;
 mod timeline;
 pub(crate) mod trace;
 mod warm_start;

@@ -9,7 +9,12 @@ use super::events::event::{Event, EventKind, WORLD_POD_INDEX};
 use super::events::journal::JournalEvent;
 use super::events::prefetch;
 use super::kubernetes::pod::Pod;
+use super::lines::timing::Timing;
 use super::process::config::enabled_rings;
+use super::spec::RunSpec;
+use super::spec::change::PodSettings;
+use super::spec::settings::RunSettings;
+use super::spec::step::{RunAction, RunStep};
 use super::world::recorder::Step;
 use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
 use crate::base::bit_set::BitSet;
@@ -26,6 +31,8 @@ pub struct Simulation {
     pub world: World,
     /// Pod indices, sorted by name.
     pods_by_name: Vec<u32>,
+    pub(crate) steps: Arc<Vec<RunStep>>,
+    /// The steps that version 1 has, because [`Self::commands`] returns a slice of them.
     pub(super) commands: Vec<TimedCommand>,
     pub(super) rollouts: Vec<Rollout>,
     pub(super) groups: Vec<GroupState>,
@@ -49,6 +56,8 @@ pub(super) struct GroupState {
     pub(super) desired_count: usize,
     /// Pods that were removed by a scale-down and must not be restarted.
     pub(super) scaled_down: Vec<u32>,
+    /// For the pods that the group gains.
+    pub(super) settings: PodSettings,
 }
 
 /// The state of a rolling restart.
@@ -98,10 +107,14 @@ pub enum AdvanceResult {
 impl Simulation {
     /// Creates a scenario's cluster at the start of the run, with its commands scheduled.
     pub fn from_scenario(scenario: &Scenario) -> Result<Self, SimulationError> {
-        scenario.check()?;
-        let mut simulation = Self::new(scenario.options.clone(), scenario.seed)?;
-        for (index, step) in scenario.steps.iter().enumerate() {
-            let result = simulation.schedule_command(step.clone());
+        Self::from_spec(&scenario.clone().into())
+    }
+
+    pub(crate) fn from_spec(spec: &RunSpec) -> Result<Self, SimulationError> {
+        spec.check()?;
+        let mut simulation = Self::create(spec.options.clone(), spec.settings, spec.seed);
+        for (index, step) in spec.steps.iter().enumerate() {
+            let result = simulation.schedule_step(step.clone());
             result.map_err(|error| SimulationError::Command { index, error })?;
         }
         Ok(simulation)
@@ -110,11 +123,16 @@ impl Simulation {
     /// Creates a cluster at the start of the run.
     pub fn new(options: Options, seed: u64) -> Result<Self, OptionsError> {
         options.check()?;
+        Ok(Self::create(options, RunSettings::default(), seed))
+    }
+
+    fn create(options: Options, settings: RunSettings, seed: u64) -> Self {
         let options = Arc::new(options);
         let rings: Arc<[RingKind]> = enabled_rings(&options).into();
         let mut simulation = Self {
             pods: Vec::new(),
             pods_by_name: Vec::new(),
+            steps: Arc::default(),
             commands: Vec::new(),
             rollouts: Vec::new(),
             groups: vec![GroupState::default(); options.groups.len()],
@@ -127,12 +145,15 @@ impl Simulation {
             total_work: 0,
             world: World::new(Arc::clone(&options), seed, rings),
         };
+        simulation.world.settings = settings;
+        simulation.world.ledger.timing = Timing::new(&options, settings.index);
         for group in 0..options.groups.len() {
             simulation.create_group(group);
         }
         simulation.start_settled_pods();
+        simulation.add_initial_lines();
         simulation.schedule_client_requests();
-        Ok(simulation)
+        simulation
     }
 
     /// Applies changed workload options to the simulated clients.
@@ -219,7 +240,10 @@ impl Simulation {
             clock_offset: 0,
             tokens,
             disk_full: false,
-            wal: Vec::new(),
+            wal_count: 0,
+            has_shutdown_marker: false,
+            is_deleted: false,
+            settings: Arc::new(self.groups[group].settings.clone()),
             wal_replay_override: None,
             init_override: super::kubernetes::pod::InitOverride::default(),
             final_sleep_override: None,
@@ -350,6 +374,9 @@ impl Simulation {
             prefetch::prefetch_batch(&self.pods, &self.world.scheduler);
         }
         let due = self.world.scheduler.pop_until(until)?;
+        if due.at >= self.world.ledger.routes.next_sample_at {
+            self.update_ledger(due.at);
+        }
         self.world.now = due.at;
         self.event_count += 1;
         self.total_work += self.estimate_work(&due.event);
@@ -365,6 +392,9 @@ impl Simulation {
         let work_limit = self.total_work.saturating_add(work_budget);
         while self.total_work < work_limit {
             if self.step_until(until).is_none() {
+                if until >= self.world.ledger.routes.next_sample_at {
+                    self.sample_routes();
+                }
                 self.world.now = self.world.now.max(until);
                 return AdvanceResult::Reached;
             }
@@ -381,7 +411,7 @@ impl Simulation {
     fn handle_event(&mut self, event: Event) {
         let Event { pod: index, epoch, what: event_kind } = event;
         if index == WORLD_POD_INDEX {
-            return self.handle_world_event(event_kind);
+            return self.handle_world_event(event_kind, epoch);
         }
         let Some(pod) = self.pods.get_mut(index as usize) else { return };
         let world = &mut self.world;
@@ -413,14 +443,17 @@ impl Simulation {
     }
 
     #[inline(never)]
-    fn handle_world_event(&mut self, event_kind: EventKind) {
+    fn handle_world_event(&mut self, event_kind: EventKind, failed_tries: u32) {
         let options = Arc::clone(&self.world.options);
         match event_kind {
             EventKind::Command(index) => {
                 self.executed_command_count += 1;
-                let command = self.commands[index as usize].command.clone();
+                let result = match self.steps[index as usize].action.clone() {
+                    RunAction::Command(command) => self.apply_now(&command),
+                    RunAction::Change(change) => self.apply_change(&change),
+                };
                 // The command was checked when it was scheduled, but the cluster may have changed since.
-                if let Err(error) = self.apply_now(&command) {
+                if let Err(error) = result {
                     let text = format!("the last command had no effect: {error}");
                     self.world.record(None, JournalEvent::Fault { text, hurts: false });
                 }
@@ -436,34 +469,45 @@ impl Simulation {
                     process.push(&streams, world)
                 });
             }
+            EventKind::Query if failed_tries > 0 => self.try_query(failed_tries),
             EventKind::Query => {
                 self.is_query_scheduled = false;
                 if options.workload.queries_per_second == 0 {
                     return;
                 }
                 self.schedule_client_requests();
-                self.with_random_process(super::process::Process::accepts_queries, |process, world| {
-                    process.query(world)
-                });
+                self.try_query(0);
             }
             EventKind::Rollout(index) => self.advance_rollout(index as usize),
             _ => {}
         }
     }
 
-    /// Runs `action` on a random process that `can_serve` the request, as a load balancer would.
+    fn try_query(&mut self, failed_tries: u32) {
+        let has_querier = self
+            .with_random_process(super::process::Process::accepts_queries, |process, world| {
+                process.query(failed_tries, world)
+            });
+        // Without retries, no frontend is simulated that could answer in a querier's place.
+        if !has_querier && self.world.settings.query_tries > 1 {
+            self.world.end_query_try(failed_tries, Some("no querier is running"));
+        }
+    }
+
+    /// Runs `action` on a random process that `can_serve` the request, as a load balancer would. Returns whether
+    /// there is one.
     fn with_random_process(
         &mut self,
         can_serve: impl Fn(&super::process::Process) -> bool,
         action: impl FnOnce(&mut super::process::Process, &mut World),
-    ) {
+    ) -> bool {
         let is_eligible = |pod: &&mut Pod| {
             !pod.foreign && !pod.paused && pod.process.as_ref().is_some_and(|process| can_serve(process))
         };
         let random = self.client_prng.next_u64();
         let eligible_count = self.pods.iter_mut().filter(is_eligible).count() as u64;
         if eligible_count == 0 {
-            return;
+            return false;
         }
         let chosen_index = ((u128::from(random) * u128::from(eligible_count)) >> 64) as usize;
         if let Some(pod) = self.pods.iter_mut().filter(is_eligible).nth(chosen_index)
@@ -471,6 +515,7 @@ impl Simulation {
         {
             action(process, &mut self.world);
         }
+        true
     }
 
     /// With `OrderedReady`, starts the next pod of the group.

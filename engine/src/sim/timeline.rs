@@ -5,7 +5,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::commands::execution_order;
+use super::spec::RunSpec;
+use super::spec::step::RunStep;
 use super::{
     AdvanceResult, Command, CommandError, GoDuration, Scenario, Simulation, SimulationError, TimedCommand,
 };
@@ -14,8 +15,8 @@ use crate::base::time::Instant;
 /// A simulation with its checkpoints.
 #[derive(Debug, Clone)]
 pub struct Timeline {
-    /// `scenario.steps` holds the current commands, which older checkpoints may lack.
-    scenario: Scenario,
+    /// `spec.steps` holds the current commands, which older checkpoints may lack.
+    pub(crate) spec: RunSpec,
     simulation: Simulation,
     /// Clones of the simulation, oldest first. The first is the start of the run.
     checkpoints: Vec<Arc<Simulation>>,
@@ -66,9 +67,14 @@ impl Timeline {
     /// Creates a timeline at the start of `scenario`.
     #[inline]
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
-        let simulation = Simulation::from_scenario(&scenario)?;
+        Self::from_spec(scenario.into())
+    }
+
+    #[inline]
+    pub(crate) fn from_spec(spec: RunSpec) -> Result<Self, SimulationError> {
+        let simulation = Simulation::from_spec(&spec)?;
         let (bytes, checkpoints) = (simulation.bytes_per_clone(), vec![Arc::new(simulation.clone())]);
-        Ok(Self { scenario, simulation, checkpoints, checkpoint_bytes: bytes, changed_table_bytes: 0 })
+        Ok(Self { spec, simulation, checkpoints, checkpoint_bytes: bytes, changed_table_bytes: 0 })
     }
 
     /// The simulation at the current position.
@@ -87,12 +93,12 @@ impl Timeline {
 
     /// All commands, past and scheduled, in the order in which they were added.
     pub fn commands(&self) -> &[TimedCommand] {
-        &self.scenario.steps
+        self.simulation.commands()
     }
 
     /// The length of the scenario.
     pub fn scenario_duration(&self) -> GoDuration {
-        self.scenario.until
+        self.spec.until
     }
 
     /// Runs up to `until`, using at most `work_budget` of [`Simulation::total_work`], and saves checkpoints
@@ -188,12 +194,12 @@ impl Timeline {
 
     /// Schedules a future command, and drops the checkpoints that it invalidates.
     pub fn schedule(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
-        let extra_commands = std::slice::from_ref(&timed_command);
-        self.scenario.check_cost_with(extra_commands).map_err(CommandError::Options)?;
-        self.simulation.schedule_command(timed_command.clone())?;
-        let at = Instant::START + timed_command.at.0;
+        let step = RunStep::from(timed_command);
+        self.spec.check_cost_with(std::slice::from_ref(&step)).map_err(CommandError::Options)?;
+        self.simulation.schedule_step(step.clone())?;
+        let at = step.instant();
         self.checkpoints.retain(|checkpoint| checkpoint.event_count() == 0 || checkpoint.now() < at);
-        self.scenario.steps.push(timed_command);
+        self.spec.steps.push(step);
         Ok(())
     }
 
@@ -202,10 +208,16 @@ impl Timeline {
     /// first difference.
     #[inline]
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
-        let scenario = Scenario { steps, ..self.scenario.clone() };
+        self.with_run_steps(steps.into_iter().map(RunStep::from).collect())
+    }
+
+    #[inline]
+    pub(crate) fn with_run_steps(&self, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
+        let mut spec = self.spec.clone();
+        spec.steps = steps;
         // Validate the commands exactly as those of a scenario file.
-        Simulation::from_scenario(&scenario)?;
-        let differs_at = first_difference_time(&self.scenario.steps, &scenario.steps);
+        Simulation::from_spec(&spec)?;
+        let differs_at = RunStep::first_difference(&self.spec.steps, &spec.steps);
         let is_still_valid = |checkpoint: &Simulation| {
             checkpoint.event_count() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
         };
@@ -214,9 +226,9 @@ impl Timeline {
         let latest_checkpoint = checkpoints.last().map_or(&self.simulation, |checkpoint| &**checkpoint);
         let mut simulation =
             if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
-        simulation.replace_commands(&scenario.steps);
+        simulation.replace_commands(&spec.steps);
         simulation.world.copy_tracing_settings(&self.simulation.world);
-        Ok(Self { scenario, simulation, checkpoints, ..*self })
+        Ok(Self { spec, simulation, checkpoints, ..*self })
     }
 
     /// Creates an independent branch at the current time.
@@ -230,13 +242,13 @@ impl Timeline {
     pub(crate) fn checkpoint_before(&self, at: Instant) -> Simulation {
         let count = self.checkpoints.partition_point(|checkpoint| checkpoint.now() <= at);
         let mut simulation = Simulation::clone(&self.checkpoints[count.saturating_sub(1)]);
-        simulation.replace_commands(&self.scenario.steps);
+        simulation.replace_commands(&self.spec.steps);
         simulation
     }
 
     /// The run so far, as a scenario that reproduces it.
     pub fn to_scenario(&self) -> Scenario {
-        self.scenario.clone()
+        self.spec.base()
     }
 
     /// The total work at which the next checkpoint is due. Checkpoints are spread evenly over work rather
@@ -316,24 +328,16 @@ impl Timeline {
             return;
         };
         let previous = std::mem::replace(&mut self.simulation, Simulation::clone(checkpoint));
-        self.simulation.replace_commands(&self.scenario.steps);
+        self.simulation.replace_commands(&self.spec.steps);
         self.simulation.world.copy_tracing_settings(&previous.world);
     }
 }
 
 /// The time at which two lists of commands first differ, ignoring notes.
 pub fn first_difference_time(old: &[TimedCommand], new: &[TimedCommand]) -> Option<Instant> {
-    let (mut old_order, mut new_order) = (execution_order(old).into_iter(), execution_order(new).into_iter());
-    loop {
-        let pair = (old_order.next().map(|index| &old[index]), new_order.next().map(|index| &new[index]));
-        let at = match pair {
-            (Some(a), Some(b)) if (a.at, &a.command) == (b.at, &b.command) => continue,
-            (Some(a), Some(b)) => a.at.min(b.at),
-            (Some(extra), None) | (None, Some(extra)) => extra.at,
-            (None, None) => return None,
-        };
-        return Some(Instant::START + at.0);
-    }
+    let to_steps =
+        |commands: &[TimedCommand]| commands.iter().cloned().map(RunStep::from).collect::<Vec<_>>();
+    RunStep::first_difference(&to_steps(old), &to_steps(new))
 }
 
 #[cfg(test)]

@@ -9,13 +9,14 @@ use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::{Figure, FigureOptions};
+use ringside::figure::Figure;
 use ringside::internal::{
-    paint_still, parse_block, render_adaptive_svg, resolve_options, scenario_from_ring_page,
+    FigureSpec, RunLink, paint_still, parse_block, render_adaptive_svg, resolve_options,
+    scenario_from_ring_page,
 };
 use ringside::loki::Labels;
 use ringside::sim::experiment::catalog;
-use ringside::simulator::share::{MAX_FILE_BYTES, Permalink};
+use ringside::simulator::share::MAX_FILE_BYTES;
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
@@ -63,7 +64,7 @@ pub(crate) struct FigureCommand {
 
 impl FigureCommand {
     /// Also returns the attributes, if the input is a block.
-    fn read(&self) -> Result<(FigureOptions, BTreeMap<String, String>), InputError> {
+    fn read(&self) -> Result<(FigureSpec, BTreeMap<String, String>), InputError> {
         let path = Path::new(&self.scenario);
         let mut permalink =
             if catalog::find(&self.scenario).is_none() && (self.scenario == "-" || path.exists()) {
@@ -78,13 +79,10 @@ impl FigureCommand {
         if permalink.at == Instant::START {
             permalink.at = Instant::START + Duration::from_secs(60);
         }
-        let Permalink { scenario, at, picture, .. } = permalink;
+        let RunLink { scenario, at, picture, .. } = permalink;
         let permalink =
-            Permalink { at, picture, stream: Some(DEFAULT_STREAM.into()), ..Permalink::new(scenario) };
-        Ok((
-            FigureOptions::from_permalink(permalink, |_| None).map_err(InputError::scenario)?,
-            BTreeMap::new(),
-        ))
+            RunLink { at, picture, stream: Some(DEFAULT_STREAM.into()), ..RunLink::new(scenario) };
+        Ok((FigureSpec::from_permalink(permalink, |_| None).map_err(InputError::scenario)?, BTreeMap::new()))
     }
 
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
@@ -97,7 +95,7 @@ impl FigureCommand {
             options.stream = Labels::parse(stream).map_err(InputError::scenario)?;
         }
         let _progress = Progress::showing("Simulating the cluster");
-        let mut figure = Figure::new(options).map_err(InputError::scenario)?;
+        let mut figure = options.start().map_err(InputError::scenario)?;
         figure.finish_pending_work();
         if let Some(target_count) = self.heard {
             figure.set_playing(true);
@@ -124,7 +122,7 @@ impl FigureCommand {
     }
 }
 
-fn read_block(path: &Path, text: &str) -> Result<(FigureOptions, BTreeMap<String, String>), InputError> {
+fn read_block(path: &Path, text: &str) -> Result<(FigureSpec, BTreeMap<String, String>), InputError> {
     let block = BTreeMap::from_iter(parse_block(text).map_err(|error| InputError::in_file(path, error))?);
     let read_beside = |name| input::read(&path.with_file_name(name), MAX_FILE_BYTES);
     let file = match (block.get("ring"), block.get("scenario")) {

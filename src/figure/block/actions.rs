@@ -2,23 +2,25 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::{RunAction, RunStep, schedule_step};
+
 use super::BlockError;
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::{Command, GoDuration, Simulation, TimedCommand};
-use crate::simulator::share::Permalink;
+use crate::sim::{Command, GoDuration};
+use crate::simulator::share::RunLink;
 
 const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, lose zone ZONE, cut POD, \
 cut POD from POD, heal, or a command as JSON; in place of a POD, “zone ZONE” works too";
 const MAX_WAIT: Duration = Duration::from_secs(3600);
 
 /// Parses an action in words, or a command as JSON.
-pub(crate) fn parse_commands(text: &str) -> Result<Vec<Command>, String> {
+pub(crate) fn parse_commands(text: &str) -> Result<Vec<RunAction>, String> {
     if text.starts_with('{') {
-        return Command::parse(text).map(|command| vec![command]).map_err(|error| error.to_string());
+        return RunAction::parse(text).map(|command| vec![command]).map_err(|error| error.to_string());
     }
     let text = text.split_ascii_whitespace().collect::<Vec<_>>().join(" ").replace(" zone ", " zone:");
-    let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() };
+    let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() }.into();
     let command = match text.split(' ').collect::<Vec<_>>()[..] {
         [verb @ ("kill" | "lose"), pod] => Command::Kill { pod: pod.into(), dark: verb == "lose" },
         ["stop", pod] => Command::Terminate { pod: pod.into() },
@@ -32,16 +34,16 @@ pub(crate) fn parse_commands(text: &str) -> Result<Vec<Command>, String> {
         ["heal"] => Command::Heal {},
         _ => return Err(CHOICES.to_owned()),
     };
-    Ok(vec![command])
+    Ok(vec![command.into()])
 }
 
 /// Adds the actions to the scenario, and moves the permalink to their end.
-pub(super) fn schedule(lines: &str, permalink: &mut Permalink) -> Result<(), BlockError> {
+pub(super) fn schedule(lines: &str, permalink: &mut RunLink) -> Result<(), BlockError> {
     if lines.trim().is_empty() {
         return Ok(());
     }
     // An invalid scenario is reported when the figure starts.
-    let Ok(mut simulation) = Simulation::from_scenario(&permalink.scenario) else { return Ok(()) };
+    let Ok(mut simulation) = permalink.scenario.start() else { return Ok(()) };
     for (index, line) in lines.lines().map(str::trim).enumerate() {
         let actions = line.split(|letter| letter == ';' && !line.starts_with('{'));
         for text in actions.map(str::trim).filter(|text| !text.is_empty()) {
@@ -54,12 +56,8 @@ pub(super) fn schedule(lines: &str, permalink: &mut Permalink) -> Result<(), Blo
             }
             permalink.at = permalink.at + Duration::from_nanos(1);
             for command in parse_commands(text).map_err(error)? {
-                let step = TimedCommand {
-                    at: GoDuration(permalink.at.since(Instant::START)),
-                    command,
-                    note: String::new(),
-                };
-                simulation.schedule_command(step.clone()).map_err(|reason| error(reason.to_string()))?;
+                let step = RunStep::new(GoDuration(permalink.at.since(Instant::START)), command);
+                schedule_step(&mut simulation, step.clone()).map_err(|reason| error(reason.to_string()))?;
                 permalink.scenario.steps.push(step);
             }
         }

@@ -9,12 +9,12 @@ use crate::dskit::ring::{DisplayedState, Ring, RingConfig};
 use crate::sim::Options;
 use crate::simulator::setup::from_ring::{list_ingesters, scenario_from_ingesters};
 use crate::simulator::setup::own_cluster::ClusterShape;
-use crate::simulator::share::{LinkError, Permalink};
+use crate::simulator::share::{LinkError, RunLink};
 
 /// By then, clients have pushed and queried.
 const START: Duration = Duration::from_secs(10);
 
-pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<Permalink>, BlockError> {
+pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLink>, BlockError> {
     let given = |keys: &[&'static str]| keys.iter().copied().find(|key| attributes.get(key).is_some());
     let Some(ingesters) = attributes.get("ingesters") else {
         return given(&["zones", "names"])
@@ -55,7 +55,7 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<Perma
         };
         group.names = (0..shape.ingesters).map(name).collect();
     }
-    Ok(Some(Permalink { at: Instant::START + START, ..Permalink::new(scenario) }))
+    Ok(Some(RunLink { at: Instant::START + START, ..RunLink::new(scenario.into()) }))
 }
 
 pub(super) fn set_replication(attributes: Attributes<'_>, options: &mut Options) -> Result<(), BlockError> {
@@ -79,5 +79,5 @@ pub fn scenario_from_ring_page(text: &str) -> Result<String, Box<dyn std::error:
     let ingesters = list_ingesters(&ring, |id, _| page.shown_state(id) != DisplayedState::ACTIVE)?;
     let shape = ClusterShape { is_zone_aware: page.zones().len() > 1, ..ClusterShape::new(3, 3) };
     let copy = scenario_from_ingesters(&ingesters, shape.scenario()?.options);
-    Ok(Permalink { at: copy.at + START, ..Permalink::new(copy.scenario) }.to_file())
+    Ok(RunLink { at: copy.at + START, ..RunLink::new(copy.scenario.into()) }.to_file())
 }

@@ -9,10 +9,11 @@ mod tests;
 pub(crate) use actions::parse_commands;
 pub use cluster::scenario_from_ring_page;
 
-use super::{FigureOptions, FigureOptionsError};
+use super::FigureOptionsError;
+use super::spec::FigureSpec;
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::simulator::share::{LinkError, Permalink};
+use crate::simulator::share::{LinkError, RunLink};
 
 const KEYS: &str = "ingesters, zones, zone-awareness, replication-factor, names, ring, view, do, wait, scenario, \
 state, seed, t, tokens, stream, observer, follow, speed, play, controls, caption, hint, show, goal, idle, \
@@ -84,10 +85,10 @@ impl Attributes<'_> {
 pub fn resolve_options(
     attribute: &dyn Fn(&str) -> Option<String>,
     file: Option<&str>,
-) -> Result<FigureOptions, BlockError> {
+) -> Result<FigureSpec, BlockError> {
     let attributes = Attributes(attribute);
     let own = match (cluster::from_attributes(attributes)?, file) {
-        (None, Some(text)) => Some(Permalink::from_file(text)?),
+        (None, Some(text)) => Some(RunLink::from_file(text)?),
         (cluster, _) => cluster,
     };
     let mut options = match own {
@@ -98,9 +99,9 @@ pub fn resolve_options(
             permalink.at = at.map_or(permalink.at, |at| Instant::START + at);
             permalink.scenario.seed = seed.unwrap_or(permalink.scenario.seed);
             permalink.observer = attribute("observer").or(permalink.observer);
-            FigureOptions::from_permalink(permalink, attribute)?
+            FigureSpec::from_permalink(permalink, attribute)?
         }
-        None => FigureOptions::from_attributes(attribute)?,
+        None => FigureSpec::from_attributes(attribute)?,
     };
     cluster::set_replication(attributes, &mut options.shared.scenario.options)?;
     actions::schedule(&attribute("do").unwrap_or_default(), &mut options.shared)?;

@@ -9,7 +9,7 @@ const OURS: &str = "ingesters: 9\nzones: eu-1a, eu-1b, eu-1c\nnames: logs-{zone}
 fn open(text: &str, file: Option<&str>) -> Result<Figure, BlockError> {
     let attributes = parse_block(text)?;
     let attribute = |name: &str| Some(attributes.iter().find(|(key, _)| key == name)?.1.clone());
-    let mut figure = Figure::new(resolve_options(&attribute, file)?).unwrap();
+    let mut figure = Figure::from_spec(resolve_options(&attribute, file)?).unwrap();
     figure.finish_pending_work();
     Ok(figure)
 }

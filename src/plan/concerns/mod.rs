@@ -200,7 +200,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         regression(
             "stale-entries",
             format!("{subject} {} until you forget {entries_text}", describe_failing_requests(loss)),
-join_sentences([cause, forget_cost]),
+            join_sentences([cause, forget_cost]),
         )
         .without_simulation()
         .with_steps(&[

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
+use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
 use serde::Deserialize;
 
 use super::service_gaps;
@@ -112,9 +112,9 @@ fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
         {"name":"ingester","count":2,"target":"ingester"},{"name":"distributor","count":1,"target":"distributor"},
         {"name":"querier","count":1,"target":"querier"}]},
         "steps":[{"at":"5s","do":{"terminate":{"pod":"ingester-1"}}},{"at":"83s","do":{"start":{"pod":"ingester-1"}}}]}"#;
-    let mut outcome = RolloutRun::new(Scenario::parse(scenario).unwrap()).run(1).unwrap();
-    let slow = apply_query_retries(&mut outcome, DEFAULT_TRIES);
-    let predicted = count_requests(&outcome, slow, &[]);
+    let rollout = RolloutRun::new(Scenario::parse(scenario).unwrap());
+    let run = RetriedRollout::run(&rollout, 1, DEFAULT_TRIES).unwrap();
+    let predicted = count_requests(&run.outcome, run.slow_queries(), &[]);
     let measured = Counts { seconds: 117, pushes: 80, queries: 63, slow: 14 };
     let row = table_row("1 of 2 ingesters gone for 78 s", &predicted, &measured);
     assert!(is_close(&predicted, &measured) && ACCURACY_PAGE.contains(&row), "{row}");

@@ -6,7 +6,7 @@ pub(super) mod service_gaps;
 
 use std::time::Duration;
 
-use ringside_engine::internal::apply_query_retries;
+use ringside_engine::internal::RetriedRollout;
 
 use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::{RolloutStrategy, simulation_options};
@@ -90,7 +90,12 @@ impl ClusterComparison {
             // With fewer pods, a restart would fail requests that it doesn't fail in the full cluster.
             _ => 4.max(new.options.replication_factor + 1),
         };
-        let mut outcome = RolloutRun::new(self.scenario(max_pods)?).run(1).ok()?;
+        // The query frontend of a single binary stops with its ingester.
+        let keeps_frontend = new.options.groups.iter().any(|group| !group.target.has_ingester())
+            || self.ingester_counts.0.min(self.ingester_counts.1) > 1;
+        let tries = old.request_path.query_tries.min(new.request_path.query_tries);
+        let rollout = RolloutRun::new(self.scenario(max_pods)?);
+        let mut run = RetriedRollout::run(&rollout, 1, if keeps_frontend { tries } else { 1 }).ok()?;
         let largest_set_size = new.stateful_sets().map(|set| set.count).max().unwrap_or(0);
         if largest_set_size > max_pods {
             let batches = |pods: usize| match self.strategy {
@@ -98,26 +103,24 @@ impl ClusterComparison {
                 RolloutStrategy::Rolling => pods as u32,
                 _ => 1,
             };
-            extrapolate(&mut outcome, batches(largest_set_size), batches(max_pods));
+            for outcome in [&mut run.outcome, &mut run.first_tries] {
+                extrapolate(outcome, batches(largest_set_size), batches(max_pods));
+            }
             let unwritable_share = self.worst_impact_during_upgrade(new).unwritable_share;
             let push_failures =
-                outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
+                run.outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes);
             push_failures.for_each(|period| period.share = unwritable_share);
         }
-        let linked_failure = outcome.failing.iter().min_by_key(|period| period.what != RequestKind::Queries);
+        let linked_failure =
+            run.first_tries.failing.iter().min_by_key(|period| period.what != RequestKind::Queries);
         let link_offset = linked_failure
             .map_or(Duration::from_secs(10), |period| period.from + (period.to - period.from) / 2);
         let full_scenario = self.scenario(MAX_PODS_PER_SET)?;
         let start = Duration::from_secs(UPGRADE_START_SECS);
-        let until = start + outcome.lasts + Duration::from_secs(30);
+        let until = start + run.outcome.lasts + Duration::from_secs(30);
         let simulator_link = link_with_clients(full_scenario, start + link_offset, until)
             .filter(|link| link.len() <= MAX_LINK_LEN);
-        // The query frontend of a single binary stops with its ingester.
-        let keeps_frontend = new.options.groups.iter().any(|group| !group.target.has_ingester())
-            || self.ingester_counts.0.min(self.ingester_counts.1) > 1;
-        let tries = old.request_path.query_tries.min(new.request_path.query_tries);
-        let slow_queries = apply_query_retries(&mut outcome, if keeps_frontend { tries } else { 1 });
-        Some(SimulatedUpgrade { outcome, slow_queries, simulator_link })
+        Some(SimulatedUpgrade { slow_queries: run.slow_queries(), outcome: run.outcome, simulator_link })
     }
 }
 

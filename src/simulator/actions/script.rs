@@ -1,5 +1,6 @@
 //! A run's commands as an editable list: parsing, JSON fields, and a template for each kind of command.
 
+use ringside_engine::internal::{Change, PodSettings, RunAction, RunStep};
 use serde_json::Value;
 
 use crate::base::go::duration;
@@ -30,9 +31,25 @@ pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
 
 /// Parses a command from its input fields. `time_text` is an instant or a duration since the start.
 pub fn parse(time_text: &str, command_json: &str, note: &str) -> Result<TimedCommand, ScriptError> {
-    let since_start = Instant::parse(time_text).map(|at| at.since(Instant::START));
-    let at = GoDuration(since_start.map_or_else(|| duration::parse(time_text), Ok)?);
-    Ok(TimedCommand { at, command: Command::parse(command_json)?, note: note.trim().to_owned() })
+    Ok(TimedCommand {
+        at: parse_time(time_text)?,
+        command: Command::parse(command_json)?,
+        note: note.trim().to_owned(),
+    })
+}
+
+/// Like [`parse`], for a command of either version.
+pub(crate) fn parse_step(time_text: &str, command_json: &str, note: &str) -> Result<RunStep, ScriptError> {
+    Ok(RunStep {
+        at: parse_time(time_text)?,
+        action: RunAction::parse(command_json)?,
+        note: note.trim().to_owned(),
+    })
+}
+
+fn parse_time(text: &str) -> Result<GoDuration, ScriptError> {
+    let since_start = Instant::parse(text).map(|at| at.since(Instant::START));
+    Ok(GoDuration(since_start.map_or_else(|| duration::parse(text), Ok)?))
 }
 
 pub fn to_json(command: &Command) -> String {
@@ -65,6 +82,25 @@ pub fn with_field(json: &str, name: &str, text: &str) -> String {
         };
     }
     value.to_string()
+}
+
+/// [`templates`], and those for the commands of version 2.
+pub(crate) fn action_templates(simulation: &Simulation) -> Vec<(&'static str, RunAction)> {
+    let ingester = simulation.pods.iter().rfind(|pod| pod.is_ingester());
+    let pod = || ingester.map(|pod| pod.name.to_string()).unwrap_or_default();
+    let set = PodSettings { flush_on_shutdown: Some(true), ..PodSettings::default() };
+    let changes = [
+        ("Lose a disk", Change::LoseDisk { pod: pod() }),
+        ("Flush", Change::Flush { pod: pod() }),
+        ("Prepare a shutdown", Change::PrepareShutdown { pod: pod() }),
+        (
+            "Shut down without terminating",
+            Change::Shutdown { pod: pod(), flush: true, delete_ring_tokens: false },
+        ),
+        ("Settings from the next start on", Change::Configure { pod: pod(), set }),
+    ];
+    let commands = templates(simulation).into_iter().map(|(label, command)| (label, command.into()));
+    commands.chain(changes.map(|(label, change)| (label, change.into()))).collect()
 }
 
 /// A labelled template for every kind of command, filled in with this cluster's pod and group names.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::internal::{capitalize_ascii, ring_config};
 
 use super::reachability::pod_name;
 use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
@@ -63,7 +63,7 @@ pub(crate) fn cause_sentences(
             "{} only {}, too few for replication factor {}.",
             pod.as_ref().map_or_else(|| "The ring lists".to_owned(), |pod| format!("{} knows of", name(pod))),
             format_ingester_count(*count),
-            simulation.world.options.replication_factor
+            ring_config(simulation, *pod).replication_factor
         ),
         Cause::IngestersUnavailable { ids, .. } => {
             format!("{} {} unavailable.", list(ids).at_start(), is_or_are(ids.len()))

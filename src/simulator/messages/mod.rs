@@ -7,12 +7,12 @@ mod tests;
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Trace, checkpoint_before};
+use ringside_engine::internal::{RunSpec, Trace, checkpoint_before};
 pub(crate) use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
 
 use crate::base::time::Instant;
-use crate::sim::{AdvanceResult, Scenario, Simulation, StoreKind};
+use crate::sim::{AdvanceResult, Simulation, StoreKind};
 use crate::simulator::run::branch::{Branch, WORK_SLICE};
 use crate::simulator::run::log_store::{LogStore, StoredLogLine};
 use crate::simulator::view::ring_view::next_heartbeat;
@@ -25,7 +25,7 @@ const MAX_DETAILED_PODS: usize = 30;
 const MAX_EVENTS: usize = 250_000;
 
 pub(crate) struct MessageReplay {
-    scenario: Scenario,
+    scenario: RunSpec,
     simulation: Simulation,
     trace: Trace,
     window_start: Instant,
@@ -62,7 +62,7 @@ impl MessageReplay {
         (simulation.world.watch_packets, simulation.world.followed) = (false, None);
         follow_heartbeats(&mut simulation);
         let trace = begin_trace(&mut simulation);
-        Self { scenario: branch.scenario(), simulation, trace, window_start, at }
+        Self { scenario: branch.spec(), simulation, trace, window_start, at }
     }
 
     /// Whether to continue this replay, and not to start from a checkpoint again.
@@ -72,7 +72,7 @@ impl MessageReplay {
                 self.window_start..=self.trace.end.clamp(self.window_start, self.window_start + MAX_WINDOW);
             useful.contains(&window_start(&branch.record().log, at)) && at >= self.at.min(self.trace.start)
         };
-        self.scenario == branch.scenario() && (at == self.at || has_window())
+        self.scenario == branch.spec() && (at == self.at || has_window())
     }
 
     /// Does one slice of work, and returns whether it has reached `until`, which is a whole second.

@@ -1,4 +1,5 @@
 use super::*;
+use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
 
 fn second(number: u64) -> Instant {

@@ -3,6 +3,7 @@
 
 use std::sync::LazyLock;
 
+use ringside_engine::internal::RunSpec;
 use serde::Deserialize;
 
 use crate::sim::Scenario;
@@ -38,7 +39,7 @@ pub fn for_scenario(scenario_name: &str) -> Option<ScenarioEnding> {
 
 /// The ending to show for a run; `None` unless the run has finished and its built-in scenario is unmodified.
 pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
-    let scenario = branch.is_over().then(|| branch.scenario())?;
+    let scenario = branch.is_over().then(|| branch.spec())?;
     let ending = for_scenario(&scenario.name)?;
     is_unmodified(&scenario).then_some(ending)
 }
@@ -46,15 +47,15 @@ pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
 /// The scenario's description. It is empty for a built-in scenario whose commands or settings were changed,
 /// because it may be inaccurate then.
 pub fn description(branch: &Branch) -> String {
-    let scenario = branch.scenario();
+    let scenario = branch.spec();
     let is_accurate = catalog::find(&scenario.name).is_none() || is_unmodified(&scenario);
     if is_accurate { scenario.about } else { String::new() }
 }
 
 /// Whether a scenario equals a built-in one, ignoring the seed.
-fn is_unmodified(scenario: &Scenario) -> bool {
+fn is_unmodified(scenario: &RunSpec) -> bool {
     let built_in = catalog::find(&scenario.name);
-    built_in.is_some_and(|built_in| Scenario { seed: scenario.seed, ..built_in } == *scenario)
+    built_in.is_some_and(|built_in| RunSpec::from(Scenario { seed: scenario.seed, ..built_in }) == *scenario)
 }
 
 #[cfg(test)]

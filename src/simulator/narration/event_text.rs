@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::{capitalize_ascii, sort};
+use ringside_engine::internal::{Change, capitalize_ascii, sort};
 
 use super::events::{Event, EventKind, pod_verb};
 use crate::base::text::{format_list, plural};
@@ -29,6 +29,11 @@ impl Event {
                     tense == Tense::Present && !step.at.0.subsec_nanos().is_multiple_of(1_000_000);
                 describe_step(step, &self.pods, tense, is_by_user, simulation)
             }
+            // A pod's name keeps its case.
+            EventKind::Change(change) if change.selector().contains(':') => {
+                capitalize_ascii(&change.describe())
+            }
+            EventKind::Change(change) => change.describe(),
             EventKind::Pods(change) => {
                 let is_known = self.pods.len() == 1 && previous.is_some_and(|event| event.pods == self.pods);
                 let pods = if is_known { Phrase::words("it") } else { name_pods(&self.pods, simulation) };
@@ -60,6 +65,7 @@ impl Event {
     pub(crate) fn role(&self) -> Role {
         match &self.kind {
             EventKind::Command(step) if step.command.is_harmful() && !is_routine(&step.command) => Role::Bad,
+            EventKind::Change(change) if change.is_harmful() => Role::Bad,
             EventKind::Requests(_, level) if level.has_failures() => Role::Bad,
             EventKind::Pods(PodChange::Killed | PodChange::Crashed) => Role::Bad,
             EventKind::Pods(PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy) => Role::Warn,
@@ -81,6 +87,10 @@ impl Event {
                 Command::Dns { down: false } | Command::Store { down: false } => "back",
                 _ => pod_verb(step).map_or("", |(_, participle)| participle),
             },
+            EventKind::Change(Change::LoseDisk { .. }) => "disk lost",
+            EventKind::Change(Change::Flush { .. }) => "flushed",
+            EventKind::Change(Change::Shutdown { .. }) => "shut down",
+            EventKind::Change(_) => "",
             EventKind::Requests(..) | EventKind::Pods(PodChange::Ready | PodChange::Stopped) => return None,
             EventKind::Pods(PodChange::Restarted) => "restarted",
             EventKind::Pods(PodChange::Killed) => "killed",

@@ -5,14 +5,14 @@ use std::mem::discriminant;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{Change, RunAction, run_steps, sort};
 
 use crate::base::time::Instant;
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Command, Simulation, TimedCommand};
 use crate::simulator::run::pod_events::PodChange;
 use crate::simulator::run::record::RunRecord;
-use crate::simulator::story::is_main_event;
+use crate::simulator::story::is_main_step;
 use crate::simulator::story::phrases::affected_pods;
 
 /// The same change in several pods is one event if they are at most this far apart. Requests must work for
@@ -30,6 +30,7 @@ pub(crate) struct Event {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum EventKind {
     Command(TimedCommand),
+    Change(Change),
     Pods(PodChange),
     /// `[pushes, queries]` begin to fail, or work again.
     Requests([bool; 2], ServiceLevel),
@@ -44,10 +45,18 @@ impl Event {
 
 /// The recorded events and all commands, also the scheduled ones, oldest first.
 pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Event> {
-    let commands = simulation.commands().iter().filter(|step| is_main_event(&step.command)).map(|step| {
-        let pods = affected_pods(&step.command, simulation).into_iter();
-        let pods = pods.map(|pod| Arc::clone(&simulation.pods[pod as usize].name)).collect();
-        Event { at: Instant::START + step.at.0, kind: EventKind::Command(step.clone()), pods }
+    let commands = run_steps(simulation).iter().filter(|step| is_main_step(step)).filter_map(|step| {
+        let (pods, kind) = match &step.action {
+            RunAction::Command(command) => {
+                (affected_pods(command, simulation), EventKind::Command(step.to_timed_command()?))
+            }
+            RunAction::Change(change) => (
+                simulation.select_pods(change.selector()).unwrap_or_default(),
+                EventKind::Change(change.clone()),
+            ),
+        };
+        let pods = pods.into_iter().map(|pod| Arc::clone(&simulation.pods[pod as usize].name)).collect();
+        Some(Event { at: step.instant(), kind, pods })
     });
     let changes = record.pod_events.iter().map(|event| Event {
         at: event.at,
@@ -100,7 +109,7 @@ fn drop_repeats(events: &mut Vec<Event>) {
                 changes.push(change);
             }
             EventKind::Command(_) if event.pods.is_empty() => seen.clear(),
-            EventKind::Command(_) => {
+            EventKind::Command(_) | EventKind::Change(_) => {
                 event.pods.iter().for_each(|pod| _ = seen.remove(&Some(Arc::clone(pod))))
             }
             EventKind::Requests(..) => {}
@@ -123,7 +132,7 @@ fn merge(events: &mut Vec<Event>, mut event: Event) {
     };
     let recent = events.iter().rev().take_while(|earlier| event.at.since(earlier.at) <= MAX_GAP);
     // What follows a command is its effect, and so a new event.
-    let is_barrier = |earlier: &Event| matches!(earlier.kind, EventKind::Command(_));
+    let is_barrier = |earlier: &Event| matches!(earlier.kind, EventKind::Command(_) | EventKind::Change(_));
     let nearest = recent.enumerate().find(|(_, earlier)| is_alike(earlier) || is_barrier(earlier));
     if let Some((distance, _)) = nearest.filter(|(_, earlier)| is_alike(earlier)) {
         let mut earlier = events.remove(events.len() - 1 - distance);

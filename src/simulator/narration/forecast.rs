@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::RunSpec;
+
 use super::events::{Event, list_events};
 use crate::base::time::Instant;
-use crate::sim::{Scenario, Simulation};
+use crate::sim::Simulation;
 use crate::simulator::run::branch::{Branch, WORK_SLICE};
 use crate::simulator::run::record::RunRecord;
 
@@ -19,7 +21,7 @@ const MAX_COPY_BYTES: u64 = 2 << 20;
 #[derive(Debug, Default)]
 pub(crate) struct Forecast {
     /// A scenario determines its run, so the forecast holds for as long as this is the same.
-    scenario: Option<Scenario>,
+    scenario: Option<RunSpec>,
     ahead: Option<(Simulation, RunRecord)>,
     events: Vec<Event>,
     /// How many changes the record had when `events` were listed.
@@ -34,7 +36,7 @@ impl Forecast {
 
     /// Starts over if `run` has other commands or settings than before.
     pub(crate) fn follow(&mut self, run: &Branch) {
-        let scenario = Some(run.scenario());
+        let scenario = Some(run.spec());
         if self.scenario != scenario {
             *self = Self { scenario, ..Self::default() };
             self.update_events(run);

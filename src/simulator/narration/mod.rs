@@ -14,7 +14,7 @@ pub mod overview;
 use std::time::Duration;
 
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::internal::{capitalize_ascii, ring_config};
 
 use super::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, describe_store_down, describe_unheard};
 use super::health::status::{Cause, ClientRequest, ServiceStatus};
@@ -524,7 +524,7 @@ impl<'r> Narrator<'r> {
     /// The time until an entry without further heartbeats becomes UNHEALTHY; `None` if the timeout is
     /// disabled.
     fn time_until_unhealthy(&self, entry: &RingEntry) -> Option<Duration> {
-        let timeout = self.simulation().world.options.lifecycler.heartbeat_timeout.0;
+        let timeout = ring_config(self.simulation(), None).heartbeat_timeout;
         let remaining = timeout.saturating_sub(entry.silent).max(Duration::from_secs(1));
         (timeout > Duration::ZERO).then_some(remaining)
     }

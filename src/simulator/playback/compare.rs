@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::{RunSpec, RunStep};
+
 use super::{Simulator, SimulatorError};
 use crate::base::text::{capitalize, format_short_list};
 use crate::base::time::Instant;
-use crate::sim::{Scenario, TimedCommand};
+use crate::sim::Scenario;
 use crate::simulator::run::branch::Branch;
 use crate::simulator::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
-use crate::simulator::story::phrases::command_label;
+use crate::simulator::story::phrases::action_label;
 
 /// The maximum number of differences that a title lists. Any others are summarized as "and N more".
 const MAX_NAMED_DIFFERENCES: usize = 2;
@@ -19,7 +21,7 @@ impl Simulator {
     /// Runs a changed scenario next to the current run, up to the same instant.
     pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
         let (previous_name, at) = (Arc::clone(&self.current().name), self.now());
-        self.restart(changed)?;
+        self.restart_with_spec(self.current().spec().with_base(changed))?;
         self.compare(self.index_of(&previous_name));
         self.seek(at);
         Ok(())
@@ -29,7 +31,7 @@ impl Simulator {
 /// A title for each of two runs, based on their differences: `Zone awareness on` and `Zone awareness off`.
 /// Of two identical runs, one is the original and the other its copy.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
-    let [scenario_a, scenario_b] = [a, b].map(Branch::scenario);
+    let [scenario_a, scenario_b] = [a, b].map(Branch::spec);
     let [mut differences_a, mut differences_b] = [Vec::new(), Vec::new()];
     for change in setting_changes(&scenario_a, &scenario_b) {
         differences_a.push(describe_setting(&scenario_a, &change, &change.value));
@@ -56,7 +58,7 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
 
 /// A distinct label for each run, which says how it differs from the oldest one.
 pub(crate) fn run_labels(runs: &[Branch]) -> Vec<String> {
-    let scenarios: Vec<_> = runs.iter().map(Branch::scenario).collect();
+    let scenarios: Vec<_> = runs.iter().map(Branch::spec).collect();
     let Some(oldest) = scenarios.first() else { return Vec::new() };
     let mut oldest_settings = Vec::new();
     let mut labels = vec![String::new()];
@@ -89,8 +91,8 @@ fn copy_label(run: &Branch) -> String {
 }
 
 /// The settings that differ between `a` and `b`, including those that only `b` has.
-fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
-    let (a, b) = (SettingValues::from_scenario(a), SettingValues::from_scenario(b));
+fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<SettingChange> {
+    let (a, b) = (SettingValues::from_scenario(&a.base()), SettingValues::from_scenario(&b.base()));
     let mut changes = a.changed_since(&b);
     for mut change in b.changed_since(&a) {
         if changes.iter().all(|existing| existing.path != change.path) {
@@ -103,7 +105,7 @@ fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
 
 /// Formats a setting and its value, such as `Zone awareness on` or `Replication factor 3`. If the cluster has
 /// several groups of pods, a group's setting is prefixed with the group's name.
-fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) -> String {
+fn describe_setting(scenario: &RunSpec, change: &SettingChange, value: &str) -> String {
     let groups = &scenario.options.groups;
     let group = group_index(&change.path).and_then(|index| groups.get(index)).filter(|_| groups.len() > 1);
     let prefix = group.map_or_else(String::new, |group| format!("{}: ", group.name));
@@ -117,20 +119,17 @@ fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) ->
 }
 
 /// For example, `loki-1 is killed at 1:20`.
-fn describe_step(step: &TimedCommand) -> String {
-    format!("{} at {}", command_label(&step.command), (Instant::START + step.at.0).format_stopwatch(0))
+fn describe_step(step: &RunStep) -> String {
+    format!("{} at {}", action_label(&step.action), (Instant::START + step.at.0).format_stopwatch(0))
 }
 
-fn describe_condition(step: &TimedCommand) -> String {
+fn describe_condition(step: &RunStep) -> String {
     format!("if {}", describe_step(step))
 }
 
 /// The commands of each run that remain after removing the common prefix and suffix.
-fn differing_steps<'s>(
-    a: &'s [TimedCommand],
-    b: &'s [TimedCommand],
-) -> (&'s [TimedCommand], &'s [TimedCommand]) {
-    let is_same = |(a, b): &(&TimedCommand, &TimedCommand)| (a.at, &a.command) == (b.at, &b.command);
+fn differing_steps<'s>(a: &'s [RunStep], b: &'s [RunStep]) -> (&'s [RunStep], &'s [RunStep]) {
+    let is_same = |(a, b): &(&RunStep, &RunStep)| (a.at, &a.action) == (b.at, &b.action);
     let prefix_len = a.iter().zip(b).take_while(is_same).count();
     let (a, b) = (&a[prefix_len..], &b[prefix_len..]);
     let suffix_len = a.iter().rev().zip(b.iter().rev()).take_while(is_same).count();

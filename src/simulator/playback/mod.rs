@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use following::FollowState;
 use pace::AutoSpeed;
+use ringside_engine::internal::{RunAction, RunSpec, RunStep};
 use run_until::{ConditionSearch, SearchHit, SearchProgress, StopCondition};
 use undo::{DeletedBranch, UndoEntry};
 
@@ -20,7 +21,7 @@ use super::run::branch::{Branch, WORK_SLICE};
 use crate::base::time::Instant;
 use crate::sim::{
     Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
-    TimedCommand, first_difference_time,
+    TimedCommand,
 };
 
 /// The state behind the Simulate view.
@@ -86,7 +87,11 @@ const MAX_UNDOS: usize = 50;
 impl Simulator {
     /// Creates a simulator with one run of `scenario`, positioned at its start.
     pub fn new(scenario: Scenario) -> Result<Self, SimulatorError> {
-        let branch = Branch::new("run 1", scenario)?;
+        Self::from_spec(scenario.into())
+    }
+
+    pub(crate) fn from_spec(scenario: RunSpec) -> Result<Self, SimulatorError> {
+        let branch = Branch::from_spec("run 1", scenario)?;
         Ok(Self {
             branches: vec![branch],
             current: 0,
@@ -352,10 +357,14 @@ impl Simulator {
     /// Applies commands at the current instant. If the run has already been simulated past that instant, this
     /// creates a branch.
     pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+        self.apply_actions(commands.into_iter().map(RunAction::from).collect())
+    }
+
+    pub(crate) fn apply_actions(&mut self, actions: Vec<RunAction>) -> Result<(), SimulatorError> {
         let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
-        let new_steps = commands.into_iter().map(|command| TimedCommand { at, command, note: String::new() });
-        let steps: Vec<_> = self.current().steps().iter().cloned().chain(new_steps).collect();
-        self.replace_steps(steps)?;
+        let new_steps = actions.into_iter().map(|action| RunStep::new(at, action));
+        let steps: Vec<_> = self.current().run_steps().iter().cloned().chain(new_steps).collect();
+        self.replace_run_steps(steps)?;
         // A paused clock would never reach the new commands, so seek to them to make their effect visible.
         if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Search { .. })) {
             self.seek(Instant::START + at.0);
@@ -366,13 +375,17 @@ impl Simulator {
     /// Replaces the run's commands. If that changes anything already simulated, the old run is kept as a
     /// branch.
     pub fn replace_steps(&mut self, steps: Vec<TimedCommand>) -> Result<(), SimulatorError> {
+        self.replace_run_steps(steps.into_iter().map(RunStep::from).collect())
+    }
+
+    pub(crate) fn replace_run_steps(&mut self, steps: Vec<RunStep>) -> Result<(), SimulatorError> {
         let at = self.now();
         let old_branch = self.current();
-        let differs_at = first_difference_time(old_branch.steps(), &steps);
+        let differs_at = RunStep::first_difference(old_branch.run_steps(), &steps);
         let only_changes_future =
             differs_at.is_none_or(|differs_at| differs_at > at && old_branch.is_at_latest());
         let name = if only_changes_future { old_branch.name.to_string() } else { self.next_branch_name() };
-        let mut branch = old_branch.with_steps(&name, steps)?;
+        let mut branch = old_branch.with_run_steps(&name, steps)?;
         if only_changes_future {
             branch.left.clone_from(&old_branch.left);
             // A running search continues. If it finds nothing, the run returns to this instant and keeps the
@@ -383,7 +396,7 @@ impl Simulator {
             let old_branch = std::mem::replace(&mut self.branches[self.current], branch);
             self.push_undo(UndoEntry::StepsChanged {
                 branch_name: Arc::clone(&old_branch.name),
-                previous_steps: old_branch.steps().to_vec(),
+                previous_steps: old_branch.run_steps().to_vec(),
                 at,
             });
         } else {
@@ -398,7 +411,11 @@ impl Simulator {
 
     /// Opens another scenario in place of all runs.
     pub fn open(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
-        let branch = Branch::new("run 1", scenario)?;
+        self.open_spec(scenario.into())
+    }
+
+    pub(crate) fn open_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
+        let branch = Branch::from_spec("run 1", scenario)?;
         let at = self.now();
         let runs = std::mem::replace(&mut self.branches, vec![branch]);
         let runs = runs.iter().map(DeletedBranch::new).collect();
@@ -418,7 +435,11 @@ impl Simulator {
 
     /// Starts over with another scenario or other settings. Old runs are kept, up to the branch limit.
     pub fn restart(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
-        let branch = Branch::new(&self.next_branch_name(), scenario)?;
+        self.restart_with_spec(scenario.into())
+    }
+
+    pub(crate) fn restart_with_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
+        let branch = Branch::from_spec(&self.next_branch_name(), scenario)?;
         self.add_branch(branch);
         self.compared = None;
         self.mark_changed();
@@ -489,7 +510,7 @@ impl Simulator {
             }
             Some(UndoEntry::StepsChanged { branch_name: branch, previous_steps: steps, at }) => {
                 if let Some(index) = self.index_of(&branch)
-                    && let Ok(mut restored) = self.branches[index].with_steps(&branch, steps)
+                    && let Ok(mut restored) = self.branches[index].with_run_steps(&branch, steps)
                 {
                     restored.left = self.branches[index].left.clone();
                     restored.visited_until = at;
@@ -542,9 +563,12 @@ impl Simulator {
     /// The instant from which the two compared runs differ, if they do.
     pub fn diverges_at(&self) -> Option<Instant> {
         let (current, compared) = (self.current(), self.compared()?);
-        let seed_and_options = |branch: &Branch| (branch.scenario().seed, branch.scenario().options);
+        let seed_and_options = |branch: &Branch| {
+            let RunSpec { seed, options, settings, .. } = branch.spec();
+            (seed, options, settings)
+        };
         if seed_and_options(current) == seed_and_options(compared) {
-            first_difference_time(current.steps(), compared.steps())
+            RunStep::first_difference(current.run_steps(), compared.run_steps())
         } else {
             Some(Instant::START)
         }

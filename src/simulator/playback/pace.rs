@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::simulator::clock::Speed;
 use crate::simulator::run::branch::Branch;
-use crate::simulator::story::main_events;
+use crate::simulator::story::main_step_times;
 
 /// How long playback stays at real time after something has happened, measured in real time.
 const REAL_TIME_HOLD: Duration = Duration::from_secs(10);
@@ -30,7 +30,7 @@ impl AutoSpeed {
     /// The speed for the next frame. `real_time` is the duration of the previous frame.
     pub(crate) fn speed(&mut self, run: &Branch, real_time: Duration) -> Speed {
         let now = run.now();
-        let past_event_count = main_events(run.steps()).filter(|(at, _)| *at <= now).count();
+        let past_event_count = main_step_times(run.run_steps()).filter(|at| *at <= now).count();
         let counts = (past_event_count, run.record().course.transitions(now).len());
         self.hold_remaining = if counts == self.last_counts {
             self.hold_remaining.saturating_sub(real_time)
@@ -46,7 +46,7 @@ impl AutoSpeed {
 /// reason to speed up.
 fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
-    let has_scheduled_event = main_events(run.steps()).any(|(at, _)| at > now);
+    let has_scheduled_event = main_step_times(run.run_steps()).any(|at| at > now);
     let is_health_changing = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
         // The ring doesn't mark the missing pods as UNHEALTHY yet, or requests fail although no pod is
         // missing.

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::{RunSpec, RunStep};
+
 use crate::base::time::Instant;
-use crate::sim::{Scenario, TimedCommand};
 use crate::simulator::run::branch::Branch;
 
 /// A user action, with the state needed to undo it. In every variant, `at` is the cursor position to return
@@ -19,7 +20,7 @@ pub(crate) enum UndoEntry {
     /// A branch's commands were changed, without losing any recorded history.
     StepsChanged {
         branch_name: Arc<str>,
-        previous_steps: Vec<TimedCommand>,
+        previous_steps: Vec<RunStep>,
         at: Instant,
     },
     BranchDeleted(Box<DeletedBranch>),
@@ -37,7 +38,7 @@ pub(crate) enum UndoEntry {
 pub(crate) struct DeletedBranch {
     name: Arc<str>,
     forked_from: Option<(Arc<str>, Instant)>,
-    scenario: Scenario,
+    scenario: RunSpec,
     visited_until: Instant,
 }
 
@@ -46,14 +47,14 @@ impl DeletedBranch {
         Self {
             name: Arc::clone(&branch.name),
             forked_from: branch.left.clone(),
-            scenario: branch.scenario(),
+            scenario: branch.spec(),
             visited_until: branch.furthest_visited(),
         }
     }
 
     /// Recreates the branch, at its start.
     pub(crate) fn restore(self) -> Option<Branch> {
-        let mut branch = Branch::new(&self.name, self.scenario).ok()?;
+        let mut branch = Branch::from_spec(&self.name, self.scenario).ok()?;
         (branch.left, branch.visited_until) = (self.forked_from, self.visited_until);
         Some(branch)
     }

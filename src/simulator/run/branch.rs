@@ -3,12 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::internal::{RunSpec, RunStep, with_run_steps};
+
 use super::record::RunRecord;
 use crate::base::time::Instant;
-use crate::sim::{
-    AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
-    first_difference_time,
-};
+use crate::sim::{AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline};
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
 /// simulated so far.
@@ -37,10 +36,14 @@ const JOURNAL_SIZE_RANGE: (usize, usize) = (20_000, 200_000);
 
 impl Branch {
     /// Creates a run of `scenario`, positioned at its start.
-    pub fn new(name: &str, mut scenario: Scenario) -> Result<Self, SimulationError> {
+    pub fn new(name: &str, scenario: Scenario) -> Result<Self, SimulationError> {
+        Self::from_spec(name, scenario.into())
+    }
+
+    pub(crate) fn from_spec(name: &str, mut scenario: RunSpec) -> Result<Self, SimulationError> {
         let requested_journal_size = scenario.options.journal;
         scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
-        let mut timeline = Timeline::new(scenario)?;
+        let mut timeline = scenario.into_timeline()?;
         timeline.simulation_mut().world.watch_packets = true;
         let record = RunRecord::new(timeline.simulation());
         let mut branch = Self {
@@ -85,9 +88,19 @@ impl Branch {
 
     /// Exports the run as a scenario.
     pub fn scenario(&self) -> Scenario {
-        let mut scenario = self.timeline.to_scenario();
-        scenario.options.journal = self.requested_journal_size;
-        scenario
+        self.spec().base()
+    }
+
+    /// All that defines the run.
+    pub(crate) fn spec(&self) -> RunSpec {
+        let mut spec = RunSpec::of(&self.timeline).clone();
+        spec.options.journal = self.requested_journal_size;
+        spec
+    }
+
+    /// Like [`Self::steps`], with the commands of version 2.
+    pub(crate) fn run_steps(&self) -> &[RunStep] {
+        &RunSpec::of(&self.timeline).steps
     }
 
     /// All commands, applied and scheduled, in the order in which they were given.
@@ -222,8 +235,12 @@ impl Branch {
     /// moves back to it. The record after the cursor is only kept if the commands differ in nothing but their
     /// notes.
     pub fn with_steps(&self, name: &str, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
-        let steps_differ = first_difference_time(self.steps(), &steps).is_some();
-        let timeline = self.timeline.with_steps(steps)?;
+        self.with_run_steps(name, steps.into_iter().map(RunStep::from).collect())
+    }
+
+    pub(crate) fn with_run_steps(&self, name: &str, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
+        let steps_differ = RunStep::first_difference(self.run_steps(), &steps).is_some();
+        let timeline = with_run_steps(&self.timeline, steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
         let record = self.record.clone();
         let mut branch = Self { name: name.into(), left: forked_from, timeline, record, ..*self };

@@ -3,13 +3,15 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::run_steps;
+
 use super::health_history::{FAILURE_SPACING, HealthHistory};
 use crate::base::time::Instant;
 use crate::draw::snapshot::{History, Phase};
 use crate::loki::service::ServiceLevel;
 use crate::sim::Simulation;
 use crate::simulator::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
-use crate::simulator::story::main_events;
+use crate::simulator::story::main_step_times;
 
 /// How long a stray failure is reported. Successes between two failures would otherwise make the status
 /// flicker.
@@ -91,6 +93,6 @@ fn stray_reason(
         (at >= from).then_some((at, pod, phase))
     });
     let pod_change = changes.max().map(|(_, pod, phase)| ObservedReason::PodChanged { pod, phase });
-    let has_command = || main_events(simulation.commands()).any(|(at, _)| (from..=to).contains(&at));
+    let has_command = || main_step_times(run_steps(simulation)).any(|at| (from..=to).contains(&at));
     pod_change.or_else(|| has_command().then_some(ObservedReason::RecentCommand))
 }

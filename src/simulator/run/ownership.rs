@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{RunStep, run_steps, sort};
 
 use crate::base::time::Instant;
 use crate::draw::ring::{Assignment, RingView, StreamCloud};
@@ -86,7 +86,7 @@ impl OwnershipHistory {
             return;
         }
         let now = simulation.now();
-        let command_times = simulation.commands().iter().map(|step| Instant::START + step.at.0);
+        let command_times = run_steps(simulation).iter().map(RunStep::instant);
         let last_command_at = command_times.filter(|at| *at <= now).max();
         self.record_ring(now, &ring_seen_by(simulation, None).unwrap_or_default(), last_command_at);
     }

@@ -6,6 +6,8 @@ use std::time::Duration;
 
 use litemap::LiteMap;
 
+use ringside_engine::internal::{RunAction, RunStep, run_steps};
+
 use super::health_history::HealthHistory;
 use super::log_store::{LogStore, StoredLogLine};
 use super::observed_failures::add_observed_failures;
@@ -18,11 +20,11 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::MemberState;
 use crate::dskit::ring::InstanceState;
 use crate::loki::service::ServiceLevel;
-use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand};
+use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind};
 use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
-use crate::simulator::story::is_main_event;
+use crate::simulator::story::is_main_step;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
 use crate::simulator::view::series::Series;
 use crate::simulator::view::snapshot;
@@ -256,7 +258,7 @@ impl RunRecord {
         let (last_at, count) = self.command_entries;
         let index = if last_at == entry.at { count } else { 0 };
         self.command_entries = (entry.at, index + 1);
-        let due = simulation.commands().iter().filter(|step| Instant::START + step.at.0 == entry.at);
+        let due = run_steps(simulation).iter().filter(|step| step.instant() == entry.at);
         if let Some(step) = due.clone().nth(index) {
             self.history.milestones.push(command_milestone(step, simulation));
         } else {
@@ -465,15 +467,25 @@ fn pod_name(entry: &JournalEntry, simulation: &Simulation) -> Arc<str> {
     entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name))
 }
 
-fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone {
-    let (node, others) = split_milestone_pods(affected_pods(&step.command, simulation));
+fn command_milestone(step: &RunStep, simulation: &Simulation) -> Milestone {
+    let (pods, is_fault, text) = match &step.action {
+        RunAction::Command(command) => {
+            let text = describe_command(command, true, &store_name(simulation));
+            (affected_pods(command, simulation), command.is_harmful(), text)
+        }
+        RunAction::Change(change) => {
+            let pods = simulation.select_pods(change.selector()).unwrap_or_default();
+            (pods, change.is_harmful(), change.describe())
+        }
+    };
+    let (node, others) = split_milestone_pods(pods);
     Milestone {
-        at: Instant::START + step.at.0,
+        at: step.instant(),
         node,
         others,
-        is_fault: step.command.is_harmful(),
-        topic: if is_main_event(&step.command) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
-        text: describe_command(&step.command, true, &store_name(simulation)).into(),
+        is_fault,
+        topic: if is_main_step(step) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
+        text: text.into(),
         why: (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into())),
     }
 }

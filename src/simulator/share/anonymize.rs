@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::pod_name;
+use ringside_engine::internal::{Change, PodSettings, RunAction, pod_name};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::Permalink;
+use super::RunLink;
 use crate::sim::{Command, Options, Target, WorkloadOptions};
 
-impl Permalink {
+impl RunLink {
     /// The names that were set explicitly for individual pods, as in a scenario made from a real cluster.
     pub fn custom_pod_names(&self) -> impl Iterator<Item = &str> {
         self.scenario.options.groups.iter().flat_map(|group| &group.names).map(String::as_str)
@@ -24,8 +24,16 @@ impl Permalink {
         names.rename_options(&mut scenario.options);
         for (index, step) in scenario.steps.iter_mut().enumerate() {
             step.note.clear();
-            if let Command::Start { rename: Some(name), .. } = &step.command {
-                names.pods.entry(name.clone()).or_insert_with(|| format!("renamed-{index}"));
+            match &mut step.action {
+                RunAction::Command(Command::Start { rename: Some(name), .. }) => {
+                    names.pods.entry(name.clone()).or_insert_with(|| format!("renamed-{index}"));
+                }
+                RunAction::Change(Change::Configure {
+                    set: PodSettings { zone: Some(zone), .. }, ..
+                }) => {
+                    rename(zone, "zone", &mut names.zones);
+                }
+                _ => {}
             }
         }
         (scenario.steps, scenario.expect) = names.applied_to(&(&scenario.steps, &scenario.expect))?;
@@ -105,7 +113,7 @@ impl NewNames {
 
     fn replacement(&self, key: &str, text: &str) -> Option<String> {
         match (key, text.split_once(':')) {
-            ("ring" | "state", _) => None,
+            ("ring" | "state" | "zone", _) => None,
             ("group" | "groups", _) => self.groups.get(text).cloned(),
             (_, Some(("group", name))) => Some(format!("group:{}", self.groups.get(name)?)),
             (_, Some(("zone", name))) => Some(format!("zone:{}", self.zones.get(name)?)),
@@ -129,12 +137,12 @@ fn lettered(kind: &str, index: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::base::time::WallTime;
     use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
     use crate::sim::Scenario;
     use crate::simulator::Simulator;
     use crate::simulator::setup::from_ring::scenario_from_ring;
+    use crate::simulator::share::Permalink;
 
     #[test]
     fn anonymizing_removes_real_names_and_keeps_the_scenario_valid() {

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use super::{LinkTooLong, Permalink};
+use super::{LinkTooLong, Permalink, RunLink};
 use crate::base::query;
 use crate::draw::svg::escape_xml;
 use crate::simulator::run::ownership::CloudMode;
@@ -90,9 +90,18 @@ pub fn figure_attributes(
     options: &EmbedOptions,
     format: EmbedFormat,
 ) -> Result<Vec<(String, String)>, LinkTooLong> {
+    link_attributes(&permalink.clone().into(), options, format)
+}
+
+/// Like [`figure_attributes`], for a run of any version.
+pub(crate) fn link_attributes(
+    permalink: &RunLink,
+    options: &EmbedOptions,
+    format: EmbedFormat,
+) -> Result<Vec<(String, String)>, LinkTooLong> {
     // Drop the state that figures don't support: only the simulator shows a second diagram and compares
     // fingerprints.
-    let figure_permalink = Permalink {
+    let figure_permalink = RunLink {
         picture: CloudMode::from_view_name(&permalink.picture).map_or("", CloudMode::view_name).into(),
         second: None,
         selected: None,

@@ -1,12 +1,14 @@
-//! Saves and loads a run as a file: `{"ringside": 1, "scenario": …, "at": "42.18s", …}`, or a bare scenario.
+//! Saves and loads a run as a file: `{"ringside": 1, "scenario": …, "at": "42.18s", …}`, or a bare scenario. The
+//! version is the oldest that can hold the run.
 
+use ringside_engine::internal::RunSpec;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::link::{format_instant, parse_fingerprint, parse_instant};
-use super::{FILE_FORMAT_VERSION, LinkError, Permalink, check_length};
+use super::{LinkError, RunLink, check_length};
 use crate::base::json;
-use crate::sim::{Scenario, ScenarioError};
+use crate::sim::ScenarioError;
 
 pub const MAX_FILE_BYTES: usize = 20_000_000;
 
@@ -35,11 +37,11 @@ struct PermalinkFile<S> {
     scenario: S,
 }
 
-impl Permalink {
+impl RunLink {
     /// Serializes the permalink as the contents of a file, in pretty-printed JSON.
     pub fn to_file(&self) -> String {
         let file = PermalinkFile {
-            ringside: FILE_FORMAT_VERSION,
+            ringside: self.scenario.version(),
             at: format_instant(self.at),
             view: self.picture.clone(),
             view2: self.second.clone(),
@@ -58,12 +60,14 @@ impl Permalink {
         check_length("the file", text.len(), MAX_FILE_BYTES)?;
         let value: Value =
             serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
-        match value.get("ringside") {
-            None => return Ok(Self::new(Scenario::parse(text)?)),
-            Some(version) if version.as_u64() != Some(FILE_FORMAT_VERSION) => {
-                return Err(LinkError::Version { version: version.to_string().chars().take(20).collect() });
-            }
-            Some(_) => {}
+        let version = value.get("ringside");
+        if let Some(version) = version
+            && !matches!(version.as_u64(), Some(1..=RunSpec::LATEST_VERSION))
+        {
+            return Err(LinkError::Version { version: version.to_string().chars().take(20).collect() });
+        }
+        if version.is_none() || ["name", "until"].iter().any(|key| value.get(key).is_some()) {
+            return Ok(Self::new(RunSpec::parse(text)?));
         }
         let file: PermalinkFile<Value> =
             json::parse(text).map_err(|error| shape_error(&error.path, error.reason))?;
@@ -78,7 +82,7 @@ impl Permalink {
             parse_fingerprint(text).ok_or_else(|| invalid_value("fingerprint", text, "16 hexadecimal digits"))
         });
         Ok(Self {
-            scenario: Scenario::from_value(&file.scenario)?,
+            scenario: RunSpec::from_value(&file.scenario)?,
             at,
             picture: file.view,
             second: file.view2,

@@ -1,7 +1,7 @@
 //! Creates a permalink to a run's current instant, and uses a fingerprint to check that the opened run is
 //! identical.
 
-use super::Permalink;
+use super::RunLink;
 use crate::sim::AdvanceResult;
 use crate::simulator::Branch;
 
@@ -19,13 +19,13 @@ pub enum FingerprintCheck {
     },
 }
 
-impl Permalink {
+impl RunLink {
     /// A permalink to the branch's current instant, after all events at that instant. If a heartbeat is being
     /// followed, the permalink follows it as well.
     pub fn from_branch(branch: &Branch) -> Self {
         let fingerprint = Some(branch_fingerprint(branch));
         let follow = branch.simulation().world.followed.as_ref().map(|heartbeat| heartbeat.id.to_string());
-        Self { at: branch.now(), follow, fingerprint, ..Self::new(branch.scenario()) }
+        Self { at: branch.now(), follow, fingerprint, ..Self::new(branch.spec()) }
     }
 }
 
@@ -50,6 +50,7 @@ mod tests {
     use crate::sim::Command;
     use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
+    use crate::simulator::share::Permalink;
     use crate::simulator::tests::go_to;
 
     fn open_permalink(permalink: &Permalink) -> Simulator {

@@ -1,7 +1,10 @@
-//! Encodes a `Permalink` as a URL query string, and parses it back.
+//! Encodes a `RunLink` as a URL query string, and parses it back.
 
+use ringside_engine::internal::RunSpec;
+
+use super::minimal::minimal_spec_json;
 use super::packed::{UnpackedText, pack, unpack};
-use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, Permalink, check_length, minimal_json};
+use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, RunLink, check_length};
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
@@ -15,7 +18,7 @@ const MAX_PARSED_LINK_BYTES: usize = 200_000;
 /// The size limit for a name or another short value in a link.
 const MAX_NAME_BYTES: usize = 300;
 
-impl Permalink {
+impl RunLink {
     /// The query string of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that isn't built in
     /// is packed into `s=`.
     pub fn to_query_string(&self) -> Result<String, LinkTooLong> {
@@ -43,7 +46,7 @@ impl Permalink {
         let seed = self.scenario.seed.to_string();
         let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
-        let packed = (!refer_by_name).then(|| pack(&minimal_json(&self.scenario).to_string()));
+        let packed = (!refer_by_name).then(|| pack(&minimal_spec_json(&self.scenario).to_string()));
         let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
             None => [Some(("scenario", &*self.scenario.name)), Some(("seed", &*seed))],
@@ -72,7 +75,7 @@ impl Permalink {
                 if let Some(seed) = parse_param(link, "seed", "a whole number", |seed| seed.parse().ok())? {
                     scenario.seed = seed;
                 }
-                scenario
+                scenario.into()
             }
             (None, None) => return Ok(None),
         };
@@ -90,20 +93,12 @@ impl Permalink {
         }))
     }
 
-    /// Whether a link specifies an instant. Without one, the simulator chooses where to start.
-    pub fn has_instant(link: &str) -> bool {
-        query::decode(link).any(|(name, _)| name == "t")
-    }
-
-    /// Removes the instant (`t`) from a link, so that the scenario plays from the beginning.
-    pub fn without_instant(link: &str) -> String {
-        link.split('&').filter(|part| !part.starts_with("t=")).collect::<Vec<_>>().join("&")
-    }
-
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
         let built_in = catalog::find(&self.scenario.name);
-        built_in.is_some_and(|built_in| Scenario { seed: self.scenario.seed, ..built_in } == self.scenario)
+        built_in.is_some_and(|built_in| {
+            RunSpec::from(Scenario { seed: self.scenario.seed, ..built_in }) == self.scenario
+        })
     }
 }
 
@@ -122,11 +117,11 @@ pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
 }
 
 /// Unpacks and parses the scenario in a link's `s` parameter.
-fn unpack_scenario(packed: &str) -> Result<Scenario, LinkError> {
+fn unpack_scenario(packed: &str) -> Result<RunSpec, LinkError> {
     // Strip punctuation that the surrounding text added to the link. This is safe because URL-safe Base64
     // contains none besides `-` and `_`.
     let UnpackedText { text, is_verified: has_checksum } = unpack(packed.trim_end_matches(is_punctuation))?;
-    Scenario::parse(&text).map_err(|error| match error {
+    RunSpec::parse(&text).map_err(|error| match error {
         // Without a checksum, report a malformed scenario as a corrupted link, because only valid scenarios
         // are ever packed.
         ScenarioError::Shape { .. } if !has_checksum => {

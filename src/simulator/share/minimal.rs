@@ -1,12 +1,20 @@
 //! Shortens the JSON of a scenario by leaving out defaults.
 
+use ringside_engine::internal::{RunSettings, RunSpec};
 use serde_json::{Value, json};
 
 use crate::sim::{Options, PodGroup, Scenario};
 
 /// The scenario's JSON without any default values.
 pub fn minimal_json(scenario: &Scenario) -> Value {
-    let mut value = to_json(scenario);
+    minimal_spec_json(&scenario.clone().into())
+}
+
+pub(super) fn minimal_spec_json(spec: &RunSpec) -> Value {
+    let mut value = to_json(spec.versioned());
+    if let Some(settings) = value.get_mut("settings") {
+        *settings = without_defaults(settings.take(), &to_json(RunSettings::default()));
+    }
     if let Some(options) = value.get_mut("options") {
         *options = without_defaults(options.take(), &to_json(Options::default()));
     }

@@ -5,7 +5,7 @@
 //! The size of untrusted input is checked before it is parsed.
 
 mod anonymize;
-mod embed;
+pub(crate) mod embed;
 mod file;
 mod fingerprint;
 mod link;
@@ -13,6 +13,8 @@ mod minimal;
 mod outage;
 pub(crate) mod outage_picture;
 mod packed;
+mod permalink;
+pub(crate) mod run_link;
 mod snippets;
 pub(crate) mod standalone;
 pub(crate) mod stored;
@@ -22,50 +24,12 @@ pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
 pub use minimal::minimal_json;
 pub(crate) use packed::{pack, unpack};
+pub use permalink::Permalink;
+pub(crate) use run_link::RunLink;
 pub use snippets::EmbedSnippets;
 pub use standalone::{FigureAssets, asset_file_names, standalone_html};
 
-use crate::base::time::Instant;
-use crate::sim::{Scenario, ScenarioError};
-
-/// The content of a link or a file.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Permalink {
-    pub scenario: Scenario,
-    /// The instant at which the simulation opens.
-    pub at: Instant,
-    /// The name of the diagram; empty for the default.
-    pub picture: String,
-    /// The name of the second diagram, if two are shown.
-    pub second: Option<String>,
-    /// The pod whose view of the ring is shown; `None` shows the simulation's ground truth.
-    pub observer: Option<String>,
-    /// The name of the selected pod.
-    pub selected: Option<String>,
-    /// The ingester whose next heartbeat is followed.
-    pub follow: Option<String>,
-    /// The labels of the traced log stream; `None` for the default labels.
-    pub stream: Option<String>,
-    /// The run's fingerprint at `at`, used to verify that the opened run is identical.
-    pub fingerprint: Option<u64>,
-}
-
-impl Permalink {
-    /// A permalink to the start of `scenario`.
-    pub fn new(scenario: Scenario) -> Self {
-        Self {
-            scenario,
-            at: Instant::START,
-            picture: String::new(),
-            second: None,
-            observer: None,
-            selected: None,
-            follow: None,
-            stream: None,
-            fingerprint: None,
-        }
-    }
-}
+use crate::sim::ScenarioError;
 
 /// The longest link that browsers, mail and chat clients all handle.
 pub const MAX_LINK_BYTES: usize = 8_000;
@@ -114,9 +78,7 @@ pub enum LinkError {
     )]
     Fingerprint { value: String },
     /// The file has an unsupported format version, probably because a newer version of Ringside wrote it.
-    #[error(
-        "the file has version {version}, but this page reads version {FILE_FORMAT_VERSION}: reload the page to update it"
-    )]
+    #[error("{}", explain_version(version))]
     Version { version: String },
     /// The scenario is invalid.
     #[error(transparent)]
@@ -127,7 +89,14 @@ fn check_length(what: &'static str, length: usize, most: usize) -> Result<(), Li
     if length > most { Err(LinkError::TooLong { what, length, most }) } else { Ok(()) }
 }
 
-const FILE_FORMAT_VERSION: u64 = 1;
+fn explain_version(version: &str) -> String {
+    if version == "2" {
+        return "the run has settings or commands of version 2, which only Simulate, figures and `ringside run` open".into();
+    }
+    format!(
+        "the file has version {version}, but this page reads versions 1 and 2: reload the page to update it"
+    )
+}
 
 #[cfg(test)]
 mod tests;

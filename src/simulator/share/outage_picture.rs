@@ -59,7 +59,7 @@ impl OutagePainter {
         // A bold character is at most two thirds as wide as it is high.
         let title_size = (LANES_SIZE.width * 1.5 / title.len() as f64).min(28.0).floor();
         add_text(&mut scene, (MARGIN, 48.0), Role::Ink, title_size, &title).strong = true;
-        let origin = format!("{} · simulated with Ringside", cluster_label(&run.scenario()));
+        let origin = format!("{} · simulated with Ringside", cluster_label(&run.spec().base()));
         add_text(&mut scene, (MARGIN, 80.0), Role::InkSoft, 15.0, &origin);
         let lanes = paint_lanes(&run, from.saturating_sub(to.since(from) / 8), to, LANES_SIZE);
         scene.insert(&lanes, Point::new(MARGIN, LANES_TOP), LANES_SIZE);

@@ -1,8 +1,8 @@
 //! Snippets that embed a run in a third-party web page: as an iframe, a custom element, a fenced code block,
 //! or a linked image.
 
-use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes, opening_tag};
-use super::{LinkTooLong, Permalink};
+use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, link_attributes, opening_tag};
+use super::{LinkTooLong, Permalink, RunLink};
 use crate::base::markdown::{code_block, escape};
 use crate::base::query;
 use crate::draw::svg::escape_xml;
@@ -25,7 +25,8 @@ impl EmbedSnippets {
         let options = EmbedOptions::default();
         let attributes =
             [("state", link), ("controls", "time")].map(|(name, value)| (name.into(), value.into()));
-        let title = embed_title(permalink, &options);
+        let permalink = permalink.clone().into();
+        let title = embed_title(&permalink, &options);
         Self {
             frame: iframe_snippet(site, title, &attributes, &options),
             element: element_snippet(site, title, &attributes, link),
@@ -45,8 +46,19 @@ impl EmbedFormat {
         options: &EmbedOptions,
         image_name: &str,
     ) -> Result<String, LinkTooLong> {
+        self.snippet_of_link(site, &permalink.clone().into(), options, image_name)
+    }
+
+    /// Like [`Self::snippet`], for a run of any version.
+    pub(crate) fn snippet_of_link(
+        self,
+        site: &str,
+        permalink: &RunLink,
+        options: &EmbedOptions,
+        image_name: &str,
+    ) -> Result<String, LinkTooLong> {
         let title = embed_title(permalink, options);
-        let element_attributes = || figure_attributes(permalink, options, self);
+        let element_attributes = || link_attributes(permalink, options, self);
         Ok(match self {
             Self::Frame => iframe_snippet(site, title, &element_attributes()?, options),
             Self::Element => {
@@ -63,7 +75,7 @@ impl EmbedFormat {
     }
 }
 
-fn embed_title<'a>(permalink: &'a Permalink, options: &'a EmbedOptions) -> &'a str {
+fn embed_title<'a>(permalink: &'a RunLink, options: &'a EmbedOptions) -> &'a str {
     let titles = [&options.caption, &permalink.scenario.title, &permalink.scenario.name];
     titles.into_iter().find(|title| !title.trim().is_empty()).map_or("", |title| title.trim())
 }
@@ -133,6 +145,7 @@ mod tests {
     use super::*;
     use crate::figure::FigureOptions;
     use crate::sim::experiment::catalog;
+    use crate::simulator::share::embed::figure_attributes;
 
     const SITE: &str = "https://x/";
 

@@ -1,6 +1,6 @@
 //! The run that a browser tab keeps while the user is on another page, or reloads this one.
 
-use super::Permalink;
+use super::RunLink;
 use crate::base::query;
 
 /// Browsers allow about 5 MB for everything that a site stores in a tab.
@@ -8,7 +8,7 @@ const MAX_STORED_BYTES: usize = 2_000_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct StoredRun {
-    pub(crate) permalink: Permalink,
+    pub(crate) permalink: RunLink,
     pub(crate) is_playing: bool,
     /// The query string of the link that was opened last; empty if there was none.
     pub(crate) link: String,
@@ -26,7 +26,7 @@ impl StoredRun {
         let (header, file) = text.split_once('\n').filter(|_| text.len() <= MAX_STORED_BYTES)?;
         let value = |name: &str| query::decode(header).find(|(key, _)| *key == name)?.1;
         Some(Self {
-            permalink: Permalink::from_file(file).ok()?,
+            permalink: RunLink::from_file(file).ok()?,
             is_playing: value("playing")?.parse().ok()?,
             link: value("link")?,
         })
@@ -41,7 +41,7 @@ mod tests {
     #[test]
     fn a_stored_run_comes_back_whole_or_not_at_all() {
         let scenario = catalog::find("second-ghost").unwrap();
-        let permalink = Permalink { selected: Some("loki-1".into()), ..Permalink::new(scenario) };
+        let permalink = RunLink { selected: Some("loki-1".into()), ..RunLink::new(scenario.into()) };
         let mut run = StoredRun { permalink, is_playing: true, link: "scenario=second-ghost&t=1m\n".into() };
         let text = run.to_text().unwrap();
         assert_eq!(StoredRun::from_text(&text).as_ref(), Some(&run));

@@ -5,6 +5,8 @@ use std::time::Duration;
 use proptest::prelude::*;
 
 use super::*;
+use crate::base::time::Instant;
+use crate::sim::Scenario;
 use crate::sim::experiment::{catalog, swarm};
 
 fn built_in_permalink() -> Permalink {
@@ -154,7 +156,9 @@ fn invalid_files_give_specific_errors() {
     let error = |text: &str| Permalink::from_file(text).unwrap_err().to_string();
     assert!(error("{").starts_with("file: EOF while parsing"), "{}", error("{"));
     assert!(error("[]").starts_with("scenario: "));
-    assert!(error(r#"{"ringside": 2}"#).starts_with("the file has version 2, but this page reads version 1"));
+    assert!(
+        error(r#"{"ringside": 3}"#).starts_with("the file has version 3, but this page reads versions 1")
+    );
     assert!(error(r#"{"ringside": 1, "at": "1s"}"#).starts_with("file: missing field `scenario`"));
     assert!(error(r#"{"ringside": 1, "at": 1}"#).starts_with("at: "));
     assert!(error(r#"{"ringside": 1, "at": "now", "scenario": {}}"#).starts_with("at: \"now\""));

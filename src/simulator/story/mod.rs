@@ -6,6 +6,8 @@ pub mod sentences;
 
 use std::time::Duration;
 
+use ringside_engine::internal::{RunAction, RunSpec, RunStep};
+
 use crate::base::time::Instant;
 use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
 
@@ -49,13 +51,29 @@ pub fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Co
     events.map(|step| (Instant::START + step.at.0, &step.command))
 }
 
+/// Like [`is_main_event`], for a step of either version.
+pub(crate) fn is_main_step(step: &RunStep) -> bool {
+    match &step.action {
+        RunAction::Command(command) => is_main_event(command),
+        RunAction::Change(_) => true,
+    }
+}
+
+pub(crate) fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {
+    steps.iter().filter(|step| is_main_step(step)).map(RunStep::instant)
+}
+
 /// The default time at which the simulator opens a scenario: shortly before the first event, with the cluster
 /// running. A scenario about startup opens at its start.
 pub fn opening_time(scenario: &Scenario) -> Instant {
+    opening_time_of(&scenario.clone().into())
+}
+
+pub(crate) fn opening_time_of(scenario: &RunSpec) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
     let is_about_startup =
         scenario.expect.iter().any(|expectation| expectation.at.is_some_and(|at| at < STARTUP_PERIOD));
-    match main_events(&scenario.steps).map(|(at, _)| at).min() {
+    match main_step_times(&scenario.steps).min() {
         _ if is_about_startup => Instant::START,
         Some(first_event_at) if first_event_at < startup_end => Instant::START,
         Some(first_event_at) => first_event_at.saturating_sub(LEAD_TIME),

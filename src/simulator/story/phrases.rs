@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::RunAction;
+
 use super::ingester_names::MAX_NAMES;
 use super::sentences::Phrase;
 use crate::base::text::{format_short_list, format_short_percent, plural_without_separators};
@@ -29,6 +31,14 @@ pub(crate) fn store_name(simulation: &Simulation) -> Phrase {
 /// Like `command_clause`, but falls back to the journal's description of the command.
 pub(crate) fn describe_command(command: &Command, is_past: bool, store: &Phrase) -> String {
     command_clause(command, is_past, store).map_or_else(|| command.describe(), |clause| clause.to_string())
+}
+
+/// Like [`command_label`], for a command of either version.
+pub(crate) fn action_label(action: &RunAction) -> String {
+    match action {
+        RunAction::Command(command) => command_label(command),
+        RunAction::Change(change) => change.describe(),
+    }
 }
 
 /// A command as an item of a list, in which it must differ from the others: a cut says whom it isolates.

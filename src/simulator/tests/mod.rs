@@ -2,6 +2,7 @@
 
 mod random_walk;
 mod requests;
+mod version_2;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::ring_config;
+
 use super::healing::Healing;
 use super::islands::Island;
 use super::snapshot::{RingCopy, observe_ring, observer_time, sample_copies};
@@ -59,6 +61,8 @@ struct CopySummary {
     gone: Vec<Arc<str>>,
     /// The number of entries, up to the replication factor.
     size: usize,
+    replication_factor: usize,
+    is_zone_aware: bool,
 }
 
 /// What the cause of a failure depends on, besides the ring.
@@ -196,7 +200,9 @@ impl CopySummary {
         Self {
             misjudged: misjudged.map(|((id, _), _)| Arc::clone(id)).collect(),
             gone: Vec::new(),
-            size: ring.instances().len().min(simulation.world.options.replication_factor),
+            size: ring.instances().len().min(ring.config().replication_factor),
+            replication_factor: ring.config().replication_factor,
+            is_zone_aware: ring.config().zone_awareness_enabled,
         }
     }
 
@@ -220,7 +226,13 @@ impl CopySummary {
                 summary.misjudged.push(Arc::clone(id));
             }
         });
-        Self { size: summary.size.min(simulation.world.options.replication_factor), ..summary }
+        let replication_factor = ring_config(simulation, Some(pod.index)).replication_factor;
+        Self {
+            size: summary.size.min(replication_factor),
+            replication_factor,
+            is_zone_aware: process.zone_awareness_enabled,
+            ..summary
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::internal::shares_entries;
+use ringside_engine::internal::{ring_config, shares_entries};
 
 use super::series::Sample;
 use crate::base::time::{Instant, WallTime};
@@ -164,7 +164,7 @@ impl SnapshotBuilder {
     fn fill_true_states(&mut self, simulation: &Simulation, true_states: &mut [Belief]) {
         self.merged_ring = merge_newest_entries(simulation);
         let world = &simulation.world;
-        let timeout = world.options.lifecycler.heartbeat_timeout.0;
+        let timeout = ring_config(simulation, None).heartbeat_timeout;
         let evaluator = HeartbeatEvaluator::new(world.clock(0).wall_time_at(world.now), timeout);
         true_states.fill(Belief::default());
         RingCopy::Watched(&self.merged_ring).for_each_entry(self.belief_writer(evaluator, true_states));
@@ -247,16 +247,7 @@ pub(super) fn refresh_ring_from(
         (Some(merged_ring), None) => true_ring(merged_ring),
         _ => ring_seen_by(simulation, observer),
     };
-    let options = &simulation.world.options;
-    let process = observer.and_then(|pod| simulation.pods.get(pod as usize)?.process.as_ref());
-    let timeout = options.lifecycler.heartbeat_timeout.0;
-    let config = RingConfig {
-        replication_factor: options.replication_factor,
-        zone_awareness_enabled: process
-            .map_or(options.zone_awareness_enabled, |process| process.zone_awareness_enabled),
-        heartbeat_timeout: process.map_or(timeout, |process| process.heartbeat_timeout),
-        ..RingConfig::default()
-    };
+    let config = ring_config(simulation, observer);
     match (observed, ring) {
         (None, ring) => ring.take().is_some(),
         (Some(desc), Some(ring)) if *ring.config() == config => ring.update(&desc) == RingUpdate::Different,

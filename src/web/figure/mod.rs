@@ -26,14 +26,15 @@ use super::surface::Surface;
 use crate::base::time::Instant;
 use crate::draw::palette;
 use crate::draw::pointer::PointerState;
+use crate::figure::spec::FigureSpec;
 use crate::figure::views::View;
 use crate::figure::{
-    Autoplay, Figure as FigureModel, FigureOptions, FigureOptionsError, FigureProbe, GoalReached,
-    ListedEntry, RingListing, StatusBadge,
+    Autoplay, Figure as FigureModel, FigureOptionsError, FigureProbe, GoalReached, ListedEntry, RingListing,
+    StatusBadge,
 };
 use crate::loki::Labels;
 use crate::sim::Command;
-use crate::simulator::share::{LinkError, Permalink};
+use crate::simulator::share::{LinkError, RunLink};
 use crate::simulator::{SearchHit, SimulatorError, StopCondition};
 
 /// How long the simulation may run in each animation frame. The rest of the frame's 16 ms is left to the
@@ -114,8 +115,8 @@ impl Figure {
     ) -> Result<Self, FigureError> {
         let attribute = |name: &str| host.get_attribute(name);
         let options = match scenario_text {
-            Some(text) => FigureOptions::from_permalink(Permalink::from_file(text)?, attribute)?,
-            None => FigureOptions::from_attributes(attribute)?,
+            Some(text) => FigureSpec::from_permalink(RunLink::from_file(text)?, attribute)?,
+            None => FigureSpec::from_attributes(attribute)?,
         };
         Self::with_options(host, root, options, site_url).inspect(|figure| figure.restyle(is_host_dark))
     }
@@ -123,11 +124,11 @@ impl Figure {
     fn with_options(
         host: HtmlElement,
         root: &web_sys::Node,
-        options: FigureOptions,
+        options: FigureSpec,
         site_url: &str,
     ) -> Result<Self, FigureError> {
         let (autoplay, controls) = (options.play, options.controls);
-        let mut model = FigureModel::new(options)?;
+        let mut model = FigureModel::from_spec(options)?;
         model.look.reduced_motion = browser::prefers_reduced_motion();
         model.set_playing(autoplay == Autoplay::Visible && !model.look.reduced_motion);
         let elements = FigureElements::new(root, controls, site_url).ok_or(FigureError::NoCanvas)?;
@@ -378,7 +379,7 @@ impl FigureState {
         }
         let is_walking = self.paint(elapsed);
         let branch = self.model.branch();
-        self.recovery_point.update(branch.steps().len() as u64, branch);
+        self.recovery_point.update(branch.run_steps().len() as u64, branch);
         self.elements.update_clock(&self.model);
         self.update_text();
         self.update_goal_progress();

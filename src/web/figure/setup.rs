@@ -4,10 +4,10 @@ use wasm_bindgen::JsError;
 use web_sys::{HtmlElement, Node};
 
 use super::Figure;
-use crate::figure::FigureOptions;
 use crate::figure::block::{parse_commands, resolve_options};
+use crate::figure::spec::FigureSpec;
 use crate::figure::views::View;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 
 /// `file` is what the attributes lead to, and `loaded` a scenario that a script has put in their place.
 pub fn start_figure(
@@ -19,7 +19,7 @@ pub fn start_figure(
 ) -> Result<Figure, JsError> {
     let attribute: &dyn Fn(&str) -> Option<String> = &|name| host.get_attribute(name);
     let options = match loaded {
-        Some(text) => FigureOptions::from_permalink(Permalink::from_file(&text)?, attribute)?,
+        Some(text) => FigureSpec::from_permalink(RunLink::from_file(&text)?, attribute)?,
         None => resolve_options(attribute, file.as_deref())?,
     };
     let figure = Figure::with_options(host, root, options, site_url)?;

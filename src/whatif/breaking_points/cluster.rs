@@ -17,7 +17,7 @@ use crate::sim::{Command, GoDuration, TimedCommand};
 use crate::simulator::setup::from_ring::{
     FromRingError, RealIngester, ScenarioAt, by_group, list_ingesters, scenario_from_ingesters,
 };
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);
@@ -186,8 +186,8 @@ impl RealCluster {
     }
 
     /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.
-    pub(crate) fn shareable(&self, fault: &Fault) -> Option<Permalink> {
+    pub(crate) fn shareable(&self, fault: &Fault) -> Option<RunLink> {
         let ScenarioAt { scenario, at } = self.scenario(fault);
-        Permalink { at, ..Permalink::new(scenario) }.anonymized()
+        RunLink { at, ..RunLink::new(scenario.into()) }.anonymized()
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
+use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
 
 use super::cluster::RealCluster;
 use super::line::{
@@ -170,14 +170,18 @@ pub(crate) fn simulate(cluster: &RealCluster, strategy: Strategy) -> Option<Cost
     let step_times = || run.scenario.steps.iter().map(|step| step.at.0);
     let wait = step_times().max()? - step_times().min()?;
     run.limit = wait + batch_limit * sampled_batches;
-    let mut outcome = run.run(1).ok()?;
-    outcome.failing.retain(|period| period.to > wait);
-    let first_failure = outcome
-        .failing
-        .first()
-        .map(|period| (period.from + OPENS_AFTER.0.min((period.to - period.from) / 2)).saturating_sub(wait));
     // The query frontend of a single process stops with it.
-    let slow = apply_query_retries(&mut outcome, if cluster.ingesters.len() > 1 { DEFAULT_TRIES } else { 1 });
+    let tries = if cluster.ingesters.len() > 1 { DEFAULT_TRIES } else { 1 };
+    let mut retried = RetriedRollout::run(&run, 1, tries).ok()?;
+    for outcome in [&mut retried.outcome, &mut retried.first_tries] {
+        outcome.failing.retain(|period| period.to > wait);
+    }
+    let first_failure =
+        retried.first_tries.failing.first().map(|period| {
+            (period.from + OPENS_AFTER.0.min((period.to - period.from) / 2)).saturating_sub(wait)
+        });
+    let slow = retried.slow_queries();
+    let outcome = retried.outcome;
     let scale = |time: Duration| time * batches / sampled_batches;
     let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);
     Some(Cost {

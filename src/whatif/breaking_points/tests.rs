@@ -13,7 +13,7 @@ use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
 use crate::sim::{GoDuration, Simulation};
 use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::simulator::share::{MAX_LINK_BYTES, Permalink};
+use crate::simulator::share::{MAX_LINK_BYTES, RunLink};
 use crate::snapshots::assert_snapshots;
 
 const NOW: i64 = 1_000_000;
@@ -210,19 +210,19 @@ fn no_secret_reaches_a_link_and_a_shared_link_has_tokens_but_no_names() {
         ring: {zone_awareness_enabled: true, kvstore: {store: memberlist, prefix: hunter2, consul: {acl_token: hunter2}}}\n";
     assert!(build_scenario(&examine(config).unwrap()).unwrap().scenario.to_json().contains("hunter2"));
     let cluster = shape(6, 3, 1).with(config);
-    let token_sets = |link: &Permalink| {
+    let token_sets = |link: &RunLink| {
         let mut sets: Vec<_> = link.scenario.options.tokens_files.values().cloned().collect();
         sets.sort();
         sets
     };
     for fault in build_card(&cluster).map(|line| line.fault).into_iter().chain([Fault::default()]) {
-        let own = Permalink::new(cluster.scenario(&fault).scenario);
+        let own = RunLink::new(cluster.scenario(&fault).scenario.into());
         assert!(!own.to_file().contains("hunter2") && !own.to_file().contains("172.31"));
         let query = cluster.shareable(&fault).unwrap().to_long_query_string().unwrap();
-        let shared = Permalink::from_query_string(&query).unwrap().unwrap();
+        let shared = RunLink::from_query_string(&query).unwrap().unwrap();
         assert!(!shared.to_file().contains("acme"), "{}", shared.to_file());
         assert_eq!(token_sets(&shared), token_sets(&own));
-        Simulation::from_scenario(&shared.scenario).unwrap();
+        shared.scenario.start().unwrap();
     }
 }
 
@@ -233,10 +233,10 @@ fn small_clusters_fit_any_link_larger_ones_a_long_link_and_the_largest_a_file() 
     };
     assert!(shared(7, 128).to_long_query_string().unwrap().len() <= MAX_LINK_BYTES);
     let long = shared(200, 128);
-    assert_eq!(Permalink::from_query_string(&long.to_long_query_string().unwrap()), Ok(Some(long)));
+    assert_eq!(RunLink::from_query_string(&long.to_long_query_string().unwrap()), Ok(Some(long)));
     assert_eq!(shared(300, 128).to_long_query_string(), None);
     let largest = shared(300, 512);
     assert_eq!(largest.to_long_query_string(), None);
-    let opened = Permalink::from_file(&largest.to_file()).unwrap();
+    let opened = RunLink::from_file(&largest.to_file()).unwrap();
     assert!(opened == largest && opened.at > Instant::START);
 }

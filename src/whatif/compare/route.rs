@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::iter::repeat;
 use std::time::Duration;
 
-use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
+use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
 
 use crate::sim::experiment::rolling_update::{RequestKind, RolloutRun};
 use crate::sim::{Command, GoDuration, Scenario, TimedCommand, WorkloadChange};
@@ -13,7 +13,7 @@ use crate::whatif::design::{Design, build_scenario};
 
 const START_SECS: u64 = 5;
 /// The time from one removal to the next: enough to flush, and for all to hear that the ingester has left.
-/// The steps wait longer, for the index, which the simulator doesn't have.
+/// The steps wait longer, for the index, which no request's success depends on.
 const STAGE_SECS: u64 = 45;
 /// Of more removals, only the last ones are simulated. They are the riskiest, because the ring is smallest.
 pub(super) const MAX_SIMULATED_REMOVALS: usize = 12;
@@ -198,9 +198,9 @@ fn measure(scenario: &Scenario) -> Option<Option<Failures>> {
     // A run ends after its last command if all pods are Ready, even while a removed one still flushes.
     let command = Command::Workload(WorkloadChange::default());
     run.scenario.steps.push(TimedCommand { at: scenario.until, command, note: String::new() });
-    let mut outcome = run.run(1).ok()?;
-    let is_lasting = outcome.failing.iter().any(|period| period.to + Duration::from_secs(2) >= outcome.lasts);
-    apply_query_retries(&mut outcome, DEFAULT_TRIES);
+    let RetriedRollout { outcome, first_tries } = RetriedRollout::run(&run, 1, DEFAULT_TRIES).ok()?;
+    let is_lasting =
+        first_tries.failing.iter().any(|period| period.to + Duration::from_secs(2) >= outcome.lasts);
     let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);
     Some((!outcome.failing.is_empty()).then(|| Failures {
         pushes: outcome.failure_duration(RequestKind::Pushes),

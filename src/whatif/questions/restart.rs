@@ -1,6 +1,6 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
-use ringside_engine::internal::{DEFAULT_TRIES, apply_query_retries};
+use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
@@ -76,8 +76,9 @@ pub(crate) fn simulate_rollout(
     seed: u64,
     run_index: u32,
 ) -> Result<Vec<f64>, WhatifError> {
-    let mut outcome = rollout.run(seed.wrapping_add(u64::from(run_index)))?;
-    let slow_queries = apply_query_retries(&mut outcome, DEFAULT_TRIES);
+    let run = RetriedRollout::run(rollout, seed.wrapping_add(u64::from(run_index)), DEFAULT_TRIES)?;
+    let slow_queries = run.slow_queries();
+    let outcome = run.outcome;
     let duration_secs = outcome.lasts.as_secs_f64().max(1.0);
     let failure_seconds = |kind: RequestKind| {
         let periods = outcome.failing.iter().filter(|period| period.what == kind);

@@ -180,3 +180,24 @@ fn an_outage_is_copied_as_a_picture_in_three_clicks_from_another_tab() {
     page.wait_until("a PNG is copied", |page| page.eval("return window.copied > 10000", &[]) == true);
     page.assert_console_is_clean();
 }
+
+#[test]
+fn a_run_of_version_2_goes_from_a_file_through_a_link_into_a_figure() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?scenario=healthy-3");
+    let file = r#"{"ringside": 2, "at": "12s", "scenario": {"name": "mine", "until": "1m",
+        "options": {"settled": true}, "settings": {"volumes": false},
+        "steps": [{"at": "10s", "do": {"lose_disk": {"pod": "loki-1"}}}]}}"#;
+    page.drop_file("[data-testid=pane-cluster]", "mine.json", file);
+    page.wait_for_text("[data-testid=now]", "0:12.000");
+    let link = open_share_dialog(&page);
+    let (_, query) = link.split_once('?').unwrap();
+
+    page.navigate("");
+    page.navigate(&format!("#/simulate?{query}"));
+    page.wait_for_text("#application", "loki-1 loses its disk");
+    page.navigate(&format!("embed.html?{query}"));
+    page.wait_for_text("ringside-figure >> .figure-verdicts", "no spare");
+    page.assert_console_is_clean();
+}

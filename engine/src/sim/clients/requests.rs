@@ -1,12 +1,10 @@
-//! The per-process state of the write and read paths: pushes and queries in flight, and an ingester's
-//! unflushed records.
+//! The per-process state of the write and read paths: pushes and queries in flight.
 
 use std::sync::Arc;
 
 use crate::base::time::Instant;
 use crate::dskit::ring::LookupBuffer;
 use crate::loki::{PushTracker, ShardTracker};
-use crate::sim::World;
 
 /// A process's requests to ingesters, and the records it holds as an ingester.
 #[derive(Debug, Clone, Default)]
@@ -14,9 +12,7 @@ pub struct RequestState {
     pub(crate) pushes: Vec<PendingPush>,
     pub(crate) queries: Vec<PendingQuery>,
     pub(crate) next_id: u32,
-    /// The records that this ingester holds in memory, oldest first, each with its arrival time and its index
-    /// in the `Ledger`.
-    pub(crate) unflushed: Vec<(Instant, u32)>,
+    pub(crate) in_memory_count: usize,
     pub(crate) shard_tracker: ShardTracker,
     pub(crate) lookup_buffer: LookupBuffer,
     pub(crate) push_responses: ResponseCounts,
@@ -43,7 +39,7 @@ pub(crate) struct PendingPush {
     pub(crate) id: u32,
     pub(crate) started_at: Instant,
     pub(crate) tracker: PushTracker,
-    /// The `Ledger` index of each stream's record.
+    /// The `Ledger` ID of each stream's record.
     pub(crate) records: Vec<u32>,
     pub(crate) targets: Vec<PushTarget>,
     /// The IDs of the ingesters that have accepted the push.
@@ -66,6 +62,8 @@ pub(crate) struct PendingQuery {
     pub(crate) responses: Vec<(usize, Option<bool>)>,
     /// The address of each queried ingester.
     pub(crate) addresses: Vec<Arc<str>>,
+    /// How often the query frontend has tried this query before.
+    pub(crate) failed_tries: u32,
     pub(crate) deadline: Instant,
     pub(crate) group_count: usize,
     /// How many groups may fail.
@@ -75,42 +73,7 @@ pub(crate) struct PendingQuery {
 impl RequestState {
     /// How many records this ingester holds in memory.
     pub fn in_memory_count(&self) -> usize {
-        self.unflushed.len()
-    }
-
-    /// The `Ledger` indices of the records that this ingester holds in memory.
-    pub(crate) fn record_indices(&self) -> impl Iterator<Item = u32> {
-        self.unflushed.iter().map(|(_, record)| *record)
-    }
-
-    /// Writes everything in memory to the object store.
-    pub(crate) fn flush(&mut self, world: &mut World) {
-        for (_, record) in self.unflushed.drain(..) {
-            world.ledger.mark_flushed(record);
-        }
-    }
-
-    /// Restores the records of the write-ahead log.
-    pub(crate) fn replay_wal(&mut self, wal: Vec<(Instant, u32)>) {
-        self.unflushed.extend(wal);
-    }
-
-    /// Empties the memory of a process that has ended, and returns the records that survive in the
-    /// write-ahead log. Other unflushed records are lost.
-    pub(crate) fn crash(&mut self, keeps_wal: bool, world: &mut World) -> Vec<(Instant, u32)> {
-        let now = world.now;
-        let flush_after = world.options.ingester.flush_after.0;
-        let mut wal = Vec::new();
-        for (arrived_at, record) in self.unflushed.drain(..) {
-            if now.since(arrived_at) >= flush_after {
-                world.ledger.mark_flushed(record);
-            } else if keeps_wal {
-                wal.push((arrived_at, record));
-            } else {
-                world.ledger.remove_copy(record);
-            }
-        }
-        wal
+        self.in_memory_count
     }
 }
 

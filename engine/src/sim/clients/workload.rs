@@ -16,8 +16,9 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{
     BatchOutcome, ErrorFamily, HeartbeatHealth, InstanceResponse, LookupBuffer, Operation,
 };
+use crate::loki::query_retry::retry_waits;
 use crate::loki::{KeyedStream, Labels, PushTracker, shard_stream, with_service_name};
-use crate::sim::events::event::{EventKind, IngesterPush};
+use crate::sim::events::event::{EventKind, IngesterPush, WORLD_POD_INDEX};
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::network::dns::{HostPort, address_with_port};
 use crate::sim::process::Process;
@@ -43,6 +44,11 @@ impl Process {
     /// Whether the process accepts pushes from clients.
     pub fn accepts_pushes(&self) -> bool {
         !self.stop_received && self.is_module_running("distributor")
+    }
+
+    /// Whether the process accepts pushes as an ingester.
+    pub(crate) fn takes_lines(&self) -> bool {
+        !self.stop_received && self.is_module_running("ingester")
     }
 
     /// Whether the process responds to queries as an ingester. It still responds while it flushes before
@@ -203,13 +209,13 @@ impl Process {
 
     /// Handles a push that arrives at this ingester.
     pub(crate) fn on_ingester_push(&mut self, push: &IngesterPush, world: &mut World) {
-        let error = if self.stop_received || !self.is_module_running("ingester") {
+        let error = if !self.takes_lines() {
             Some(Arc::from(SHUTTING_DOWN_ERROR))
         } else {
             for record in push.records.iter() {
-                world.ledger.add_copy(*record);
-                self.requests.unflushed.push((world.now, *record));
+                world.ledger.add_copy(self.pod, *record, world.now);
             }
+            self.requests.in_memory_count += push.records.len();
             None
         };
         if let Some(latency) = world.network.one_way_latency(self.pod, push.from) {
@@ -274,7 +280,7 @@ impl Process {
     }
 
     /// Handles a query from a client by querying the ingesters.
-    pub(crate) fn query(&mut self, world: &mut World) {
+    pub(crate) fn query(&mut self, failed_tries: u32, world: &mut World) {
         let health = self.heartbeat_health(world);
         let mut buffer = std::mem::take(&mut self.requests.lookup_buffer);
         let routes = match self.ring(RingKind::Ingester, world) {
@@ -295,7 +301,7 @@ impl Process {
         self.requests.lookup_buffer = buffer;
         let (targets, max_errors) = match routes {
             Ok(routes) => routes,
-            Err(error) => return self.finish_query(Some(error), 0, world),
+            Err(error) => return self.finish_query(Some(error), 0, failed_tries, world),
         };
         let id = self.requests.next_id;
         self.requests.next_id += 1;
@@ -319,6 +325,7 @@ impl Process {
             id,
             responses,
             addresses,
+            failed_tries,
             deadline,
             group_count,
             max_errors,
@@ -366,14 +373,36 @@ impl Process {
                 connection_refused(&query.addresses[target_index as usize])
             }
         });
-        self.finish_query(error, queried_count, world);
+        self.finish_query(error, queried_count, query.failed_tries, world);
     }
 
-    fn finish_query(&mut self, error: Option<String>, queried_count: usize, world: &mut World) {
+    fn finish_query(
+        &mut self,
+        error: Option<String>,
+        queried_count: usize,
+        failed_tries: u32,
+        world: &mut World,
+    ) {
         world.add_to_fingerprint(u64::from(error.is_some()) << 49 | u64::from(self.pod));
         self.requests.query_responses.count(error.is_none());
-        world.ledger.record_query(error.as_deref());
-        world.record(Some(self.pod), JournalEvent::Query { error, asked: queried_count });
+        if world.end_query_try(failed_tries, error.as_deref()) {
+            world.record(Some(self.pod), JournalEvent::Query { error, asked: queried_count });
+        }
+    }
+}
+
+impl World {
+    /// Does what the query frontend does after a try: it schedules another, or answers the client. Returns
+    /// whether it answered.
+    pub(crate) fn end_query_try(&mut self, failed_tries: u32, error: Option<&str>) -> bool {
+        if error.is_some()
+            && let Some(wait) = retry_waits(self.settings.query_tries).nth(failed_tries as usize)
+        {
+            self.schedule(self.now + wait, WORLD_POD_INDEX, failed_tries + 1, EventKind::Query);
+            return false;
+        }
+        self.ledger.record_query(error);
+        true
     }
 }
 

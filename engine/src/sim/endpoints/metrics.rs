@@ -42,7 +42,7 @@ impl Process {
             }
         }
         if self.has_module("distributor") {
-            let replication_factor = world.options.replication_factor as f64;
+            let replication_factor = self.replication_factor as f64;
             let help = "The configured replication factor.";
             out.add(Gauge, "loki_distributor_replication_factor", help, &[], replication_factor);
         }

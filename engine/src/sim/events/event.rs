@@ -13,7 +13,8 @@ pub struct Event {
     /// The index of the target pod, or [`WORLD_POD_INDEX`] if the event concerns no single pod.
     pub pod: u32,
     /// Identifies the pod's process, so that a restarted process does not get its predecessor's events. An
-    /// epoch of 0 addresses the pod itself, whichever process runs in it.
+    /// epoch of 0 addresses the pod itself, whichever process runs in it. A `Query` has no pod, and counts its
+    /// failed tries here.
     pub epoch: u32,
     /// The kind of event, with its payload.
     pub what: EventKind,

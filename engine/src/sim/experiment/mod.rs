@@ -5,6 +5,7 @@ pub mod catalog;
 pub mod convergence;
 mod expect;
 mod report;
+pub(crate) mod retried_rollout;
 pub mod rolling_update;
 pub mod swarm;
 

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::loki::query_retry::{MAX_BACKOFF, retry_window};
 use crate::sim::{
     Command, GoDuration, Pod, Scenario, Simulation, SimulationError, TimedCommand, WorkloadChange,
     WorkloadOptions,
@@ -47,11 +46,11 @@ pub enum RequestKind {
     Queries,
 }
 
-const SECOND: Duration = Duration::from_secs(1);
+pub(super) const SECOND: Duration = Duration::from_secs(1);
 /// The push rate per ingester, per second. The total rate grows with the cluster, because each push has one
 /// stream and a restart affects a smaller share of the streams in a larger cluster.
 const PUSHES_PER_INGESTER: u32 = 3;
-const QUERIES_PER_SECOND: u32 = 2;
+pub(super) const QUERIES_PER_SECOND: u32 = 2;
 const STREAM_COUNT: u32 = 10_000;
 /// A gap of up to this many seconds without a failure may be random, so it doesn't end a failure period.
 const MAX_GAP_SECS: usize = 2;
@@ -62,7 +61,7 @@ impl RolloutRun {
     }
 
     /// The time of the first command that can stop a pod.
-    fn start_offset(&self) -> Duration {
+    pub(super) fn start_offset(&self) -> Duration {
         let stops_pods = |step: &&TimedCommand| {
             matches!(
                 step.command,
@@ -111,7 +110,7 @@ impl RolloutRun {
     }
 
     /// The scenario, with its workload replaced by the one used for measuring.
-    fn measuring_scenario(&self, seed: u64, start_offset: Duration) -> Scenario {
+    pub(super) fn measuring_scenario(&self, seed: u64, start_offset: Duration) -> Scenario {
         let mut scenario =
             Scenario { seed, until: GoDuration(start_offset + self.limit), ..self.scenario.clone() };
         scenario.options.journal = 0;
@@ -148,32 +147,10 @@ impl RolloutOutcome {
     pub fn failure_duration(&self, kind: RequestKind) -> Duration {
         self.failing.iter().filter(|period| period.what == kind).map(|period| period.to - period.from).sum()
     }
-
-    /// Removes the query failures that a query frontend hides by trying each query `tries` times, which the
-    /// engine doesn't do. Returns for how long queries are slow instead.
-    ///
-    /// A query succeeds if its last try comes after the gap, so the end of each gap only delays queries.
-    pub(crate) fn apply_query_retries(&mut self, tries: u8) -> Duration {
-        let window = Duration::from_secs(retry_window(tries).as_secs());
-        let without_retries = self.failure_duration(RequestKind::Queries);
-        // A rollout that was cut off may end in the middle of a gap.
-        let mut next_gap = (!self.finished).then_some((self.lasts, Duration::MAX));
-        for period in self.failing.iter_mut().rev().filter(|period| period.what == RequestKind::Queries) {
-            // All tries can miss a recovery that is shorter than one wait.
-            let gap_end = match next_gap {
-                Some((start, end)) if start.saturating_sub(period.to) < MAX_BACKOFF => end,
-                _ => period.to,
-            };
-            next_gap = Some((period.from, gap_end));
-            period.to = gap_end.saturating_sub(window).clamp(period.from, period.to);
-        }
-        self.failing.retain(|period| period.from < period.to);
-        without_retries.saturating_sub(self.failure_duration(RequestKind::Queries))
-    }
 }
 
 #[derive(Debug, Clone, Copy, Default)]
-struct RequestCounts {
+pub(super) struct RequestCounts {
     failed: u64,
     total: u64,
 }
@@ -181,7 +158,7 @@ struct RequestCounts {
 impl RequestCounts {
     /// The counts for one second. Clients never pause, so a second without any response means that no process
     /// accepted requests, and counts as one failure.
-    fn new(failed: u64, ok: u64) -> Self {
+    pub(super) fn new(failed: u64, ok: u64) -> Self {
         match failed + ok {
             0 => Self { failed: 1, total: 1 },
             total => Self { failed, total },
@@ -195,7 +172,7 @@ fn all_pods_are_ready(simulation: &Simulation) -> bool {
 }
 
 /// Groups per-second counts into periods in which some requests failed.
-fn failure_periods(
+pub(super) fn failure_periods(
     kind: RequestKind,
     counts_per_second: impl Iterator<Item = RequestCounts>,
 ) -> Vec<FailurePeriod> {
@@ -298,36 +275,6 @@ mod tests {
         rollout.limit = Duration::from_secs(400);
         let outcome = rollout.run(1).unwrap();
         assert!(!outcome.finished && outcome.lasts == rollout.limit, "{outcome:?}");
-    }
-
-    /// Applies retries to gaps of queries. Returns what is left of the gaps, and the seconds of slow queries.
-    fn with_retries(gaps: &[(u64, u64)], tries: u8, finished: bool) -> (Vec<(u64, u64)>, u64) {
-        let secs = Duration::from_secs;
-        let to_period = |&(from, to): &(u64, u64)| FailurePeriod {
-            what: RequestKind::Queries,
-            from: secs(from),
-            to: secs(to),
-            share: 1.0,
-        };
-        let mut outcome =
-            RolloutOutcome { lasts: secs(100), failing: gaps.iter().map(to_period).collect(), finished };
-        let slow = outcome.apply_query_retries(tries);
-        (
-            outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs())).collect(),
-            slow.as_secs(),
-        )
-    }
-
-    #[test]
-    fn retries_turn_the_last_ten_seconds_of_each_gap_into_slow_queries() {
-        assert_eq!(with_retries(&[(0, 7), (30, 66)], 5, true), (vec![(30, 56)], 17));
-    }
-
-    #[test]
-    fn retries_hide_nothing_without_a_second_try_or_a_lasting_recovery() {
-        assert_eq!(with_retries(&[(0, 7)], 1, true), (vec![(0, 7)], 0));
-        assert_eq!(with_retries(&[(0, 7), (10, 30)], 5, true), (vec![(0, 7), (10, 20)], 10));
-        assert_eq!(with_retries(&[(95, 100)], 5, false), (vec![(95, 100)], 0));
     }
 
     #[test]

@@ -7,6 +7,7 @@ use super::pod::Pod;
 use crate::sim::World;
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::{ExitReason, JournalEvent};
+use crate::sim::lines::storage::StorageEvent;
 use crate::sim::process::Process;
 
 impl Pod {
@@ -23,6 +24,12 @@ impl Pod {
         let ip = host.ip;
         world.add_to_fingerprint(u64::from(self.index) << 32 | u64::from(self.epoch));
         world.record(Some(self.index), JournalEvent::Started { run: self.epoch });
+        world.record_storage(self.index, StorageEvent::Started);
+        if let Some(zone) = &self.settings.zone {
+            self.zone = zone.as_str().into();
+            self.zone_number = world.intern_zone(zone);
+            world.network.move_to_zone(self.index, self.zone_number);
+        }
         self.process = Some(Box::new(Process::new(self, world)));
         let init_delay = self.init_override.memberlist_delay.take().unwrap_or(world.options.deployment.init);
         world.schedule(world.now + init_delay.0, self.index, self.epoch, EventKind::Begin);
@@ -39,9 +46,15 @@ impl Pod {
     /// Cleans up after the process has ended for any reason, and schedules a restart after a crash.
     pub(crate) fn exit(&mut self, reason: ExitReason, world: &mut World) {
         let Some(mut process) = self.process.take() else { return };
-        let keeps_wal = world.options.ingester.wal && !self.disk_full;
-        // The part of the write-ahead log that had not been replayed yet stays on disk.
-        self.wal.extend(process.requests.crash(keeps_wal, world));
+        process.drop_memory(self, world);
+        let is_clean = reason != ExitReason::Killed && process.is_built;
+        world.record_storage(self.index, if is_clean { StorageEvent::Exited } else { StorageEvent::Killed });
+        if is_clean {
+            self.has_shutdown_marker = false;
+        }
+        if self.is_deleted {
+            self.delete(world);
+        }
         self.paused = false;
         self.events_while_paused.clear();
         let host = &mut world.hosts[self.index as usize];
@@ -61,6 +74,22 @@ impl Pod {
             self.crash_count += 1;
             world.schedule(world.now + backoff, self.index, 0, EventKind::Start);
         }
+    }
+
+    /// Deletes the pod as Kubernetes does, as soon as no process runs in it. Only a volume outlasts that.
+    pub(crate) fn delete(&mut self, world: &mut World) {
+        self.is_deleted = self.is_up();
+        if !self.is_up() && !world.settings.volumes {
+            self.lose_disk(world);
+        }
+    }
+
+    /// Empties the disk of a pod that is down.
+    pub(crate) fn lose_disk(&mut self, world: &mut World) {
+        self.tokens.clear();
+        self.wal_count = 0;
+        self.has_shutdown_marker = false;
+        world.record_storage(self.index, StorageEvent::DiskLost);
     }
 
     /// Runs a readiness probe against `/ready`.

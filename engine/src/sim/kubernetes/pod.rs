@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::Address;
 use crate::dskit::ring::Tokens;
 use crate::sim::events::event::EventKind;
 use crate::sim::network::dns::DEFAULT_PORT;
 use crate::sim::process::Process;
+use crate::sim::spec::change::PodSettings;
 use crate::sim::{GoDuration, Target, World};
 
 #[derive(Debug, Clone)]
@@ -44,8 +44,13 @@ pub struct Pod {
     /// The tokens files on the pod's disk.
     pub tokens: BTreeMap<RingKind, Tokens>,
     pub disk_full: bool,
-    /// The records in the pod's write-ahead log.
-    pub(crate) wal: Vec<(Instant, u32)>,
+    pub(crate) wal_count: usize,
+    /// Whether the disk has the file by which `prepare_shutdown` outlasts a crash.
+    pub(crate) has_shutdown_marker: bool,
+    /// Whether Kubernetes removes the pod once its process has ended.
+    pub(crate) is_deleted: bool,
+    /// What the next process starts with.
+    pub(crate) settings: Arc<PodSettings>,
     /// Overrides the duration of the next WAL replay.
     pub(crate) wal_replay_override: Option<GoDuration>,
     pub(crate) init_override: InitOverride,
@@ -77,11 +82,6 @@ pub(crate) struct BindConfig {
 }
 
 impl Pod {
-    /// How many records the pod holds in memory and in its write-ahead log.
-    pub(crate) fn record_count(&self) -> usize {
-        self.wal.len() + self.process.as_ref().map_or(0, |process| process.requests.in_memory_count())
-    }
-
     /// Whether a process is running.
     pub fn is_up(&self) -> bool {
         self.process.is_some()
@@ -99,7 +99,7 @@ impl Pod {
 
     /// How many records are in the write-ahead log but not in a process's memory.
     pub fn wal_record_count(&self) -> usize {
-        self.wal.len()
+        self.wal_count
     }
 
     /// How long the next replay of the write-ahead log takes. Consumes the pod's override.

@@ -1,6 +1,8 @@
 //! Resolves the names that commands use: pods, groups, zones, rings and pod selectors.
 
 use crate::dskit::lifecycle::RingKind;
+use crate::sim::spec::change::Change;
+use crate::sim::spec::step::RunAction;
 use crate::sim::{Command, CommandError, Simulation, TimedCommand};
 
 impl Simulation {
@@ -48,7 +50,11 @@ impl Simulation {
 
     fn check_zone(&self, name: &str) -> Result<(), CommandError> {
         let mut zones: Vec<&str> = Vec::new();
-        for zone in self.world.options.groups.iter().flat_map(|group| &group.zones) {
+        let later_zones = self.steps.iter().filter_map(|step| match &step.action {
+            RunAction::Change(Change::Configure { set, .. }) => set.zone.as_ref(),
+            _ => None,
+        });
+        for zone in self.world.options.groups.iter().flat_map(|group| &group.zones).chain(later_zones) {
             if !zones.contains(&zone.as_str()) {
                 zones.push(zone);
             }

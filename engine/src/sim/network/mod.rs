@@ -123,6 +123,10 @@ impl Network {
         self.host_partitions.push(0);
     }
 
+    pub(super) fn move_to_zone(&mut self, host: u32, zone: u16) {
+        self.host_zones[host as usize] = zone;
+    }
+
     /// Opens a connection from one host to another and sends data. Random numbers are drawn before faults are
     /// applied, so that cutting a link does not change those of later connections.
     pub fn dial(&mut self, from: u32, to: u32, is_memberlist_port: bool, timeout: Duration) -> DialResult {

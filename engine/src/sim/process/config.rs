@@ -75,9 +75,9 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
         zone: Arc::clone(&pod.zone),
     };
     let uses_common_ring = settings.uses_common_ring();
-    let tokens_file: Option<Arc<str>> =
-        settings.persist_tokens.then(|| format!("/var/loki/{}.tokens", kind.name()).into());
-    let saved_tokens = pod.tokens.get(&kind).cloned().filter(|_| settings.persist_tokens);
+    let tokens_path = || Arc::from(format!("/var/loki/{}.tokens", kind.name()));
+    let tokens_file = settings.persist_tokens.then(tokens_path);
+    let mut saved_tokens = pod.tokens.get(&kind).cloned().filter(|_| settings.persist_tokens);
     match kind.preset(uses_common_ring).lifecycler {
         LifecyclerKind::Ingester => {
             let mut config = IngesterLifecyclerConfig::new(kind, uses_common_ring);
@@ -93,9 +93,17 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
                 config.final_sleep = pod.final_sleep_override.unwrap_or(settings.final_sleep).0;
                 config.readiness_check_ring_health = settings.readiness_check_ring_health;
                 config.num_tokens = settings.num_tokens;
-                config.unregister_on_shutdown = settings.unregister_on_shutdown;
-                config.flush_on_shutdown = options.ingester.flush_on_shutdown || !options.ingester.wal;
+                config.unregister_on_shutdown = pod.has_shutdown_marker
+                    || pod.settings.unregister_on_shutdown.unwrap_or(settings.unregister_on_shutdown);
+                config.flush_on_shutdown = pod.has_shutdown_marker
+                    || pod.settings.flush_on_shutdown.unwrap_or(options.ingester.flush_on_shutdown)
+                    || !options.ingester.wal;
                 config.autoforget_unhealthy = options.ingester.autoforget_unhealthy;
+                if let Some(tokens) = &pod.settings.tokens {
+                    let tokens = saved_tokens.insert(tokens.clone().into());
+                    config.num_tokens = tokens.len();
+                    config.tokens_file_path = Some(tokens_path());
+                }
             }
             Lifecycler::Ingester(IngesterLifecycler::new(config, identity, saved_tokens))
         }
@@ -115,9 +123,10 @@ fn build_lifecycler(kind: RingKind, options: &Options, pod: &Pod, world: &World)
     }
 }
 
-/// The heartbeat timeout of a pod's process: its group's override, or else the global setting.
+/// The heartbeat timeout of a pod's process: its own, its group's, or else the global setting.
 pub(crate) fn heartbeat_timeout(options: &Options, pod: &Pod) -> Duration {
-    options.groups[pod.group as usize].heartbeat_timeout.unwrap_or(options.lifecycler.heartbeat_timeout).0
+    let of_group = options.groups[pod.group as usize].heartbeat_timeout;
+    pod.settings.heartbeat_timeout.or(of_group).unwrap_or(options.lifecycler.heartbeat_timeout).0
 }
 
 /// The `memberlist:` block for a pod's process, with its group's override of `join_members`.

@@ -66,6 +66,9 @@ pub struct Process {
     pub heartbeat_timeout: Duration,
     /// Whether the process spreads a stream's replicas over zones.
     pub zone_awareness_enabled: bool,
+    pub(super) replication_factor: usize,
+    /// Whether the process started with settings that were changed during the run.
+    pub(super) is_reconfigured: bool,
     pub(super) exchanges: OpenExchanges,
     pub(super) pending_cas: Vec<PendingCas>,
     pub(super) next_cas_id: u32,

@@ -20,6 +20,7 @@ use crate::dskit::ring::{Desc, Ring, RingConfig};
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::kubernetes::pod::Pod;
+use crate::sim::lines::storage::StorageEvent;
 use crate::sim::world::recorder::Step;
 use crate::sim::{StoreKind, World};
 
@@ -32,7 +33,7 @@ impl Process {
     /// The ring as the process's client sees it, ready for lookups. Returns `None` while the ring's key is
     /// absent.
     pub fn ring(&mut self, kind: RingKind, world: &World) -> Option<&Ring> {
-        let (timeout, is_zone_aware) = (self.heartbeat_timeout, self.zone_awareness_enabled);
+        let config = self.ring_config(kind, world);
         let slot = self.rings.iter_mut().find(|slot| slot.kind == kind)?;
         self.kv.store.materialize(slot.key);
         let (version, desc) = current_value(&slot.watched, &self.kv.store, slot.key)?;
@@ -47,13 +48,26 @@ impl Process {
                     ring.update(&live_desc);
                     *cached_version = version;
                 }
-                None => {
-                    let config = ring_config(kind, &world.options, timeout, is_zone_aware);
-                    slot.cached_ring = Some((version, Ring::new(&live_desc, config)));
-                }
+                None => slot.cached_ring = Some((version, Ring::new(&live_desc, config))),
             }
         }
         slot.cached_ring.as_ref().map(|(_, ring)| ring)
+    }
+
+    pub(crate) fn ring_config(&self, kind: RingKind, world: &World) -> RingConfig {
+        let preset = kind.preset(world.options.lifecycler.uses_common_ring());
+        let is_ingester_ring = kind == RingKind::Ingester;
+        RingConfig {
+            replication_factor: if is_ingester_ring {
+                self.replication_factor
+            } else {
+                preset.replication_factor
+            },
+            zone_awareness_enabled: is_ingester_ring && self.zone_awareness_enabled,
+            heartbeat_timeout: self.heartbeat_timeout,
+            strategy: preset.strategy,
+            ..RingConfig::default()
+        }
     }
 
     /// A ring from the process's store, including tombstones.
@@ -175,7 +189,7 @@ impl Process {
                 Effect::SaveTokens(tokens) => pod.save_tokens(kind, tokens),
                 Effect::Flush => {
                     let duration = world.options.ingester.flush_duration.0;
-                    self.requests.flush(world);
+                    self.flush(StorageEvent::FlushedOnShutdown, world);
                     world.schedule(
                         world.now + duration,
                         self.pod,
@@ -585,26 +599,5 @@ fn current_view<'a>(watched: &'a Option<Arc<Desc>>, store: &'a KvStore, key: Key
     match watched {
         Some(desc) => Some(DescView::new(desc)),
         None => store.get(key).map(DescView::from_stored_ring),
-    }
-}
-
-fn ring_config(
-    kind: RingKind,
-    options: &crate::sim::Options,
-    heartbeat_timeout: Duration,
-    is_zone_aware: bool,
-) -> RingConfig {
-    let preset = kind.preset(options.lifecycler.uses_common_ring());
-    let is_ingester_ring = kind == RingKind::Ingester;
-    RingConfig {
-        replication_factor: if is_ingester_ring {
-            options.replication_factor
-        } else {
-            preset.replication_factor
-        },
-        zone_awareness_enabled: is_ingester_ring && is_zone_aware,
-        heartbeat_timeout,
-        strategy: preset.strategy,
-        ..RingConfig::default()
     }
 }

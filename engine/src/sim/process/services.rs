@@ -91,7 +91,7 @@ impl Process {
     /// Finishes the replay of the write-ahead log: its records are in memory again, and the ingester can
     /// join. The replay can't be interrupted.
     pub(crate) fn on_wal_replayed(&mut self, pod: &mut Pod, world: &mut World) {
-        self.requests.replay_wal(std::mem::take(&mut pod.wal));
+        self.replay_wal(pod, world);
         if self.is_stopping() {
             self.on_lifecycler_ended(RingKind::Ingester, None, pod, world);
         } else {
@@ -123,6 +123,10 @@ impl Process {
         world: &mut World,
     ) {
         let Some(index) = self.member_module_index(kind) else { return };
+        if kind == RingKind::Ingester && !self.is_stopping() {
+            // The process may run on, but nothing flushes the chunks of an ingester that has been shut down.
+            self.drop_memory(pod, world);
+        }
         // Most modules wait until their lifecycler has ended and ignore its error
         // (`StopManagerAndAwaitStopped`). Ingesters check the error.
         let checks_error = kind.preset(false).lifecycler == LifecyclerKind::Ingester;

@@ -16,6 +16,7 @@ use crate::dskit::memberlist::{Address, Config, Memberlist, NodeName};
 use crate::sim::events::event::EventKind;
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::network::transport::OpenExchanges;
+use crate::sim::spec::change::PodSettings;
 use crate::sim::{Joiner, RequestState, StoreKind, World, WriterPool};
 
 /// The arguments for creating a memberlist node.
@@ -59,9 +60,13 @@ impl Process {
             joiner: Joiner::new(),
             memberlist_options: memberlist_options(&options, pod),
             heartbeat_timeout: heartbeat_timeout(&options, pod),
-            zone_awareness_enabled: options.groups[pod.group as usize]
+            zone_awareness_enabled: pod
+                .settings
                 .zone_awareness_enabled
+                .or(options.groups[pod.group as usize].zone_awareness_enabled)
                 .unwrap_or(options.zone_awareness_enabled),
+            replication_factor: pod.settings.replication_factor.unwrap_or(options.replication_factor),
+            is_reconfigured: *pod.settings != PodSettings::default(),
             exchanges: OpenExchanges::default(),
             pending_cas: Vec::new(),
             next_cas_id: 0,

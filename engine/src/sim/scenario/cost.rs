@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use crate::dskit::memberlist::Memberlist;
 use crate::sim::events::event::{Event, EventKind};
-use crate::sim::{
-    Command, GoDuration, Options, OptionsError, Pod, Scenario, Simulation, Target, TimedCommand,
-};
+use crate::sim::spec::RunSpec;
+use crate::sim::spec::change::Change;
+use crate::sim::spec::step::{RunAction, RunStep};
+use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, Simulation, Target};
 
 /// The work limit for one event. The web UI can't end an animation frame in the middle of an event, so each
 /// event must be short.
@@ -286,15 +287,27 @@ impl Scenario {
     /// Returns the first invalid value, or an error if the run, including its commands, would be too
     /// expensive.
     pub fn check(&self) -> Result<(), OptionsError> {
-        self.options.check()?;
-        self.check_cost_with(&[])
+        RunSpec::from(self.clone()).check()
     }
+}
 
-    /// Checks that the run stays within the cost limits with `extra_commands` added.
-    pub(crate) fn check_cost_with(&self, extra_commands: &[TimedCommand]) -> Result<(), OptionsError> {
-        let mut peak_options = self.options.clone();
-        self.steps.iter().chain(extra_commands).for_each(|step| peak_options.raise_to_peak(&step.command));
-        peak_options.check_cost(self.until)
+impl RunSpec {
+    /// Checks that the run stays within the cost limits with `extra_steps` added.
+    pub(crate) fn check_cost_with(&self, extra_steps: &[RunStep]) -> Result<(), OptionsError> {
+        let mut peak = self.options.clone();
+        for step in self.steps.iter().chain(extra_steps) {
+            match &step.action {
+                RunAction::Command(command) => peak.raise_to_peak(command),
+                RunAction::Change(Change::Configure { set, .. }) => {
+                    peak.replication_factor =
+                        set.replication_factor.unwrap_or(0).min(100).max(peak.replication_factor);
+                }
+                RunAction::Change(_) => {}
+            }
+        }
+        let queries = &mut peak.workload.queries_per_second;
+        *queries = queries.saturating_mul(self.settings.query_tries.into());
+        peak.check_cost(self.until)
     }
 }
 
@@ -318,7 +331,7 @@ impl Simulation {
 
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_deref());
         let entry_count = processes.map(|process| process.kv.store.entry_count()).sum::<usize>() as u128;
-        let replica_count = self.pods.iter().map(Pod::record_count).sum::<usize>() as u128;
+        let replica_count = self.world.ledger.copy_count() as u128;
         let bytes = self.pods.len() as u128 * PROCESS_BYTES
             + entry_count * ENTRY_HEARTBEAT_BYTES
             + self.world.ledger.record_count() as u128 * RECORD_BYTES

@@ -17,7 +17,6 @@ use crate::base::json::{self, JsonError};
 
 /// A cluster, the commands for it, and the expected results.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// The short name used in commands and links.
@@ -48,7 +47,6 @@ pub struct Scenario {
 
 /// A command and the time at which it runs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TimedCommand {
     /// Time since the start of the run.
@@ -253,7 +251,6 @@ pub struct WorkloadChange {
 
 /// A condition that must hold at a given time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Expectation {
     /// When the condition is checked, by default at the end.
@@ -354,7 +351,7 @@ impl Command {
 }
 
 /// Converts a JSON error. Errors at the top level are reported under `root_name`.
-fn to_scenario_error(root_name: &str, error: JsonError) -> ScenarioError {
+pub(super) fn to_scenario_error(root_name: &str, error: JsonError) -> ScenarioError {
     let field = if error.path == "." { root_name.to_owned() } else { error.path };
     ScenarioError::Shape { field, reason: error.reason }
 }
@@ -364,7 +361,17 @@ fn to_scenario_error(root_name: &str, error: JsonError) -> ScenarioError {
 impl Scenario {
     #[inline]
     pub fn parse(json: &str) -> Result<Self, ScenarioError> {
-        let scenario: Self = json::parse(json).map_err(|error| to_scenario_error("scenario", error))?;
+        let scenario: Self = json::parse(json).map_err(|mut error| {
+            let keys = json::top_level_keys(json);
+            if keys.contains(&"ringside") && keys.contains(&"until") {
+                error.path = "ringside".into();
+                error.reason =
+                    "this function only reads version 1; open a run of version 2 in Simulate, in a figure \
+                                or with `ringside run`"
+                        .into();
+            }
+            to_scenario_error("scenario", error)
+        })?;
         scenario.check()?;
         Ok(scenario)
     }
@@ -379,21 +386,7 @@ impl Scenario {
     #[inline]
     pub fn with_settings(&self, settings: &[(String, String)]) -> Result<Self, ScenarioError> {
         let mut value = self.to_value();
-        for (path, text) in settings {
-            let no_such_setting = || ScenarioError::NoSuchSetting { path: path.clone() };
-            let pointer_under = |prefix: &str| format!("{prefix}/{}", path.replace('.', "/"));
-            let top_level_pointer = pointer_under("");
-            let setting_pointer = if value.pointer(&top_level_pointer).is_some() {
-                top_level_pointer
-            } else {
-                pointer_under("/options")
-            };
-            let setting = value.pointer_mut(&setting_pointer).ok_or_else(no_such_setting)?;
-            *setting = match setting {
-                Value::String(_) => Value::String(text.clone()),
-                _ => serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.clone())),
-            };
-        }
+        apply_settings(&mut value, settings)?;
         Self::from_value(&value)
     }
 
@@ -401,10 +394,7 @@ impl Scenario {
     #[inline]
     pub fn to_value(&self) -> Value {
         let mut value = serde_json::to_value(self).unwrap_or_default();
-        if let Some(options) = value.get_mut("options") {
-            options["settled"] = self.options.settled.into();
-            options["deployment"]["replacement"] = self.options.deployment.replacement.to_string().into();
-        }
+        add_omitted_options(&mut value, &self.options);
         value
     }
 
@@ -415,13 +405,43 @@ impl Scenario {
     }
 }
 
+/// Sets `(path, value)` pairs in the JSON of a scenario.
+#[inline]
+pub(super) fn apply_settings(
+    scenario: &mut Value,
+    settings: &[(String, String)],
+) -> Result<(), ScenarioError> {
+    for (path, text) in settings {
+        let pointers =
+            ["", "/options", "/settings"].map(|prefix| format!("{prefix}/{}", path.replace('.', "/")));
+        let pointer = pointers.iter().find(|pointer| scenario.pointer(pointer).is_some());
+        let Some(setting) = pointer.and_then(|pointer| scenario.pointer_mut(pointer)) else {
+            return Err(ScenarioError::NoSuchSetting { path: path.clone() });
+        };
+        *setting = match setting {
+            Value::String(_) => Value::String(text.clone()),
+            _ => serde_json::from_str(text).unwrap_or_else(|_| Value::String(text.clone())),
+        };
+    }
+    Ok(())
+}
+
+/// Adds the options that files only have if they differ from their defaults.
+#[inline]
+pub(super) fn add_omitted_options(scenario: &mut Value, options: &Options) {
+    if let Some(written) = scenario.get_mut("options") {
+        written["settled"] = options.settled.into();
+        written["deployment"]["replacement"] = options.deployment.replacement.to_string().into();
+    }
+}
+
 /// The default value 1, for `#[serde(default = "one")]`.
-const fn one() -> u64 {
+pub(super) const fn one() -> u64 {
     1
 }
 
 /// The default value `true`, for `#[serde(default = "yes")]`.
-const fn yes() -> bool {
+pub(super) const fn yes() -> bool {
     true
 }
 

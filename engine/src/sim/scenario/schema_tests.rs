@@ -6,7 +6,8 @@ use expect_test::expect_file;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema, schema_for};
 use serde_json::Value;
 
-use super::{GoDuration, Scenario};
+use super::GoDuration;
+use crate::sim::spec::RunSpec;
 
 impl JsonSchema for GoDuration {
     fn schema_name() -> Cow<'static, str> {
@@ -29,7 +30,10 @@ fn type_name(schema: &Value) -> String {
     match schema["type"].as_str().or(schema["type"][0].as_str()) {
         Some("array") => format!("list of {}", type_name(&schema["items"])),
         Some(name) => name.to_owned(),
-        None => schema["anyOf"].get(0).map(type_name).unwrap_or_default(),
+        None => {
+            let choices = schema["anyOf"].as_array().into_iter().flatten().map(type_name);
+            choices.filter(|name| name != "null").collect::<Vec<_>>().join(" or ")
+        }
     }
 }
 
@@ -67,7 +71,7 @@ fn list(schema: &Value, indent: &str) -> String {
 
 #[test]
 fn the_schema_and_the_reference_match_the_types() {
-    let schema = schema_for!(Scenario).to_value();
+    let schema = schema_for!(RunSpec).to_value();
     expect_file!["../../../../docs/reference/schemas/scenario.json"].assert_eq(&format!("{schema:#}\n"));
     let mut text = "# Scenario reference\n\nEvery field of a [scenario](../simulator.md#scenarios), generated from the code. \
     There is also a [JSON schema](schemas/scenario.json).\n".to_owned();

@@ -9,9 +9,11 @@ use recorder::{Recorder, Step};
 use super::events::event::{Event, EventKind, PacketArrival};
 use super::events::heartbeat_trace::GossipPayload;
 use super::events::journal::{JournalEvent, TracedHeartbeat};
+use super::lines::storage::StorageEvent;
 use super::network::addresses::AddressTable;
 use super::network::{DialFailure, DialTiming};
 use super::process::token_claims::TokenClaims;
+use super::spec::settings::RunSettings;
 use super::{
     CentralStore, Dns, HeartbeatDelivery, Journal, Ledger, Network, Options, Scheduler, StoreKind, Traffic,
 };
@@ -25,6 +27,7 @@ use crate::dskit::memberlist::{Address, Config, NodeName, NodeOutput};
 #[derive(Debug, Clone)]
 pub struct World {
     pub options: Arc<Options>,
+    pub(crate) settings: RunSettings,
     /// The seed of all random streams.
     pub seed: u64,
     pub now: Instant,
@@ -145,6 +148,7 @@ impl World {
     /// Creates a world without pods.
     pub fn new(options: Arc<Options>, seed: u64, rings: Arc<[RingKind]>) -> Self {
         Self {
+            settings: RunSettings::default(),
             seed,
             now: Instant::START,
             scheduler: Scheduler::new(),
@@ -192,6 +196,7 @@ impl World {
         });
         self.hosts_by_ip.insert(ip, index);
         self.network.add_host(zone);
+        self.ledger.add_pod();
         index
     }
 
@@ -347,6 +352,11 @@ impl World {
             self.report(pod, Step::Journal(&event));
         }
         self.journal.write(self.now, pod, event);
+    }
+
+    /// Tells the ledger what happened to a pod's memory or disk.
+    pub(super) fn record_storage(&mut self, pod: u32, event: StorageEvent) {
+        self.ledger.record_storage(pod, event, self.now);
     }
 
     /// Tells the trace what a pod is doing, if one is recorded.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
-use ringside::sim::{self, Simulation};
+use ringside::sim;
 
 use super::run::{load_scenario, parse_instant, show_simulating};
 use crate::CommandOutcome;
@@ -32,7 +32,7 @@ pub(crate) struct PageCommand {
 impl PageCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         let scenario = load_scenario(&self.scenario)?;
-        let mut simulation = Simulation::from_scenario(&scenario).map_err(InputError::scenario)?;
+        let mut simulation = scenario.start().map_err(InputError::scenario)?;
         let pod = simulation.find_pod(&self.node).map_err(InputError::scenario)?;
         let at = self.at.unwrap_or(scenario.until.0);
         let _progress = show_simulating(at);

@@ -7,9 +7,10 @@ use clap::{Args, ValueEnum};
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::doctor::input::unsupported::UnsupportedInput;
+use ringside::internal::{RunLink, RunSpec};
 use ringside::sim::experiment::{ScenarioReport, catalog};
-use ringside::sim::{JournalEvent, Scenario, Simulation};
-use ringside::simulator::share::{MAX_FILE_BYTES, Permalink};
+use ringside::sim::{JournalEvent, Simulation};
+use ringside::simulator::share::MAX_FILE_BYTES;
 use serde_json::{Value, json};
 
 use crate::CommandOutcome;
@@ -70,15 +71,15 @@ pub(crate) fn show_simulating(time: Duration) -> Progress {
 }
 
 /// Reads a scenario from a file, or returns the built-in one with this name.
-pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
+pub(crate) fn load_scenario(name: &str) -> Result<RunSpec, InputError> {
     Ok(load_permalink(name)?.scenario)
 }
 
 /// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
 /// start time.
-pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
+pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
     if let Some(scenario) = catalog::find(name) {
-        return Ok(Permalink::new(scenario));
+        return Ok(RunLink::new(scenario.into()));
     }
     let path = Path::new(name);
     if name != "-" && !path.exists() && !name.ends_with(".json") {
@@ -90,8 +91,8 @@ pub(crate) fn load_permalink(name: &str) -> Result<Permalink, InputError> {
     parse_permalink(path, &input::read(path, MAX_FILE_BYTES)?)
 }
 
-pub(crate) fn parse_permalink(path: &Path, text: &str) -> Result<Permalink, InputError> {
-    Permalink::from_file(text).map_err(|error| {
+pub(crate) fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
+    RunLink::from_file(text).map_err(|error| {
         let error = InputError::in_file(path, error);
         input::wrong_command_or(path, text, Err(UnsupportedInput::Simulation), error)
     })
@@ -115,7 +116,7 @@ impl RunCommand {
             scenario.options.journal = usize::MAX;
         }
         let _progress = show_simulating(scenario.until.0);
-        let report = ScenarioReport::run(&scenario).map_err(InputError::scenario)?;
+        let report = scenario.run().map_err(InputError::scenario)?;
         let pod = self.node.as_ref().map(|name| report.simulation.find_pod(name));
         let pod = pod.transpose().map_err(InputError::scenario)?;
         let outcome =

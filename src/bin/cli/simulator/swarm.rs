@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::fmt::Write as _;
 
 use clap::Args;
+use ringside::internal::{generate_run, run_with_line_checks};
 use ringside::sim::experiment::swarm;
 
 use crate::input::InputError;
@@ -22,20 +23,27 @@ pub(crate) struct SwarmCommand {
     /// Print the first seed's scenario instead of running it
     #[arg(long)]
     print: bool,
+    /// Add the settings and commands of version 2, and check what becomes of log lines
+    #[arg(long)]
+    lines: bool,
 }
 
 impl SwarmCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if self.print {
-            return Ok((
-                format!("{}\n", swarm::generate_scenario(self.from).to_json()),
-                CommandOutcome::Healthy,
-            ));
+            let spec =
+                if self.lines { generate_run(self.from) } else { swarm::generate_scenario(self.from).into() };
+            return Ok((format!("{}\n", spec.to_json()), CommandOutcome::Healthy));
         }
         let progress = Progress::new();
         let Ok(outcomes) = parallel::try_map(self.seeds as usize, None, |index| {
             progress.set(&format!("Running seed {} of {}", index + 1, self.seeds));
-            Ok::<_, Infallible>(swarm::run_seed(self.from.wrapping_add(index as u64)))
+            let seed = self.from.wrapping_add(index as u64);
+            Ok::<_, Infallible>(if self.lines {
+                run_with_line_checks(&generate_run(seed))
+            } else {
+                swarm::run_seed(seed)
+            })
         });
         let event_count: u64 = outcomes.iter().map(|outcome| outcome.events).sum();
         let fingerprint =
@@ -43,10 +51,11 @@ impl SwarmCommand {
         let mut failures: Vec<_> = outcomes.iter().filter(|outcome| outcome.failure.is_some()).collect();
         failures.sort_by_key(|outcome| outcome.seed);
         let mut out = String::new();
+        let flag = if self.lines { " --lines" } else { "" };
         for outcome in &failures {
             let failure = outcome.failure.as_deref().unwrap_or_default();
             let _ = writeln!(out, "seed {}: {failure}", outcome.seed);
-            let _ = writeln!(out, "  replay: ringside swarm --seeds 1 --from {}", outcome.seed);
+            let _ = writeln!(out, "  replay: ringside swarm{flag} --seeds 1 --from {}", outcome.seed);
         }
         let last_seed = self.from.saturating_add(self.seeds).saturating_sub(1);
         let _ = writeln!(

@@ -1,12 +1,12 @@
 //! The editable list of a run's commands, both executed and scheduled.
 
 use leptos::prelude::*;
+use ringside_engine::internal::{RunAction, RunStep};
 
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::{Command, TimedCommand};
 use crate::simulator::actions::script;
-use crate::simulator::story::phrases::command_label;
+use crate::simulator::story::phrases::action_label;
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 
@@ -32,9 +32,10 @@ enum EditTarget {
 pub(crate) fn CommandList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let editing = RwSignal::new(EditTarget::Nothing);
-    let rows = session.edit_memo(|state| command_rows(state.simulator.current().steps()));
-    let executed_count =
-        session.memo(|state| script::executed_count(state.simulator.current().steps(), state.now()));
+    let rows = session.edit_memo(|state| command_rows(state.simulator.current().run_steps()));
+    let executed_count = session.memo(|state| {
+        state.simulator.current().run_steps().iter().filter(|step| step.instant() <= state.now()).count()
+    });
     let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
     let summary = move || match (rows.with(Vec::len), executed_count.get()) {
         (0, _) => "No commands yet. Everything you do to this cluster is listed here.".to_owned(),
@@ -42,13 +43,13 @@ pub(crate) fn CommandList() -> impl IntoView {
         (total, executed) => format!("{executed} done, {} to come", total - executed),
     };
     let save = move |_| {
-        if let Some(scenario) = session.with(|state| state.simulator.current().scenario()) {
+        if let Some(scenario) = session.with(|state| state.simulator.current().spec()) {
             let name = format!("{}.json", safe_file_name(&scenario.name));
             browser::download(&name, &scenario.to_json(), "application/json");
         }
     };
     let copy = move |_| {
-        let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().steps()));
+        let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().run_steps()));
         if let Some(Ok(text)) = text {
             session.copy_to_clipboard(text, "Save the file instead.");
         }
@@ -86,13 +87,17 @@ pub(crate) fn safe_file_name(name: &str) -> String {
     if name.is_empty() { "scenario".to_owned() } else { name }
 }
 
-fn command_rows(steps: &[TimedCommand]) -> Vec<CommandRow> {
+fn to_json(action: &RunAction) -> String {
+    serde_json::to_string(action).unwrap_or_default()
+}
+
+fn command_rows(steps: &[RunStep]) -> Vec<CommandRow> {
     let to_row = |step_index: usize| {
-        let TimedCommand { at, command, note } = &steps[step_index];
-        let (description, json) = (command_label(command), script::to_json(command));
+        let RunStep { at, action: command, note } = &steps[step_index];
+        let (description, json) = (action_label(command), to_json(command));
         CommandRow { step_index, at: Instant::START + at.0, description, note: note.clone(), json }
     };
-    script::execution_order(steps).into_iter().map(to_row).collect()
+    RunStep::execution_order(steps).into_iter().map(to_row).collect()
 }
 
 #[component]
@@ -143,9 +148,9 @@ fn CommandRowView(
 fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let step_index = row.as_ref().map(|row| row.step_index);
-    let templates = session.with(|state| script::templates(state.simulator.simulation())).unwrap_or_default();
-    let first_template =
-        || templates.first().map(|(_, command)| script::to_json(command)).unwrap_or_default();
+    let templates =
+        session.with(|state| script::action_templates(state.simulator.simulation())).unwrap_or_default();
+    let first_template = || templates.first().map(|(_, command)| to_json(command)).unwrap_or_default();
     let now = session.with(|state| state.now()).unwrap_or_default();
     // Schedule a new command 5 seconds ahead by default, so that it doesn't change the recorded history.
     let at = row.as_ref().map_or(now + std::time::Duration::from_secs(5), |row| row.at);
@@ -156,8 +161,8 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let field_names = Memo::new(move |_| {
         json.with(|json| script::scalar_fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
     });
-    let apply_steps = move |steps: Vec<TimedCommand>| {
-        let result = session.with(|state| state.simulator.replace_steps(steps)).unwrap_or(Ok(()));
+    let apply_steps = move |steps: Vec<RunStep>| {
+        let result = session.with(|state| state.simulator.replace_run_steps(steps)).unwrap_or(Ok(()));
         error_message.set(result.as_ref().err().map(ToString::to_string));
         if result.is_ok() {
             editing.set(EditTarget::Nothing);
@@ -165,11 +170,14 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
         }
     };
     let current_steps =
-        move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
+        move || session.with(|state| state.simulator.current().run_steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let parsed =
-            script::parse(time_text.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
+        let parsed = script::parse_step(
+            time_text.get_untracked().trim(),
+            &json.get_untracked(),
+            &note.get_untracked(),
+        );
         match parsed {
             Err(error) => error_message.set(Some(error.to_string())),
             Ok(new_step) => {
@@ -231,12 +239,12 @@ fn format_editable_time(at: Instant) -> String {
 
 /// Replaces `json` with the chosen template.
 #[component]
-fn TemplateSelect(templates: Vec<(&'static str, Command)>, json: RwSignal<String>) -> impl IntoView {
+fn TemplateSelect(templates: Vec<(&'static str, RunAction)>, json: RwSignal<String>) -> impl IntoView {
     let labels: Vec<_> = templates.iter().map(|(label, _)| *label).collect();
     let choose_template = move |event: leptos::ev::Event| {
         let index = event_target_value(&event).parse::<usize>().ok();
         if let Some((_, command)) = index.and_then(|index| templates.get(index)) {
-            json.set(script::to_json(command));
+            json.set(to_json(command));
         }
     };
     view! {

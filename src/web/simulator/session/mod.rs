@@ -11,18 +11,19 @@ use std::time::Duration;
 use leptos::prelude::*;
 use open_panels::{SideTab, StageTab};
 use pane::{Pane, PaneContent, PaneKind, StreamChoice};
+use ringside_engine::internal::RunSpec;
 
 use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
 use crate::dskit::ring::Ring;
 use crate::loki::Labels;
-use crate::sim::{Command, MAX_MEGABYTES, Scenario};
+use crate::sim::{Command, MAX_MEGABYTES};
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
 use crate::simulator::narration::forecast::Forecast;
 use crate::simulator::playback::compare::titles;
 use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
+use crate::simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
@@ -156,19 +157,19 @@ impl SimulatorSession {
     }
 
     /// Opens another scenario, and returns whether that worked. On failure, the current one stays.
-    pub(super) fn open(self, scenario: Scenario) -> bool {
+    pub(super) fn open(self, scenario: RunSpec) -> bool {
         // Trace the new scenario's default log stream, unless the user has chosen a stream.
         let previous_stream = self
-            .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
+            .with(|state| stream_to_trace(&state.simulator.current().spec().name))
             .unwrap_or(DEFAULT_STREAM);
         let stream = stream_to_trace(&scenario.name);
         if self.traced_labels.with_untracked(|labels| labels == previous_stream) {
             self.traced_labels.set(stream.into());
         }
         let result = if self.state.with_value(Option::is_some) {
-            self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
+            self.with(|state| state.simulator.open_spec(scenario)).unwrap_or(Ok(()))
         } else {
-            Simulator::new(scenario).map(|mut simulator| {
+            Simulator::from_spec(scenario).map(|mut simulator| {
                 let (speed, skips_idle) = self.initial_playback.get_value();
                 simulator.clock.speed = speed.unwrap_or(Speed::REAL_TIME);
                 simulator.clock.skips_idle = skips_idle;
@@ -188,8 +189,9 @@ impl SimulatorSession {
     }
 
     /// Opens a scenario at its default opening time, and plays it.
-    pub(super) fn open_and_play(self, scenario: Scenario) -> bool {
-        let at = opening_time(&scenario);
+    pub(super) fn open_and_play(self, scenario: impl Into<RunSpec>) -> bool {
+        let scenario = scenario.into();
+        let at = opening_time_of(&scenario);
         let is_open = self.open(scenario);
         if is_open {
             self.start_playback_at(at, true);

@@ -61,7 +61,7 @@ impl SettingsPanelContext {
             // Read the memo instead of calling `track`, because Leptos only re-evaluates a memo that is read.
             command_progress.with(|_| ());
             let (scenario, now) =
-                session.with(|state| (state.simulator.current().scenario(), state.now()))?;
+                session.with(|state| (state.simulator.current().spec().base(), state.now()))?;
             Some(Arc::new(settings::effective_scenario(&scenario, just_after(now))))
         });
         let cluster_settings = Memo::new(move |_| {
@@ -76,7 +76,7 @@ impl SettingsPanelContext {
         });
         // The draft is discarded when the scenario changes.
         let scenario_identity = session.edit_memo(|state| {
-            let scenario = state.simulator.current().scenario();
+            let scenario = state.simulator.current().spec();
             Some((scenario.name, scenario.options))
         });
         Effect::new(move |previous_run: Option<()>| {
@@ -125,10 +125,11 @@ impl SettingsPanelContext {
     pub(crate) fn restart(self) -> bool {
         let draft = self.draft.get_untracked();
         self.session.try_apply_change(|simulator| {
-            let previous = simulator.current().scenario();
+            let spec = simulator.current().spec();
+            let previous = spec.base();
             let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
             let shape = ClusterShape::of(&scenario);
-            simulator.restart(scenario)?;
+            simulator.restart_with_spec(spec.with_base(scenario))?;
             if shape != ClusterShape::of(&previous) {
                 CarriedCluster { shape, origin: Origin::Simulate }.store();
             }
@@ -140,7 +141,7 @@ impl SettingsPanelContext {
     pub(crate) fn compare(self) -> bool {
         let draft = self.draft.get_untracked();
         self.session.try_apply_change(|simulator| {
-            simulator.compare_with(draft.apply(&simulator.current().scenario())?)
+            simulator.compare_with(draft.apply(&simulator.current().spec().base())?)
         })
     }
 

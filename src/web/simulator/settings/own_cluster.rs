@@ -1,6 +1,7 @@
 //! The form that starts a new cluster, from a preset or from three numbers.
 
 use leptos::prelude::*;
+use ringside_engine::internal::RunSpec;
 
 use crate::sim::{Scenario, ScenarioError};
 use crate::simulator::setup::own_cluster::{ClusterShape, ShapeErrors, cluster_label, keep_settings};
@@ -100,14 +101,17 @@ fn start_cluster(
     scenario: Result<Scenario, ScenarioError>,
 ) -> Result<(), String> {
     let session = panel.session;
-    let Some(opened) = session.with(|state| state.simulator.current().scenario()) else { return Ok(()) };
+    let Some(opened_spec) = session.with(|state| state.simulator.current().spec()) else { return Ok(()) };
+    let opened = opened_spec.base();
     let edited = panel.draft.get_untracked().apply_cluster_wide(&opened);
     let scenario = edited.and_then(|edited| keep_settings(scenario?, &opened, &edited));
     let scenario = scenario.map_err(|error| error.to_string())?;
     let label = cluster_label(&scenario);
     let shape = ClusterShape::of(&scenario);
     session.error_message.set(None);
-    if session.open_and_play(scenario) {
+    let mut spec = RunSpec::from(scenario);
+    spec.settings = opened_spec.settings;
+    if session.open_and_play(spec) {
         CarriedCluster { shape, origin: Origin::Simulate }.store();
         panel.draft.set(Default::default());
         session.side_tab.set(None);

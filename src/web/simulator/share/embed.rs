@@ -8,7 +8,8 @@ use leptos::prelude::*;
 use super::fields::{CopyField, segments, select_field, text_field};
 use super::standalone_html;
 use crate::base::text::plural;
-use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, Permalink, figure_attributes};
+use crate::simulator::share::embed::link_attributes;
+use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
 use crate::web::browser;
 use crate::web::simulator::playback::commands::safe_file_name;
 
@@ -92,16 +93,16 @@ fn usage_note(format: EmbedFormat) -> String {
 }
 
 #[component]
-pub(super) fn EmbedTab(draft: EmbedDraft, permalink: Permalink) -> impl IntoView {
+pub(super) fn EmbedTab(draft: EmbedDraft, permalink: RunLink) -> impl IntoView {
     let format = RwSignal::new(EmbedFormat::Frame);
     let file_name = format!("{}.html", safe_file_name(&permalink.scenario.name));
     let permalink = StoredValue::new(permalink);
     let attributes =
-        Memo::new(move |_| figure_attributes(&permalink.read_value(), &draft.options(), format.get()).ok());
+        Memo::new(move |_| link_attributes(&permalink.read_value(), &draft.options(), format.get()).ok());
     let text = Signal::derive(move || {
         format
             .get()
-            .snippet(&browser::site_url(), &permalink.read_value(), &draft.options(), "")
+            .snippet_of_link(&browser::site_url(), &permalink.read_value(), &draft.options(), "")
             .unwrap_or_default()
     });
     let is_too_long = Memo::new(move |_| attributes.with(Option::is_none));

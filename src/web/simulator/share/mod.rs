@@ -22,8 +22,8 @@ use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::setup::own_cluster::{ClusterShape, cluster_label};
 use crate::simulator::share::stored::StoredRun;
-use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink};
-use crate::simulator::story::{opening_time, stream_to_trace};
+use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
+use crate::simulator::story::{opening_time_of, stream_to_trace};
 use crate::web::browser;
 use crate::web::handover::{CarriedCluster, take_pending_scenario};
 use crate::web::page::{PageContext, drag_has_files, listen_on_window};
@@ -38,7 +38,7 @@ const BELIEFS_VIEW_NAME: &str = "beliefs";
 enum RestoreStatus {
     /// The run is still seeking to the shared time. With `autoplay`, it may already be playing past that
     /// time.
-    Seeking { permalink: Box<Permalink>, autoplay: bool },
+    Seeking { permalink: Box<RunLink>, autoplay: bool },
     /// The run has reached the shared time, and was compared with the fingerprint in the link or file.
     Checked(FingerprintCheck),
     /// The cluster was started with the numbers from What if.
@@ -94,7 +94,7 @@ pub(super) fn open_from_url(session: SimulatorSession) {
 fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_storage: bool) {
     let stored = uses_storage.then(tab_storage::take).flatten();
     let opened_pending = take_pending_scenario().is_some_and(|ScenarioAt { scenario, at }| {
-        open_permalink(session, restore, Permalink { at, ..Permalink::new(scenario) }, false)
+        open_permalink(session, restore, RunLink { at, ..RunLink::new(scenario.into()) }, false)
     });
     // After a reload the link is still in the address, but the stored run has what the user did since.
     let continues_link =
@@ -138,10 +138,10 @@ fn url_query() -> String {
 /// The current run for the tab's storage. A run that is still replaying is stored with its destination.
 fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<StoredRun> {
     let seek_target = session.with(|state| state.simulator.seek_progress())?.map(|(to, _)| to);
-    let (scenario, now) = session.with(|state| (state.simulator.current().scenario(), state.now()))?;
+    let (scenario, now) = session.with(|state| (state.simulator.current().spec(), state.now()))?;
     let is_playing = session.with(|state| state.simulator.clock.playing)?;
     let at = seek_target.unwrap_or(now);
-    let mut permalink = with_current_view(session, Permalink { at, ..Permalink::new(scenario) })?;
+    let mut permalink = with_current_view(session, RunLink { at, ..RunLink::new(scenario) })?;
     permalink.stream = Some(session.traced_labels.get_untracked());
     if let Some(RestoreStatus::Seeking { permalink: destination, .. }) = restore.status.get_untracked()
         && seek_target == Some(destination.at)
@@ -154,12 +154,12 @@ fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<Sto
 /// Opens the link in the URL. Returns whether there was a valid one.
 fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
     let query = url_query();
-    let is_open = match Permalink::from_query_string(&query) {
+    let is_open = match RunLink::from_query_string(&query) {
         Ok(Some(mut permalink)) => {
             let autoplay = !Permalink::has_instant(&query);
             if autoplay {
                 // A fingerprint is only valid for the instant at which it was taken.
-                (permalink.at, permalink.fingerprint) = (opening_time(&permalink.scenario), None);
+                (permalink.at, permalink.fingerprint) = (opening_time_of(&permalink.scenario), None);
             }
             open_permalink(session, restore, permalink, autoplay)
         }
@@ -180,7 +180,7 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
 fn open_permalink(
     session: SimulatorSession,
     restore: RestoreContext,
-    permalink: Permalink,
+    permalink: RunLink,
     autoplay: bool,
 ) -> bool {
     if !session.open(permalink.scenario.clone()) {
@@ -205,7 +205,7 @@ fn open_permalink(
 
 /// Restores the observer, the selection and the followed heartbeat. Call this after the seek, because their
 /// pods may not exist before the shared time.
-fn restore_view(session: SimulatorSession, permalink: &Permalink) {
+fn restore_view(session: SimulatorSession, permalink: &RunLink) {
     let find_pod = |name: &Option<String>| session.with(|state| state.pod_index(name.as_deref()?))?;
     session.selection.set(find_pod(&permalink.selected).map_or_else(MenuTarget::default, MenuTarget::Node));
     session.observer.set(find_pod(&permalink.observer));
@@ -216,22 +216,22 @@ fn restore_view(session: SimulatorSession, permalink: &Permalink) {
 }
 
 /// A permalink to the current instant and view.
-fn current_permalink(session: SimulatorSession) -> Option<Permalink> {
-    with_current_view(session, session.with(|state| Permalink::from_branch(state.simulator.current()))?)
+fn current_permalink(session: SimulatorSession) -> Option<RunLink> {
+    with_current_view(session, session.with(|state| RunLink::from_branch(state.simulator.current()))?)
 }
 
 /// Adds the diagrams, the observer, the selection and the stream to a permalink.
-fn with_current_view(session: SimulatorSession, permalink: Permalink) -> Option<Permalink> {
+fn with_current_view(session: SimulatorSession, permalink: RunLink) -> Option<RunLink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
     let shows_beliefs = session.stage_tab.get_untracked() == StageTab::Beliefs;
     let labels = session.traced_labels.get_untracked();
-    session.with(|state| Permalink {
+    session.with(|state| RunLink {
         picture: session.cloud_mode.get_untracked().map_or("", CloudMode::view_name).to_owned(),
         second: shows_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)
-            .filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
+            .filter(|labels| labels != stream_to_trace(&state.simulator.current().spec().name)),
         ..permalink
     })
 }
@@ -248,14 +248,14 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
     });
 }
 
-async fn read_file(file: web_sys::File) -> Result<Permalink, String> {
+async fn read_file(file: web_sys::File) -> Result<RunLink, String> {
     let name = file.name();
     if file.size() > MAX_FILE_BYTES as f64 {
         return Err(format!("{name} is larger than 20 MB, so it is not a Ringside file."));
     }
     let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
     let text = text.ok_or_else(|| format!("Could not read {name}. Has it been moved or deleted?"))?;
-    Permalink::from_file(&text).map_err(|error| {
+    RunLink::from_file(&text).map_err(|error| {
         let is_scenario = ["\"ringside\"", "\"until\""].iter().any(|key| text.contains(key));
         let hint = if is_scenario {
             ""
@@ -284,7 +284,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
         RestoreStatus::Seeking { .. } | RestoreStatus::Checked(FingerprintCheck::Same(_)) => None,
         RestoreStatus::CarriedOver(shape) => {
             session.edit_count.track();
-            let scenario = session.with(|state| state.simulator.current().scenario())?;
+            let scenario = session.with(|state| state.simulator.current().spec().base())?;
             (ClusterShape::of(&scenario) == shape)
                 .then(|| format!("This is your cluster from What if: {}.", cluster_label(&scenario)))
         }

@@ -9,7 +9,7 @@ use super::fields::{CopyField, segments};
 use super::picture::PictureTab;
 use super::{RestoreContext, current_permalink, open_dropped_files, open_file};
 use crate::base::query;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 use crate::web::browser;
 use crate::web::simulator::playback::commands::safe_file_name;
 use crate::web::simulator::session::SimulatorSession;
@@ -112,7 +112,7 @@ fn warning(text: impl Into<String>) -> AnyView {
 
 /// The link, and below it the run as a file and the way to What if.
 #[component]
-fn LinkTab(permalink: Permalink) -> impl IntoView {
+fn LinkTab(permalink: RunLink) -> impl IntoView {
     let (session, restore) = (expect_context::<SimulatorSession>(), expect_context::<RestoreContext>());
     let (site, link) = (browser::site_url(), permalink.to_query_string());
     let whatif_url = link

@@ -11,7 +11,7 @@ use crate::draw::svg::{self, SvgColours};
 use crate::draw::{Interaction, palette};
 use crate::loki::Labels;
 use crate::simulator::share::outage_picture::{OutagePainter, Picture};
-use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, Permalink};
+use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::StreamSelection;
 use crate::web::simulator::playback::commands::safe_file_name;
@@ -29,7 +29,7 @@ const THEMES: &[(EmbedTheme, &str)] =
     &[(EmbedTheme::Light, "Light"), (EmbedTheme::Dark, "Dark"), (EmbedTheme::Around, "Both, for GitHub")];
 
 #[component]
-pub(super) fn PictureTab(caption: RwSignal<String>, permalink: Permalink) -> impl IntoView {
+pub(super) fn PictureTab(caption: RwSignal<String>, permalink: RunLink) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let (shows_outage, theme, status) =
         (RwSignal::new(true), RwSignal::new(EmbedTheme::Light), RwSignal::new(""));
@@ -44,7 +44,7 @@ pub(super) fn PictureTab(caption: RwSignal<String>, permalink: Permalink) -> imp
         let options =
             EmbedOptions { caption: caption.get(), theme: Some(theme.get()), ..EmbedOptions::default() };
         EmbedFormat::Picture
-            .snippet(&browser::site_url(), &permalink, &options, &name.get())
+            .snippet_of_link(&browser::site_url(), &permalink, &options, &name.get())
             .unwrap_or_default()
     });
     let canvas = move || render_canvas(picture()?, is_dark());
@@ -121,7 +121,7 @@ fn paint_ring(session: SimulatorSession) -> Option<Picture> {
         diagram.update(state.simulator.simulation(), observer, state.simulator.min_flight_time());
         let mut scene = Scene::default();
         diagram.paint(&Interaction { node, ..Interaction::default() }, RING_SIZE, &mut scene);
-        Picture { scene, size: RING_SIZE, title: state.simulator.current().scenario().title }
+        Picture { scene, size: RING_SIZE, title: state.simulator.current().spec().title }
     })
 }
 

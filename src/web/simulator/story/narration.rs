@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::base::time::Instant;
 use crate::simulator::narration::ending::{description, for_finished_run};
 use crate::simulator::narration::{caption, describe_remaining_faults, idle_hint_for};
-use crate::simulator::story::main_events;
+use crate::simulator::story::main_step_times;
 use crate::simulator::story::sentences::Sentences;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::text::render_prose;
@@ -72,9 +72,9 @@ pub(super) fn Introduction() -> impl IntoView {
         let run = state.simulator.current();
         let title = match state.compared_titles() {
             Some([current, _]) => format!("In the run “{current}”"),
-            None => run.scenario().title,
+            None => run.spec().title,
         };
-        (title, description(run), main_events(run.steps()).map(|(at, _)| at).min())
+        (title, description(run), main_step_times(run.run_steps()).min())
     });
     let about = Memo::new(move |_| {
         let now = session.with_tracked(|state| state.now())?;
@@ -97,7 +97,7 @@ fn caption_text(state: &mut SimulatorState, is_paused: bool) -> Option<Sentences
     }
     // Opening a cluster can be undone as well, but nothing has been done to it yet.
     let has_acted =
-        state.simulator.can_undo() && main_events(state.simulator.current().steps()).next().is_some();
+        state.simulator.can_undo() && main_step_times(state.simulator.current().run_steps()).next().is_some();
     let hint = idle_hint_for(diagram.view(), has_acted);
     let text = caption(state.simulator.current(), diagram, hint);
     let is_at_start = is_paused && state.now() == Instant::START;

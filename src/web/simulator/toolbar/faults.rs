@@ -1,6 +1,7 @@
 //! The buttons that break the cluster, and heal it, with one click.
 
 use leptos::prelude::*;
+use ringside_engine::internal::RunSpec;
 
 use crate::simulator::actions::faults::{Effect, QuickAction, Situation, zone_loss_scenario};
 use crate::simulator::setup::settings::effective_scenario;
@@ -82,9 +83,15 @@ fn run(session: SimulatorSession, action: QuickAction) {
 }
 
 fn lose_zone_of_new_cluster(session: SimulatorSession) {
-    let running =
-        session.with(|state| effective_scenario(&state.simulator.current().scenario(), state.now()));
-    match running.as_ref().map(zone_loss_scenario) {
+    let replacement = session.with(|state| {
+        let running = state.simulator.current().spec();
+        zone_loss_scenario(&effective_scenario(&running.base(), state.now())).map(|(scenario, at)| {
+            let mut spec = RunSpec::from(scenario);
+            spec.settings = running.settings;
+            (spec, at)
+        })
+    });
+    match replacement {
         Some(Ok((scenario, at))) => {
             let is_open = session.open(scenario);
             if is_open {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_engine::internal::RunSpec;
 
 use crate::sim::Scenario;
 use crate::sim::experiment::catalog;
@@ -14,7 +15,7 @@ use crate::web::text::render_prose;
 pub(crate) fn ScenarioMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let current = session.edit_memo(|state| {
-        let Scenario { name, watch, seed, .. } = state.simulator.current().scenario();
+        let RunSpec { name, watch, seed, .. } = state.simulator.current().spec();
         (name, watch, seed)
     });
     let is_current = move |name: &str| current.with(|(current_name, ..)| current_name == name);
@@ -46,8 +47,9 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             return;
         };
         session.try_apply_change(|simulator| {
-            let scenario = Scenario { seed, ..simulator.current().scenario() };
-            simulator.restart(scenario)
+            let mut spec = simulator.current().spec();
+            spec.seed = seed;
+            simulator.restart_with_spec(spec)
         });
     };
     view! {

@@ -180,6 +180,12 @@ impl IngesterLifecycler {
         self.clear_tokens_on_shutdown = clear;
     }
 
+    /// Overrides the configuration, as Loki's shutdown endpoints do.
+    pub(crate) const fn unregister_on_shutdown(&mut self, flushes: bool) {
+        self.config.unregister_on_shutdown = true;
+        self.config.flush_on_shutdown = flushes;
+    }
+
     /// Starts the service. Further calls do nothing.
     pub fn start(&mut self, ctx: &mut LifecyclerContext<'_>, effects: &mut Vec<Effect>) {
         if self.phase != IngesterLifecyclerPhase::New {

@@ -3,6 +3,7 @@
 //! A seed defines a scenario. All faults are repaired at the end of the scenario, and the cluster then has to
 //! converge.
 
+pub(crate) mod changes;
 mod options;
 
 use std::time::Duration;

@@ -1,0 +1,129 @@
+//! Validates and executes the commands of version 2.
+//!
+//! Models the HTTP handlers of loki pkg/ingester/ingester.go and flush.go.
+
+use std::sync::Arc;
+
+use super::kubernetes::pod_names::is_multi_pod_selector;
+use super::lines::storage::StorageEvent;
+use super::spec::change::{Change, PodSettings};
+use super::{
+    CommandError, ExitReason, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation, World,
+};
+use crate::dskit::lifecycle::{Lifecycler, RingKind};
+use crate::dskit::ring::RingConfig;
+
+impl Simulation {
+    pub(super) fn check_change(&self, change: &Change) -> Result<(), CommandError> {
+        self.check_selector(change.selector())?;
+        let Change::Configure { pod, set } = change else { return Ok(()) };
+        if set.tokens.is_some() && is_multi_pod_selector(pod) {
+            let allowed = "the name of one pod, because pods can't share tokens".into();
+            return Err(CommandError::Value { what: "pod", value: pod.clone(), allowed });
+        }
+        set.check()
+    }
+
+    /// Records a change in the journal and executes it immediately.
+    pub(super) fn apply_change(&mut self, change: &Change) -> Result<(), CommandError> {
+        self.world.record(None, JournalEvent::Fault { text: change.describe(), hurts: change.is_harmful() });
+        match change {
+            Change::LoseDisk { pod } => {
+                for index in self.select_pods(pod)? {
+                    self.pods[index as usize].exit(ExitReason::Killed, &mut self.world);
+                    self.pods[index as usize].lose_disk(&mut self.world);
+                }
+                Ok(())
+            }
+            Change::Flush { pod } => self.call_ingesters(pod, &|process, _, world| {
+                process.flush(StorageEvent::Flushed, world);
+            }),
+            Change::PrepareShutdown { pod } => self.call_ingesters(pod, &|process, pod, _| {
+                pod.has_shutdown_marker = true;
+                process.leave_on_shutdown(true, false);
+            }),
+            Change::Shutdown { pod, flush, delete_ring_tokens } => {
+                self.call_ingesters(pod, &|process, pod, world| {
+                    process.leave_on_shutdown(*flush, *delete_ring_tokens);
+                    process.stop_ingester(pod, world);
+                })
+            }
+            Change::Configure { pod, set } => self.configure(pod, set),
+        }
+    }
+
+    fn configure(&mut self, selector: &str, settings: &PodSettings) -> Result<(), CommandError> {
+        for index in self.select_pods(selector)? {
+            let own = Arc::make_mut(&mut self.pods[index as usize].settings);
+            *own = settings.clone().or(own.clone());
+        }
+        if let Some(name) = selector.strip_prefix("group:") {
+            let group = self.find_group(name)?;
+            let template = &mut self.groups[group].settings;
+            *template = settings.clone().or(template.clone());
+        }
+        Ok(())
+    }
+
+    /// How a pod's process reads the ingester ring. For the cluster as a whole, the options count until a
+    /// distributor has started with other settings.
+    pub(crate) fn ring_config(&self, observer: Option<u32>) -> RingConfig {
+        let own = observer.and_then(|pod| self.pods.get(pod as usize)?.process.as_deref());
+        let reconfigured = || {
+            let distributors = self.pods.iter().filter(|pod| !pod.foreign && pod.target.has_distributor());
+            distributors.filter_map(|pod| pod.process.as_deref()).find(|process| process.is_reconfigured)
+        };
+        let options = &self.world.options;
+        match own.or_else(reconfigured) {
+            Some(process) => process.ring_config(RingKind::Ingester, &self.world),
+            None => RingConfig {
+                replication_factor: options.replication_factor,
+                zone_awareness_enabled: options.zone_awareness_enabled,
+                heartbeat_timeout: options.lifecycler.heartbeat_timeout.0,
+                ..RingConfig::default()
+            },
+        }
+    }
+
+    /// Sends an HTTP request to each selected ingester that runs. Fails if there is none.
+    fn call_ingesters(
+        &mut self,
+        selector: &str,
+        handler: &dyn Fn(&mut Process, &mut Pod, &mut World),
+    ) -> Result<(), CommandError> {
+        let mut has_answered = false;
+        for index in self.select_pods(selector)? {
+            let pod = &mut self.pods[index as usize];
+            if !pod.paused
+                && let Some(mut process) = pod.process.take_if(|process| process.takes_lines())
+            {
+                handler(&mut process, pod, &mut self.world);
+                pod.process = Some(process);
+                has_answered = true;
+            }
+        }
+        if !has_answered {
+            let allowed = "a running ingester".into();
+            return Err(CommandError::Value { what: "pod", value: selector.into(), allowed });
+        }
+        Ok(())
+    }
+}
+
+impl Process {
+    fn leave_on_shutdown(&mut self, flushes: bool, deletes_tokens: bool) {
+        let slot = self.rings.iter_mut().find(|slot| slot.kind == RingKind::Ingester);
+        if let Some(Lifecycler::Ingester(lifecycler)) = slot.and_then(|slot| slot.lifecycler.as_mut()) {
+            lifecycler.unregister_on_shutdown(flushes);
+            lifecycler.set_clear_tokens_on_shutdown(deletes_tokens);
+        }
+    }
+
+    /// Stops the ingester's module, and leaves all others running.
+    fn stop_ingester(&mut self, pod: &mut Pod, world: &mut World) {
+        if let Some(module) = self.modules.iter_mut().find(|module| module.work == RingRole::Ingester) {
+            module.state = ServiceState::Stopping;
+        }
+        self.with_lifecycler(RingKind::Ingester, pod, world, Lifecycler::stop);
+    }
+}

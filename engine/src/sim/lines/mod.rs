@@ -1,0 +1,24 @@
+//! What became of the log lines: whether each is safe, sometimes hidden, hidden or lost.
+//!
+//! The account covers all streams, as if each were sent one line at every whole second. It sends nothing and stores
+//! no lines. The ledger keeps two histories, which only grow when something changes, and the rest is computed
+//! from them on demand:
+//!
+//! ```text
+//!   routes:  who took a line of this stream at that second? ─┐
+//!   storage: where is the copy that this pod took then?     ─┼─► fate ─► account (one stream) ─► shares (all)
+//!   queries: whom does a query ask, and what index has it?  ─┘
+//! ```
+//!
+//! docs/dev/model.md has the rules and their sources.
+
+pub(crate) mod account;
+pub(crate) mod fate;
+pub(super) mod keys;
+mod observe;
+pub(crate) mod queries;
+pub(super) mod routes;
+pub(crate) mod shares;
+pub(super) mod storage;
+pub(super) mod timing;
+mod words;

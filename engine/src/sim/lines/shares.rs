@@ -1,0 +1,196 @@
+//! What became of the lines of all streams, from the ring's token ranges.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use super::account::{LineAccount, for_each_span};
+use super::fate::{CLIENT_PATIENCE_SECS, Cause, LineState};
+use super::keys::KeySet;
+use super::routes::{Route, Routing};
+use super::storage::{Chunk, CopyState, Index};
+use super::timing::{Nanos, SECOND};
+use crate::base::sort;
+use crate::base::time::Instant;
+
+/// Shares of all streams, each from 0 to 1.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LineShares {
+    /// The streams by the state of their worst accepted line. A stream that has none isn't in any set.
+    pub(crate) streams: [KeySet; 4],
+    /// Worst first. A stream can have several gaps.
+    pub gaps: Vec<LineGap>,
+    /// The streams whose latest line is refused.
+    pub waiting: f64,
+    /// The streams that were refused for so long that their clients may have dropped lines.
+    pub dropped: f64,
+}
+
+/// The lines that are in one state for one cause.
+#[derive(Debug, Clone, PartialEq)]
+pub struct LineGap {
+    pub state: LineState,
+    pub cause: Cause,
+    /// The streams that have such lines.
+    pub share: f64,
+    /// The pods that the cause is about.
+    pub pods: Vec<u32>,
+    /// When the last of these lines becomes safe through the index, unless some never do by themselves.
+    pub safe_at: Option<Instant>,
+}
+
+impl LineShares {
+    /// The streams whose worst accepted line is in this state.
+    pub fn of(&self, state: LineState) -> f64 {
+        self.streams[state as usize].share()
+    }
+}
+
+struct GapBuilder {
+    state: LineState,
+    cause: Cause,
+    keys: KeySet,
+    /// The keys of the route that is being walked, which arrive in ascending order.
+    new_keys: KeySet,
+    pods: BTreeSet<u32>,
+    last_upload: Option<Nanos>,
+}
+
+impl LineAccount<'_> {
+    pub fn shares(&self) -> LineShares {
+        self.shares_of(self.seconds())
+    }
+
+    /// Only counts the lines that were sent in these seconds.
+    pub fn shares_of(&self, seconds: Range<i64>) -> LineShares {
+        let mut gaps = Vec::new();
+        let mut outages = Outages::default();
+        let mut ever_accepted = KeySet::default();
+        for (seconds, routing) in
+            self.ledger.routes.periods(seconds.start..seconds.end.min(self.seconds().end))
+        {
+            let accepted = match routing {
+                Routing::Stored => KeySet::all(),
+                Routing::Routes(routes) => routes.iter().fold(KeySet::default(), |accepted, route| {
+                    accepted.union(&self.walk(route, &seconds, &mut gaps))
+                }),
+            };
+            outages.add_period(&seconds, &accepted);
+            ever_accepted = ever_accepted.union(&accepted);
+        }
+        sort::by(&mut gaps, |a, b| b.state.cmp(&a.state).then(a.cause.cmp(&b.cause)));
+
+        let mut streams: [KeySet; 4] = Default::default();
+        let mut counted = KeySet::default();
+        for gap in &gaps {
+            let in_state = &mut streams[gap.state as usize];
+            *in_state = in_state.union(&gap.keys.without(&counted));
+            counted = counted.union(&gap.keys);
+        }
+        streams[LineState::Safe as usize] = ever_accepted.without(&counted);
+        let gaps = gaps.into_iter().map(|gap| LineGap {
+            state: gap.state,
+            cause: gap.cause,
+            share: gap.keys.share(),
+            pods: gap.pods.into_iter().collect(),
+            safe_at: gap.last_upload.map(|uploaded| self.downloaded_at(uploaded)),
+        });
+        LineShares {
+            streams,
+            gaps: gaps.collect(),
+            waiting: outages.refused.share(),
+            dropped: outages.dropped.share(),
+        }
+    }
+
+    /// Adds the gaps in the lines that took this route, and returns the streams that it accepted.
+    fn walk(&self, route: &Route, seconds: &Range<i64>, gaps: &mut Vec<GapBuilder>) -> KeySet {
+        let pods: Vec<_> = route.pods.iter().flatten().copied().collect();
+        let spans = self.pod_spans(&pods, seconds);
+        let is_steady: Vec<_> =
+            spans.iter().map(|spans| spans.iter().all(|span| self.is_on_schedule(span))).collect();
+        let mut accepted = KeySet::default();
+        route.for_each_range(|keys, holders| {
+            if holders.len() < route.quorum() {
+                return;
+            }
+            accepted.push(keys.clone());
+            // Most ranges have enough holders to which nothing has happened.
+            let steady_holders = holders.iter().copied().filter(|pod| is_steady[*pod as usize]);
+            if !self.plans.iter().all(|plan| plan.always_uses_one_of(steady_holders.clone())) {
+                for_each_span(holders, &spans, |seconds, copies| {
+                    self.add_to_gaps(&keys, seconds.end - 1, copies, gaps)
+                });
+            }
+        });
+        for gap in gaps {
+            gap.keys = gap.keys.union(&std::mem::take(&mut gap.new_keys));
+        }
+        accepted
+    }
+
+    /// Whether these copies are where their age alone would put them.
+    fn is_on_schedule(&self, (seconds, copy): &(Range<i64>, CopyState)) -> bool {
+        let is_due = |second: i64| second * SECOND + self.ledger.timing.flush_after <= self.now;
+        copy.index == Index::Everywhere
+            || copy.chunk == Chunk::Memory && !is_due(seconds.start)
+            || copy.has_index_on_disk() && is_due(seconds.end - 1)
+    }
+
+    fn add_to_gaps(
+        &self,
+        keys: &Range<u64>,
+        second: i64,
+        copies: &[(u32, CopyState)],
+        gaps: &mut Vec<GapBuilder>,
+    ) {
+        let state = self.state(copies);
+        if state == LineState::Safe {
+            return;
+        }
+        let cause = self.cause(copies);
+        let upload = self.first_upload(copies, second);
+        let index =
+            gaps.iter().position(|gap| gap.state == state && gap.cause == cause).unwrap_or(gaps.len());
+        if index == gaps.len() {
+            let keys = KeySet::default();
+            gaps.push(GapBuilder {
+                state,
+                cause,
+                new_keys: keys.clone(),
+                keys,
+                pods: BTreeSet::new(),
+                last_upload: upload,
+            });
+        }
+        let gap = &mut gaps[index];
+        gap.new_keys.push(keys.clone());
+        gap.last_upload = gap.last_upload.zip(upload).map(|(a, b)| a.max(b));
+        let causing = copies.iter().filter(|(pod, copy)| self.cause_of_copy(*pod, *copy) == cause);
+        gap.pods.extend(causing.map(|(pod, _)| *pod));
+    }
+}
+
+/// Follows for how long each stream has been refused.
+#[derive(Default)]
+struct Outages {
+    /// The streams that have been refused ever since each of these seconds.
+    ongoing: Vec<(i64, KeySet)>,
+    refused: KeySet,
+    dropped: KeySet,
+}
+
+impl Outages {
+    fn add_period(&mut self, seconds: &Range<i64>, accepted: &KeySet) {
+        let refused = KeySet::all().without(accepted);
+        self.ongoing.push((seconds.start, refused.without(&self.refused)));
+        self.refused = refused;
+        self.ongoing.retain_mut(|(since, keys)| {
+            *keys = keys.without(accepted);
+            let has_given_up = seconds.end - *since > CLIENT_PATIENCE_SECS;
+            if has_given_up {
+                self.dropped = self.dropped.union(keys);
+            }
+            !has_given_up && !keys.is_empty()
+        });
+    }
+}

@@ -1,0 +1,226 @@
+//! Where one ingester's copy of a line is: in memory, in the WAL, flushed, or gone.
+//!
+//! Models loki pkg/ingester/flush.go and wal.go. Differences from Loki: every line is flushed at the same age, and
+//! a flush counts from its start.
+
+use std::ops::Range;
+
+use super::timing::{Nanos, SECOND, Timing, next_tick};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StorageEvent {
+    Started,
+    Replayed,
+    Flushed,
+    /// The WAL is closed before this flush, so the next process still replays the lines.
+    FlushedOnShutdown,
+    MemoryDropped {
+        keeps_wal: bool,
+    },
+    /// A clean exit, which cuts and uploads the index.
+    Exited,
+    Killed,
+    Paused,
+    Resumed,
+    DiskLost,
+}
+
+/// All that has happened to one pod's memory and disk.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct StorageLog(Vec<Entry>);
+
+#[derive(Debug, Clone, Copy)]
+struct Entry {
+    at: Nanos,
+    event: StorageEvent,
+    /// When the pod's latest process started, which sets the phase of its timers.
+    started: Nanos,
+    /// Whether those timers run after the event.
+    is_running: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct CopyState {
+    pub(super) chunk: Chunk,
+    pub(super) index: Index,
+}
+
+/// Where the ingester itself has the line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Chunk {
+    Memory,
+    Wal,
+    Dropped,
+    LostWithDisk,
+}
+
+/// Where the index entry of the flushed chunk is. Without one, no query finds the chunk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Index {
+    Unflushed,
+    /// No upload is due while the process doesn't run.
+    Local {
+        upload_at: Option<Nanos>,
+    },
+    Uploaded {
+        at: Nanos,
+        is_on_disk: bool,
+    },
+    /// It was uploaded so long ago that every reader has it.
+    Everywhere,
+    LostWithDisk,
+}
+
+impl StorageLog {
+    pub(crate) fn record(&mut self, event: StorageEvent, at: Nanos) {
+        let previous = self.0.last();
+        let started = match previous {
+            Some(previous) if event != StorageEvent::Started => previous.started,
+            _ => at,
+        };
+        let is_running = match event {
+            StorageEvent::Started | StorageEvent::Resumed => true,
+            StorageEvent::Exited | StorageEvent::Killed | StorageEvent::Paused => false,
+            _ => previous.is_some_and(|previous| previous.is_running),
+        };
+        self.0.push(Entry { at, event, started, is_running });
+    }
+
+    /// The state at `now` of a copy that the pod took at `arrived`. For the future, nothing else is assumed to
+    /// happen.
+    pub(crate) fn locate(&self, arrived: Nanos, now: Nanos, timing: &Timing) -> CopyState {
+        let mut copy = CopyState { chunk: Chunk::Memory, index: Index::Unflushed };
+        let first = self.0.partition_point(|entry| entry.at < arrived).saturating_sub(1);
+        for (index, entry) in self.0.iter().enumerate().skip(first) {
+            let next = self.0.get(index + 1);
+            let until = next.map_or(now, |next| next.at);
+            let flush_at = entry.at.max(arrived + timing.flush_after);
+            if flush_at <= until {
+                copy.flush(flush_at, entry, timing);
+            }
+            if let Index::Local { upload_at: Some(at) } = copy.index
+                && at <= until
+            {
+                copy.index = Index::Uploaded { at, is_on_disk: true };
+            }
+            if matches!(copy.index, Index::Uploaded { at, .. } if at + timing.resync_interval <= now) {
+                return CopyState { chunk: Chunk::Dropped, index: Index::Everywhere };
+            }
+            match next {
+                Some(next) if !copy.is_lost() => copy.apply(next, timing),
+                _ => break,
+            }
+        }
+        copy
+    }
+
+    /// When the index of a copy is or will be uploaded, unless that waits for the pod or is long past.
+    pub(super) fn upload_time(&self, arrived: Nanos, now: Nanos, timing: &Timing) -> Option<Nanos> {
+        let mut copy = self.locate(arrived, now, timing);
+        if copy.is_unflushed() {
+            copy = self.locate(arrived, now.max(arrived + timing.flush_after), timing);
+        }
+        match copy.index {
+            Index::Local { upload_at } => upload_at,
+            Index::Uploaded { at, .. } => Some(at),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_stored_for_good(&self, seconds: Range<i64>, now: Nanos, timing: &Timing) -> bool {
+        self.spans(seconds, now, timing).iter().all(|(_, copy)| copy.index == Index::Everywhere)
+    }
+
+    /// Splits `seconds` into spans whose copies are in the same state.
+    pub(super) fn spans(
+        &self,
+        seconds: Range<i64>,
+        now: Nanos,
+        timing: &Timing,
+    ) -> Vec<(Range<i64>, CopyState)> {
+        let locate = |second: i64| self.locate(second * SECOND, now, timing);
+        let mut spans = Vec::new();
+        let mut start = seconds.start;
+        while start < seconds.end {
+            let state = locate(start);
+            // Between two events, copies pass through their states in the order of their arrival, so a binary
+            // search finds the last one in this state.
+            let next_event = self.0.get(self.0.partition_point(|entry| entry.at < start * SECOND));
+            let after_event =
+                next_event.map_or(i64::MAX, |entry| next_tick(entry.at + 1, 0, SECOND) / SECOND);
+            let mut end = seconds.end.min(after_event);
+            let mut last = if locate(end - 1) == state { end - 1 } else { start };
+            while last + 1 < end {
+                let middle = last.midpoint(end);
+                if locate(middle) == state {
+                    last = middle;
+                } else {
+                    end = middle;
+                }
+            }
+            spans.push((start..end, state));
+            start = end;
+        }
+        spans
+    }
+}
+
+impl CopyState {
+    pub(crate) fn is_lost(self) -> bool {
+        let has_chunk = matches!(self.chunk, Chunk::Memory | Chunk::Wal);
+        !has_chunk && matches!(self.index, Index::Unflushed | Index::LostWithDisk)
+    }
+
+    pub(crate) fn is_unflushed(self) -> bool {
+        self.index == Index::Unflushed
+    }
+
+    pub(crate) fn is_uploaded(self) -> bool {
+        matches!(self.index, Index::Uploaded { .. } | Index::Everywhere)
+    }
+
+    pub(super) fn has_index_on_disk(self) -> bool {
+        matches!(self.index, Index::Local { .. } | Index::Uploaded { is_on_disk: true, .. })
+    }
+
+    fn flush(&mut self, at: Nanos, process: &Entry, timing: &Timing) {
+        if self.chunk != Chunk::Memory {
+            return;
+        }
+        self.chunk = Chunk::Dropped;
+        if self.is_unflushed() {
+            let upload_at = process.is_running.then(|| timing.upload_time(at, process.started));
+            self.index = Index::Local { upload_at };
+        }
+    }
+
+    fn apply(&mut self, entry: &Entry, timing: &Timing) {
+        match (entry.event, self.chunk) {
+            (StorageEvent::Flushed, _) => self.flush(entry.at, entry, timing),
+            (StorageEvent::FlushedOnShutdown, Chunk::Memory) => {
+                self.flush(entry.at, entry, timing);
+                self.chunk = Chunk::Memory;
+            }
+            (StorageEvent::MemoryDropped { keeps_wal: true }, Chunk::Memory) => self.chunk = Chunk::Wal,
+            (StorageEvent::MemoryDropped { keeps_wal: false }, Chunk::Memory) => self.chunk = Chunk::Dropped,
+            (StorageEvent::Replayed, Chunk::Wal) => self.chunk = Chunk::Memory,
+            (StorageEvent::DiskLost, Chunk::Wal) => self.chunk = Chunk::LostWithDisk,
+            _ => {}
+        }
+        let upload_at = |upload_at| Index::Local { upload_at };
+        self.index = match (entry.event, self.index) {
+            // A new process builds an index file from what the last one left on the disk.
+            (StorageEvent::Started, Index::Local { .. }) => {
+                upload_at(Some(entry.at + timing.upload_interval))
+            }
+            (StorageEvent::Resumed, Index::Local { .. }) => {
+                upload_at(Some(timing.upload_time(entry.at, entry.started)))
+            }
+            (StorageEvent::Exited, Index::Local { .. }) => upload_at(Some(entry.at)),
+            (StorageEvent::Killed | StorageEvent::Paused, Index::Local { .. }) => upload_at(None),
+            (StorageEvent::DiskLost, Index::Local { .. }) => Index::LostWithDisk,
+            (StorageEvent::DiskLost, Index::Uploaded { at, .. }) => Index::Uploaded { at, is_on_disk: false },
+            (_, unchanged) => unchanged,
+        };
+    }
+}

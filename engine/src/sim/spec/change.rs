@@ -1,0 +1,145 @@
+//! The commands of a run that `Command` doesn't have.
+
+use serde::{Deserialize, Serialize};
+
+use super::extended::Extension;
+use crate::base::text::format_list;
+use crate::sim::scenario::yes;
+use crate::sim::{CommandError, GoDuration};
+
+/// More commands, which need version 2. Each takes a pod name, `zone:NAME` or `group:NAME`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum Change {
+    /// Destroys a pod's disk, with its WAL, its tokens file and the index that it hasn't uploaded. A running
+    /// process is killed with it.
+    LoseDisk { pod: String },
+    /// Flushes an ingester's chunks, but not their index (`POST /flush`).
+    Flush { pod: String },
+    /// Makes an ingester flush and leave the ring at its next SIGTERM (`POST /ingester/prepare_shutdown`).
+    PrepareShutdown { pod: String },
+    /// Makes an ingester leave the ring while its process keeps running
+    /// (`POST /ingester/shutdown?terminate=false`).
+    Shutdown {
+        pod: String,
+        #[serde(default = "yes")]
+        flush: bool,
+        #[serde(default)]
+        delete_ring_tokens: bool,
+    },
+    /// Changes a pod's settings from its next start. With `group:NAME`, pods that the group gains later also
+    /// get them.
+    Configure { pod: String, set: PodSettings },
+}
+
+impl Extension for Change {
+    const NAMES: &[&str] = &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure"];
+}
+
+/// Settings in which a pod differs from `options`. Omitted fields stay unchanged.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct PodSettings {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replication_factor: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone_awareness_enabled: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub heartbeat_timeout: Option<GoDuration>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flush_on_shutdown: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unregister_on_shutdown: Option<bool>,
+    /// The tokens with which one ingester joins the ring. If the ring still has its entry, it keeps those tokens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tokens: Option<Vec<u32>>,
+}
+
+impl Change {
+    /// The pod name, `zone:NAME` or `group:NAME`.
+    pub fn selector(&self) -> &str {
+        match self {
+            Self::LoseDisk { pod }
+            | Self::Flush { pod }
+            | Self::PrepareShutdown { pod }
+            | Self::Shutdown { pod, .. }
+            | Self::Configure { pod, .. } => pod,
+        }
+    }
+
+    pub const fn is_harmful(&self) -> bool {
+        matches!(self, Self::LoseDisk { .. } | Self::Shutdown { .. })
+    }
+
+    /// A short description, for the journal and for lists of steps.
+    pub fn describe(&self) -> String {
+        let pods = match self.selector().split_once(':') {
+            Some((kind @ ("zone" | "group"), name)) => format!("each pod of {kind} {name}"),
+            _ => self.selector().to_owned(),
+        };
+        match self {
+            Self::LoseDisk { .. } => format!("{pods} loses its disk"),
+            Self::Flush { .. } => format!("{pods} flushes its chunks"),
+            Self::PrepareShutdown { .. } => format!("{pods} is prepared for shutdown"),
+            Self::Shutdown { flush: true, .. } => format!("{pods} flushes and leaves the ring"),
+            Self::Shutdown { flush: false, .. } => format!("{pods} leaves the ring without a flush"),
+            Self::Configure { set, .. } => format!("{pods} gets {} from its next start", set.describe()),
+        }
+    }
+}
+
+impl PodSettings {
+    /// These settings, and those of `earlier` where these have none.
+    pub(crate) fn or(self, earlier: Self) -> Self {
+        Self {
+            replication_factor: self.replication_factor.or(earlier.replication_factor),
+            zone: self.zone.or(earlier.zone),
+            zone_awareness_enabled: self.zone_awareness_enabled.or(earlier.zone_awareness_enabled),
+            heartbeat_timeout: self.heartbeat_timeout.or(earlier.heartbeat_timeout),
+            flush_on_shutdown: self.flush_on_shutdown.or(earlier.flush_on_shutdown),
+            unregister_on_shutdown: self.unregister_on_shutdown.or(earlier.unregister_on_shutdown),
+            tokens: self.tokens.or(earlier.tokens),
+        }
+    }
+
+    pub(crate) fn check(&self) -> Result<(), CommandError> {
+        let reject =
+            |what, value, allowed: &str| Err(CommandError::Value { what, value, allowed: allowed.into() });
+        if *self == Self::default() {
+            return reject("set", "{}".into(), "at least one setting");
+        }
+        if let Some(factor @ (0 | 101..)) = self.replication_factor {
+            return reject("replication_factor", factor.to_string(), "1 to 100");
+        }
+        if let Some(length @ 201..) = self.zone.as_ref().map(String::len) {
+            return reject("zone", format!("a name of {length} bytes"), "at most 200 bytes");
+        }
+        if let Some(timeout) = self.heartbeat_timeout
+            && timeout < GoDuration::millis(1)
+        {
+            return reject("heartbeat_timeout", timeout.to_string(), "at least 1ms");
+        }
+        if let Some(count @ (0 | 4097..)) = self.tokens.as_ref().map(Vec::len) {
+            return reject("tokens", format!("a list of {count}"), "1 to 4096 tokens");
+        }
+        Ok(())
+    }
+
+    fn describe(&self) -> String {
+        let switch = |name: &str, is_on: bool| format!("{name} {}", if is_on { "on" } else { "off" });
+        let parts = [
+            self.replication_factor.map(|factor| format!("replication factor {factor}")),
+            self.zone.as_ref().map(|zone| format!("the zone “{zone}”")),
+            self.zone_awareness_enabled.map(|is_on| switch("zone awareness", is_on)),
+            self.heartbeat_timeout.map(|timeout| format!("a heartbeat timeout of {timeout}")),
+            self.flush_on_shutdown.map(|is_on| switch("flush_on_shutdown", is_on)),
+            self.unregister_on_shutdown.map(|is_on| switch("unregister_on_shutdown", is_on)),
+            self.tokens.is_some().then(|| "other tokens".to_owned()),
+        ];
+        format_list(&parts.into_iter().flatten().collect::<Vec<_>>())
+    }
+}

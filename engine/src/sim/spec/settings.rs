@@ -1,0 +1,75 @@
+//! The settings of a run that `Options` doesn't have.
+
+use serde::{Deserialize, Serialize};
+
+use crate::sim::{GoDuration, OptionsError};
+
+/// More settings of the cluster. They need version 2.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct RunSettings {
+    /// Whether pods have persistent volumes. Otherwise they have an emptyDir, which survives a container's
+    /// restart, but not the pod's replacement: `terminate`, a rollout, a scale-down, a lost machine or a new
+    /// address.
+    pub volumes: bool,
+    pub index: IndexIntervals,
+    /// How often the query frontend tries a query that fails (`query_range.max_retries`, which is 5 in Loki).
+    pub query_tries: u8,
+}
+
+/// How the TSDB index of flushed chunks gets from an ingester to the processes that read it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct IndexIntervals {
+    /// An ingester cuts an index file when the wall clock has passed a multiple of this. It is fixed in Loki.
+    pub cut_period: GoDuration,
+    /// How often an ingester uploads its index files, and checks whether to cut one. It is fixed in Loki.
+    pub upload_interval: GoDuration,
+    /// How often an index gateway or a querier downloads the index (`tsdb_shipper.resync_interval`).
+    pub resync_interval: GoDuration,
+}
+
+impl Default for RunSettings {
+    fn default() -> Self {
+        Self { volumes: true, index: IndexIntervals::default(), query_tries: 1 }
+    }
+}
+
+impl Default for IndexIntervals {
+    fn default() -> Self {
+        Self {
+            cut_period: GoDuration::secs(15 * 60),
+            upload_interval: GoDuration::secs(60),
+            resync_interval: GoDuration::secs(5 * 60),
+        }
+    }
+}
+
+impl RunSettings {
+    pub const MAX_QUERY_TRIES: u8 = 100;
+
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    pub(super) fn check(&self) -> Result<(), OptionsError> {
+        let reject = |field: &str, value: String, allowed: &str| {
+            Err(OptionsError { field: format!("settings.{field}"), value, allowed: allowed.into() })
+        };
+        for (field, interval) in [
+            ("index.cut_period", self.index.cut_period),
+            ("index.upload_interval", self.index.upload_interval),
+            ("index.resync_interval", self.index.resync_interval),
+        ] {
+            if !(GoDuration::secs(1)..=GoDuration::secs(24 * 3600)).contains(&interval) {
+                return reject(field, interval.to_string(), "1s to 24h");
+            }
+        }
+        if !(1..=Self::MAX_QUERY_TRIES).contains(&self.query_tries) {
+            return reject("query_tries", self.query_tries.to_string(), "1 to 100");
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,44 @@
+//! `RunLink`: a run of any version, with the instant and the view at which it opens.
+
+use ringside_engine::internal::RunSpec;
+
+use crate::base::time::Instant;
+
+/// The content of a link or a file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RunLink {
+    pub scenario: RunSpec,
+    /// The instant at which the simulation opens.
+    pub at: Instant,
+    /// The name of the diagram; empty for the default.
+    pub picture: String,
+    /// The name of the second diagram, if two are shown.
+    pub second: Option<String>,
+    /// The pod whose view of the ring is shown; `None` shows the simulation's ground truth.
+    pub observer: Option<String>,
+    /// The name of the selected pod.
+    pub selected: Option<String>,
+    /// The ingester whose next heartbeat is followed.
+    pub follow: Option<String>,
+    /// The labels of the traced log stream; `None` for the default labels.
+    pub stream: Option<String>,
+    /// The run's fingerprint at `at`, used to verify that the opened run is identical.
+    pub fingerprint: Option<u64>,
+}
+
+impl RunLink {
+    /// A link to the start of `scenario`.
+    pub fn new(scenario: RunSpec) -> Self {
+        Self {
+            scenario,
+            at: Instant::START,
+            picture: String::new(),
+            second: None,
+            observer: None,
+            selected: None,
+            follow: None,
+            stream: None,
+            fingerprint: None,
+        }
+    }
+}
