@@ -9,6 +9,7 @@ mod cluster;
 mod conformance;
 mod convergence;
 mod fast_paths;
+mod lines;
 mod merge_laws;
 mod models;
 mod restarts;

@@ -1,0 +1,73 @@
+//! Tests of the two versions of the scenario format.
+
+use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
+
+fn parse(fields: &str) -> Result<RunSpec, String> {
+    RunSpec::parse(&format!(r#"{{"name": "t", "until": "30s", {fields}}}"#))
+        .map_err(|error| error.to_string())
+}
+
+#[test]
+fn a_run_that_uses_nothing_new_is_written_as_version_1() {
+    for scenario in catalog::all() {
+        assert_eq!(RunSpec::from(scenario.clone()).to_json(), scenario.to_json());
+    }
+    assert_eq!(parse(r#""ringside": 2, "settings": {"volumes": true}"#), parse(r#""seed": 1"#));
+}
+
+#[test]
+fn the_released_parser_refuses_each_part_of_version_2() {
+    for fields in [
+        r#""settings": {"query_tries": 5}"#,
+        r#""steps": [{"at": "1s", "do": {"flush": {"pod": "loki-0"}}}]"#,
+        r#""expect": [{"that": {"stream": {"labels": "{a=\"b\"}", "state": "safe"}}}]"#,
+    ] {
+        let spec = parse(fields).unwrap();
+        assert!(Scenario::parse(&spec.to_json()).unwrap_err().to_string().contains("only reads version 1"));
+        assert_eq!(RunSpec::parse(&spec.to_json()), Ok(spec));
+    }
+}
+
+#[test]
+fn errors_name_the_field_and_what_is_allowed() {
+    let step = |action: &str| format!(r#""steps": [{{"at": "1s", "do": {action}}}]"#);
+    for (fields, start, end) in [
+        (
+            step(r#"{"flsh": {}}"#),
+            "steps[0].do.flsh: unknown variant `flsh`, expected one of `kill`",
+            "`configure`",
+        ),
+        (step(r#"{"flush": {"pod": 1}}"#), "steps[0].do.flush.pod: invalid type", "a string"),
+        (step(r#"{"flush": {"pod": "x"}}"#), "steps[0]: there is no pod", "loki-2"),
+        (
+            step(r#"{"configure": {"pod": "loki-0", "set": {"replication_factor": 0}}}"#),
+            "steps[0]",
+            "1 to 100",
+        ),
+        (step(r#"{"configure": {"pod": "group:loki", "set": {"tokens": [1]}}}"#), "steps[0]", "share tokens"),
+        (r#""settings": {"index": {"cut_period": "0s"}}"#.into(), "settings.index.cut_period", "1s to 24h"),
+        (r#""ringside": 3"#.into(), "ringside: ", "update it"),
+    ] {
+        let error = parse(&fields)
+            .and_then(|spec| spec.start().map(drop).map_err(|error| error.to_string()))
+            .unwrap_err();
+        assert!(error.starts_with(start) && error.ends_with(end), "{error}");
+    }
+}
+
+#[test]
+fn a_scenario_can_expect_what_becomes_of_lines() {
+    let report = parse(
+        r#""options": {"settled": true}, "steps": [{"at": "10s", "do": {"lose_disk": {"pod": "group:loki"}}}],
+           "expect": [{"at": "5s", "that": {"streams": {"state": "safe", "min_percent": 100, "max_percent": 100}}},
+                      {"that": {"stream": {"labels": "{a=\"b\"}", "state": "hidden"}}}]"#,
+    );
+    let report = report.unwrap().run().unwrap();
+    let json = report.to_json();
+    assert!(!report.is_as_expected());
+    assert_eq!(json["expectations"][0]["held"], true);
+    assert_eq!(json["expectations"][1]["found"], "found lost");
+    assert_eq!(json["lines"]["lost"], 1.0);
+}
