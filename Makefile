@@ -149,7 +149,7 @@ test-alerts: rust promtool ## Tests of the alert rules with promtool
 test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Chromium
 	CHROMEDRIVER=chromedriver WASM_BINDGEN_TEST_TIMEOUT=300 cargo test $(WEB) --profile wasm-release --test web
 
-test-e2e: page browsers nginx ## Tests of the built page in Chromium, Firefox and WebKit
+test-e2e: page browsers nginx caddy ## Tests of the built page in Chromium, Firefox and WebKit
 	cargo test --locked --quiet --test e2e
 
 test-helm: toolchain .tools/helm-$(HELM) ## Tests of `plan --chart` with the real Helm; needs micromamba

@@ -20,7 +20,7 @@ jobs:
             packages: nginx-light caddy prometheus
           - name: browsers
             targets: page test-web test-e2e test-package SWEEPS=full
-            packages: nginx-light webkit2gtk-driver xvfb
+            packages: nginx-light caddy webkit2gtk-driver xvfb
     steps:
       - uses: actions/checkout@v4
       - uses: mamba-org/setup-micromamba@v2
