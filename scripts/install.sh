@@ -51,11 +51,16 @@ from_release() {
   has_version "$tools/bin/$name" "$version"
 }
 
-# Optimising a tool would take longer than running it.
+# Optimising a tool would take longer than running it, except for the crates that rewrite a module after each edit.
 from_source() {
-  local name=$1 version=$2 arguments=(--locked "$1@$2")
-  # Its lock file asks for a version of webpki-roots that can't be downloaded.
-  [[ $name == wasm-bindgen ]] && arguments=("wasm-bindgen-cli@$version" --bin wasm-bindgen --bin wasm-bindgen-test-runner)
+  local name=$1 version=$2 crate arguments=(--locked "$1@$2")
+  if [[ $name == wasm-bindgen ]]; then
+    # Its lock file asks for a version of webpki-roots that can't be downloaded.
+    arguments=("wasm-bindgen-cli@$version" --bin wasm-bindgen --bin wasm-bindgen-test-runner)
+    for crate in walrus wasmparser wasm-encoder wasm-bindgen-cli-support; do
+      arguments+=(--config "profile.release.package.$crate.opt-level=1")
+    done
+  fi
   echo "There is no download of $name $version, so it is compiled."
   CARGO_PROFILE_RELEASE_LTO=off CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_OPT_LEVEL=0 \
     cargo install --root "$tools" --force --no-default-features "${arguments[@]}"
