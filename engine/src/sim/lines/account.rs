@@ -22,11 +22,11 @@ pub struct LineAccount<'a> {
     pub(super) plans: Vec<QueryPlan>,
     pub(super) do_queries_fail: bool,
     /// When each process that downloads the index started.
-    reader_starts: Vec<Nanos>,
+    pub(super) reader_starts: Vec<Nanos>,
     /// Every reader has what was uploaded by then.
-    oldest_download: Nanos,
+    pub(super) oldest_download: Nanos,
     /// No reader has what was uploaded after that.
-    newest_download: Nanos,
+    pub(super) newest_download: Nanos,
 }
 
 /// Consecutive lines of one stream that fare alike.

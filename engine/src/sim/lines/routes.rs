@@ -3,7 +3,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::keys::KEY_COUNT;
 use crate::base::sort;
 use crate::base::time::Instant;
 use crate::dskit::ring::{Desc, InstanceDesc, LookupBuffer, Ring, RingConfig, Tokens, push_quorum};
@@ -100,10 +99,7 @@ impl RouteHistory {
 
 impl PartialEq for Route {
     fn eq(&self, other: &Self) -> bool {
-        self.replication_factor == other.replication_factor
-            && self.is_zone_aware == other.is_zone_aware
-            && Arc::ptr_eq(&self.members, &other.members)
-            && self.pods == other.pods
+        self.has_same_ring(other) && self.pods == other.pods
     }
 }
 
@@ -112,15 +108,24 @@ impl Route {
         push_quorum(self.replication_factor)
     }
 
-    fn surely_accepts_all(&self) -> bool {
+    pub(super) fn has_same_ring(&self, other: &Self) -> bool {
+        self.replication_factor == other.replication_factor
+            && self.is_zone_aware == other.is_zone_aware
+            && Arc::ptr_eq(&self.members, &other.members)
+    }
+
+    pub(super) fn surely_accepts_all(&self) -> bool {
+        self.min_replica_count() >= self.quorum() + self.pods.iter().filter(|pod| pod.is_none()).count()
+    }
+
+    pub(super) fn min_replica_count(&self) -> usize {
         let owners = self.members.iter().filter(|member| !member.tokens.is_empty());
         let mut zones: Vec<_> = owners.map(|member| &member.zone).collect();
         if self.is_zone_aware {
             sort::by(&mut zones, Ord::cmp);
             zones.dedup();
         }
-        let silent_count = self.pods.iter().filter(|pod| pod.is_none()).count();
-        zones.len().min(self.replication_factor) >= self.quorum() + silent_count
+        zones.len().min(self.replication_factor)
     }
 
     /// The pods that take a line of one stream.
@@ -133,27 +138,11 @@ impl Route {
         self.pods_of(ring.push_replicas(key, &mut LookupBuffer::default())).collect()
     }
 
-    /// Visits every token range in ascending order, with the pods that take its lines.
-    pub(super) fn for_each_range(&self, mut visit: impl FnMut(Range<u64>, &[u32])) {
-        let ring = self.to_ring(&Tokens::clone);
-        let mut buffer = LookupBuffer::default();
-        let mut holders = Vec::new();
-        let mut start = 0;
-        for end in ring.topology().tokens().iter().map(|token| u64::from(*token)).chain([KEY_COUNT]) {
-            if start < end {
-                holders.clear();
-                holders.extend(self.pods_of(ring.push_replicas(start as u32, &mut buffer)));
-                visit(start..end, &holders);
-            }
-            start = end;
-        }
-    }
-
-    fn pods_of(&self, replicas: &[u32]) -> impl Iterator<Item = u32> {
+    pub(super) fn pods_of(&self, replicas: &[u32]) -> impl Iterator<Item = u32> {
         replicas.iter().filter_map(|member| self.pods[*member as usize])
     }
 
-    fn to_ring(&self, select_tokens: &dyn Fn(&Tokens) -> Tokens) -> Ring {
+    pub(super) fn to_ring(&self, select_tokens: &dyn Fn(&Tokens) -> Tokens) -> Ring {
         let entries = self.members.iter().map(|member| {
             let tokens = select_tokens(&member.tokens);
             (

@@ -6,6 +6,7 @@ use std::ops::Range;
 use super::account::{LineAccount, for_each_span};
 use super::fate::{CLIENT_PATIENCE_SECS, Cause, LineState};
 use super::keys::KeySet;
+use super::replicas::ReplicaCache;
 use super::routes::{Route, Routing};
 use super::storage::{Chunk, CopyState, Index};
 use super::timing::{Nanos, SECOND};
@@ -62,6 +63,10 @@ impl LineAccount<'_> {
 
     /// Only counts the lines that were sent in these seconds.
     pub fn shares_of(&self, seconds: Range<i64>) -> LineShares {
+        self.count_shares(seconds, &mut ReplicaCache::default())
+    }
+
+    pub(super) fn count_shares(&self, seconds: Range<i64>, cache: &mut ReplicaCache) -> LineShares {
         let mut gaps = Vec::new();
         let mut outages = Outages::default();
         let mut ever_accepted = KeySet::default();
@@ -71,7 +76,7 @@ impl LineAccount<'_> {
             let accepted = match routing {
                 Routing::Stored => KeySet::all(),
                 Routing::Routes(routes) => routes.iter().fold(KeySet::default(), |accepted, route| {
-                    accepted.union(&self.walk(route, &seconds, &mut gaps))
+                    accepted.union(&self.walk(route, &seconds, cache, &mut gaps))
                 }),
             };
             outages.add_period(&seconds, &accepted);
@@ -103,13 +108,34 @@ impl LineAccount<'_> {
     }
 
     /// Adds the gaps in the lines that took this route, and returns the streams that it accepted.
-    fn walk(&self, route: &Route, seconds: &Range<i64>, gaps: &mut Vec<GapBuilder>) -> KeySet {
+    fn walk(
+        &self,
+        route: &Route,
+        seconds: &Range<i64>,
+        cache: &mut ReplicaCache,
+        gaps: &mut Vec<GapBuilder>,
+    ) -> KeySet {
         let pods: Vec<_> = route.pods.iter().flatten().copied().collect();
         let spans = self.pod_spans(&pods, seconds);
         let is_steady: Vec<_> =
             spans.iter().map(|spans| spans.iter().all(|span| self.is_on_schedule(span))).collect();
+        let is_doubtful = self.doubtful_members(route, &is_steady);
+        let replica_count = route.min_replica_count();
+        let spare = self.plans.iter().map(|plan| plan.spare).max().unwrap_or(0);
+        let doubtful_count = is_doubtful.iter().filter(|is_doubtful| **is_doubtful).count();
+        if doubtful_count + spare < replica_count && route.surely_accepts_all() {
+            return KeySet::all();
+        }
+
+        let has_enough_replicas = spare < replica_count && route.quorum() <= replica_count;
         let mut accepted = KeySet::default();
-        route.for_each_range(|keys, holders| {
+        let mut holders = Vec::new();
+        cache.get(route).for_each_range(|keys, replicas| {
+            if has_enough_replicas && !replicas.iter().any(|member| is_doubtful[*member as usize]) {
+                return accepted.push(keys);
+            }
+            holders.clear();
+            holders.extend(route.pods_of(replicas));
             if holders.len() < route.quorum() {
                 return;
             }
@@ -117,7 +143,7 @@ impl LineAccount<'_> {
             // Most ranges have enough holders to which nothing has happened.
             let steady_holders = holders.iter().copied().filter(|pod| is_steady[*pod as usize]);
             if !self.plans.iter().all(|plan| plan.always_uses_one_of(steady_holders.clone())) {
-                for_each_span(holders, &spans, |seconds, copies| {
+                for_each_span(&holders, &spans, |seconds, copies| {
                     self.add_to_gaps(&keys, seconds.end - 1, copies, gaps)
                 });
             }
@@ -126,6 +152,26 @@ impl LineAccount<'_> {
             gap.keys = gap.keys.union(&std::mem::take(&mut gap.new_keys));
         }
         accepted
+    }
+
+    /// For each member, whether queries may miss its copy for any reason but leaving out that one replica.
+    fn doubtful_members(&self, route: &Route, is_steady: &[bool]) -> Vec<bool> {
+        let members = &route.members;
+        // Otherwise a stream may have two replicas in one zone.
+        let has_one_per_zone = route.is_zone_aware && members.iter().all(|member| !member.zone.is_empty());
+        let mut is_doubtful = vec![false; members.len()];
+        for plan in &self.plans {
+            let mut first_members = vec![None; plan.groups.iter().flatten().max().map_or(0, |last| last + 1)];
+            for (index, pod) in route.pods.iter().enumerate() {
+                let steady_pod = pod.filter(|pod| is_steady[*pod as usize]);
+                let group = steady_pod.and_then(|pod| plan.groups[pod as usize]);
+                is_doubtful[index] |= !group.is_some_and(|group| {
+                    let first = *first_members[group].get_or_insert(index);
+                    first == index || has_one_per_zone && members[first].zone == members[index].zone
+                });
+            }
+        }
+        is_doubtful
     }
 
     /// Whether these copies are where their age alone would put them.

@@ -1,0 +1,113 @@
+//! Follows the shares of a running simulation, which are too expensive to count every second.
+
+use super::account::LineAccount;
+use super::fate::CLIENT_PATIENCE_SECS;
+use super::queries::QueryPlan;
+use super::replicas::{MAX_RANGES, ReplicaCache};
+use super::routes::Routing;
+use super::shares::LineShares;
+use super::storage::{CopyState, Index};
+use super::timing::Nanos;
+
+#[derive(Debug, Clone, Default)]
+pub struct LineWatcher {
+    inputs: Option<Inputs>,
+    cache: ReplicaCache,
+}
+
+/// What the shares depend on. It leaves out how many lines are in each state, which changes every second.
+#[derive(Debug, Clone, PartialEq)]
+struct Inputs {
+    plans: Vec<QueryPlan>,
+    do_queries_fail: bool,
+    reader_starts: Vec<Nanos>,
+    downloads: [Nanos; 2],
+    period_starts: Vec<i64>,
+    /// How many periods began so long ago that a client may have given up since.
+    old_period_count: usize,
+    spans: Vec<Span>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+struct Span {
+    pod: u32,
+    is_serving: bool,
+    copy: CopyState,
+    /// The periods of its last line and of the one after that.
+    last_period: usize,
+    next_period: usize,
+}
+
+impl LineWatcher {
+    /// Counts as if each ingester had this many tokens.
+    pub fn with_tokens(count: usize) -> Self {
+        Self { inputs: None, cache: ReplicaCache { token_count: Some(count), tables: Vec::new() } }
+    }
+
+    /// Whether the shares may differ from those at the last call, which must have been about the same run.
+    pub fn has_changed(&mut self, account: &LineAccount<'_>) -> bool {
+        self.inputs.replace(Inputs::of(account)) != self.inputs
+    }
+
+    /// Makes the next account count as changed.
+    pub fn reset(&mut self) {
+        self.inputs = None;
+    }
+
+    /// `None` if a large ring has changed so often that counting would freeze a page.
+    pub fn shares(&mut self, account: &LineAccount<'_>) -> Option<LineShares> {
+        let mut range_count = 0;
+        for (_, routing) in account.ledger.routes.periods(account.seconds()) {
+            let Routing::Routes(routes) = routing else { continue };
+            for member in routes.iter().flat_map(|route| &*route.members) {
+                range_count += self.cache.token_count.unwrap_or(member.tokens.len());
+            }
+            if range_count > MAX_RANGES {
+                self.cache.tables.clear();
+                return None;
+            }
+        }
+        Some(account.count_shares(account.seconds(), &mut self.cache))
+    }
+}
+
+impl Inputs {
+    fn of(account: &LineAccount<'_>) -> Self {
+        let ledger = account.ledger;
+        let periods = ledger.routes.periods(account.seconds());
+        let period_starts: Vec<_> = periods.map(|(seconds, _)| seconds.start).collect();
+        let period_of = |second: i64| period_starts.partition_point(|start| *start <= second);
+        let mut spans = Vec::new();
+        for pod in account.simulation.pods.iter().filter(|pod| pod.target.has_ingester()) {
+            let is_serving = pod.process.as_ref().is_some_and(|process| process.serves_ingester_queries());
+            for (seconds, mut copy) in
+                ledger.storage(pod.index).spans(account.seconds(), account.now, &ledger.timing)
+            {
+                // An upload changes nothing until a reader downloads it, and in a large cluster there always is one.
+                if matches!(
+                    copy.index,
+                    Index::Local { upload_at: Some(_) } | Index::Uploaded { is_on_disk: true, .. }
+                ) {
+                    copy.index = Index::Everywhere;
+                }
+                spans.pop_if(|last: &mut Span| last.pod == pod.index && last.copy == copy);
+                spans.push(Span {
+                    pod: pod.index,
+                    is_serving,
+                    copy,
+                    last_period: period_of(seconds.end - 1),
+                    next_period: period_of(seconds.end),
+                });
+            }
+        }
+        Self {
+            plans: account.plans.clone(),
+            do_queries_fail: account.do_queries_fail,
+            reader_starts: account.reader_starts.clone(),
+            downloads: [account.oldest_download, account.newest_download],
+            old_period_count: period_of(account.seconds().end - 1 - CLIENT_PATIENCE_SECS),
+            period_starts,
+            spans,
+        }
+    }
+}
