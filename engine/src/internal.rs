@@ -9,14 +9,15 @@ pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition
 use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
-use crate::sim::experiment::ScenarioReport;
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
 pub use crate::sim::experiment::retried_rollout::RetriedRollout;
 pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
+use crate::sim::experiment::{ScenarioReport, catalog};
 pub use crate::sim::lines::account::{LineAccount, LineSpan, Outcome};
 pub use crate::sim::lines::fate::{Cause, CopyPlace, Fate, LineCopy, LineState, Refusal};
 pub use crate::sim::lines::queries::QueryPlan;
 pub use crate::sim::lines::shares::{LineGap, LineShares};
+pub use crate::sim::lines::watcher::LineWatcher;
 pub use crate::sim::network::dns::DnsAnswer;
 pub use crate::sim::spec::RunSpec;
 pub use crate::sim::spec::change::{Change, PodSettings};
@@ -78,6 +79,33 @@ pub fn ring_config(simulation: &Simulation, observer: Option<u32>) -> RingConfig
 }
 
 impl RunSpec {
+    /// Like [`catalog::find`], for scenarios of any version.
+    #[inline]
+    pub fn built_in(name: &str) -> Option<Self> {
+        let mut files = catalog::all_groups().flat_map(|(_, files)| files);
+        Self::parse(files.find(|(candidate, _)| *candidate == name)?.1).ok()
+    }
+
+    /// Like [`catalog::names`], for scenarios of any version.
+    pub fn built_in_names() -> impl Iterator<Item = &'static str> {
+        catalog::all_groups().flat_map(|(_, files)| files).map(|(name, _)| *name)
+    }
+
+    /// Like [`catalog::groups`], for scenarios of any version.
+    pub fn built_in_groups() -> impl Iterator<Item = (&'static str, Vec<Self>)> {
+        let parse = |(_, text): &(&str, &str)| Self::parse(text).ok();
+        catalog::all_groups().map(move |(heading, files)| (heading, files.iter().filter_map(parse).collect()))
+    }
+
+    /// Whether this is a built-in scenario, unchanged except for its seed.
+    #[inline]
+    pub fn is_built_in(&self) -> bool {
+        Self::built_in(&self.name).is_some_and(|mut built_in| {
+            built_in.seed = self.seed;
+            built_in == *self
+        })
+    }
+
     /// Like [`Simulation::from_scenario`].
     pub fn start(&self) -> Result<Simulation, SimulationError> {
         Simulation::from_spec(self)

@@ -11,11 +11,10 @@ use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
 use ringside::figure::Figure;
 use ringside::internal::{
-    FigureSpec, RunLink, paint_still, parse_block, render_adaptive_svg, resolve_options,
+    FigureSpec, RunLink, RunSpec, paint_still, parse_block, render_adaptive_svg, resolve_options,
     scenario_from_ring_page,
 };
 use ringside::loki::Labels;
-use ringside::sim::experiment::catalog;
 use ringside::simulator::share::MAX_FILE_BYTES;
 
 use crate::CommandOutcome;
@@ -67,7 +66,7 @@ impl FigureCommand {
     fn read(&self) -> Result<(FigureSpec, BTreeMap<String, String>), InputError> {
         let path = Path::new(&self.scenario);
         let mut permalink =
-            if catalog::find(&self.scenario).is_none() && (self.scenario == "-" || path.exists()) {
+            if RunSpec::built_in(&self.scenario).is_none() && (self.scenario == "-" || path.exists()) {
                 let text = input::read(path, MAX_FILE_BYTES)?;
                 if !text.trim_start().starts_with('{') && text.contains(':') {
                     return read_block(path, &text);

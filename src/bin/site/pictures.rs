@@ -10,8 +10,8 @@ use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::{Figure, FigureOptions};
-use ringside::internal::paint_lanes;
+use ringside::figure::Figure;
+use ringside::internal::{FigureSpec, paint_lanes};
 use ringside::sim::JournalEvent;
 use ringside::simulator::run::log_store::LogFilter;
 
@@ -19,7 +19,7 @@ use crate::pack::{self, SiteError};
 
 const IMAGE_SIZE: Size = Size { width: 560.0, height: 520.0 };
 /// As wide as a phone's screen, so that its labels aren't scaled down there.
-const LANES_SIZE: Size = Size { width: 340.0, height: 100.0 };
+const LANES_SIZE: Size = Size { width: 340.0, height: 121.0 };
 /// The lanes of a cluster this large end at the time of its picture, because it is slow to simulate.
 const LARGE_CLUSTER_PODS: usize = 100;
 /// The class that shows an image only in the light or the dark theme, and the end of its file's name.
@@ -66,14 +66,15 @@ pub(crate) struct ScenarioPreview {
 /// Writes the ring to `figures/NAME.svg` and the lanes to `figures/small/NAME.svg`, each with a dark version.
 pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), SiteError> {
     for ScenarioPreview { scenario, time, observer } in previews {
-        let mut figure = Figure::new(FigureOptions::from_attributes(|attribute| match attribute {
+        let mut figure = FigureSpec::from_attributes(|attribute| match attribute {
             "scenario" => Some(scenario.clone()),
             "t" => Some(time.clone()),
             "observer" => observer.clone(),
             // With the usual 128 tokens, the diagram can't show their owners.
             "tokens" => Some("8".into()),
             _ => None,
-        })?)?;
+        })?
+        .start()?;
         figure.finish_pending_work();
         let (mut ring, title) = (Scene::default(), figure.narration());
         figure.paint(IMAGE_SIZE, &mut ring);
@@ -84,7 +85,7 @@ pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), Sit
         let lanes = paint_lanes(figure.branch(), Instant::START, figure.now(), LANES_SIZE);
         let images = [
             ("figures", ring, IMAGE_SIZE, &*title),
-            ("figures/small", lanes, LANES_SIZE, "Pushes and queries"),
+            ("figures/small", lanes, LANES_SIZE, "Pushes, queries and log lines"),
         ];
         for (folder, scene, size, title) in images {
             for ((_, suffix), is_dark) in THEMES.into_iter().zip([false, true]) {

@@ -6,8 +6,6 @@ use std::sync::LazyLock;
 use ringside_engine::internal::RunSpec;
 use serde::Deserialize;
 
-use crate::sim::Scenario;
-use crate::sim::experiment::catalog;
 use crate::simulator::run::branch::Branch;
 
 /// A scenario's conclusion and the related lesson.
@@ -41,21 +39,15 @@ pub fn for_scenario(scenario_name: &str) -> Option<ScenarioEnding> {
 pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
     let scenario = branch.is_over().then(|| branch.spec())?;
     let ending = for_scenario(&scenario.name)?;
-    is_unmodified(&scenario).then_some(ending)
+    scenario.is_built_in().then_some(ending)
 }
 
 /// The scenario's description. It is empty for a built-in scenario whose commands or settings were changed,
 /// because it may be inaccurate then.
 pub fn description(branch: &Branch) -> String {
     let scenario = branch.spec();
-    let is_accurate = catalog::find(&scenario.name).is_none() || is_unmodified(&scenario);
+    let is_accurate = RunSpec::built_in(&scenario.name).is_none() || scenario.is_built_in();
     if is_accurate { scenario.about } else { String::new() }
-}
-
-/// Whether a scenario equals a built-in one, ignoring the seed.
-fn is_unmodified(scenario: &RunSpec) -> bool {
-    let built_in = catalog::find(&scenario.name);
-    built_in.is_some_and(|built_in| RunSpec::from(Scenario { seed: scenario.seed, ..built_in }) == *scenario)
 }
 
 #[cfg(test)]
@@ -63,13 +55,14 @@ mod tests {
     use super::*;
     use crate::base::time::Instant;
     use crate::sim::Command;
+    use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
     use crate::simulator::tests::go_to;
 
     #[test]
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
         let names: Vec<_> = ENDINGS.iter().map(|row| row.scenario.as_str()).collect();
-        assert_eq!(names, catalog::names().collect::<Vec<_>>());
+        assert_eq!(names, RunSpec::built_in_names().collect::<Vec<_>>());
         let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
         let files = std::fs::read_dir(lessons_dir).unwrap().map(|file| file.unwrap().file_name());
         let files: Vec<_> = files.map(|file| file.into_string().unwrap()).collect();

@@ -8,8 +8,7 @@ use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, RunLink, check_length};
 use crate::base::go::duration;
 use crate::base::query;
 use crate::base::time::Instant;
-use crate::sim::experiment::catalog;
-use crate::sim::{Scenario, ScenarioError};
+use crate::sim::ScenarioError;
 
 /// The size limit for parsing a link. It is higher than the limit for writing one, because other tools may
 /// append to a link.
@@ -75,7 +74,7 @@ impl RunLink {
                 if let Some(seed) = parse_param(link, "seed", "a whole number", |seed| seed.parse().ok())? {
                     scenario.seed = seed;
                 }
-                scenario.into()
+                scenario
             }
             (None, None) => return Ok(None),
         };
@@ -95,10 +94,7 @@ impl RunLink {
 
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
-        let built_in = catalog::find(&self.scenario.name);
-        built_in.is_some_and(|built_in| {
-            RunSpec::from(Scenario { seed: self.scenario.seed, ..built_in }) == self.scenario
-        })
+        self.scenario.is_built_in()
     }
 }
 
@@ -149,10 +145,10 @@ fn is_punctuation(c: char) -> bool {
 }
 
 /// Looks up the built-in scenario that a link names. The error contains the untrimmed name.
-fn find_built_in(name: &str) -> Result<Scenario, LinkError> {
-    catalog::find(name.trim_end_matches(is_punctuation)).ok_or_else(|| LinkError::UnknownScenario {
+fn find_built_in(name: &str) -> Result<RunSpec, LinkError> {
+    RunSpec::built_in(name.trim_end_matches(is_punctuation)).ok_or_else(|| LinkError::UnknownScenario {
         name: name.to_owned(),
-        known: catalog::names().collect::<Vec<_>>().join(", "),
+        known: RunSpec::built_in_names().collect::<Vec<_>>().join(", "),
     })
 }
 

@@ -11,12 +11,14 @@ macro_rules! file {
 
 macro_rules! catalog {
     ($($heading:literal: [$($name:literal,)*],)*) => {
-        /// Each group's heading, with the name and the JSON text of each of its scenarios, in display order.
-        const GROUPS: &[(&str, &[(&str, &str)])] = &[$(($heading, &[$(($name, file!($name))),*])),*];
+        &[$(($heading, &[$(($name, file!($name))),*])),*]
     };
 }
 
-catalog! {
+/// A heading, with the name and the JSON text of each of its scenarios, in display order.
+type Group = (&'static str, &'static [(&'static str, &'static str)]);
+
+const GROUPS: &[Group] = catalog! {
     "Healthy": [
         "healthy-3",
         "six-ingesters",
@@ -76,6 +78,19 @@ catalog! {
         "consul-outage",
         "memberlist-has-no-outage",
     ],
+};
+
+/// A `Scenario` can't hold these, so the released functions leave them out.
+const VERSION_2_GROUPS: &[Group] = catalog! {
+    "Log lines": [
+        "rollout-without-volumes",
+        "forget-hides-lines",
+        "flushed-not-findable",
+    ],
+};
+
+pub(crate) fn all_groups() -> impl Iterator<Item = Group> {
+    GROUPS.iter().chain(VERSION_2_GROUPS).copied()
 }
 
 /// All scenarios grouped for a menu, each group with its heading.
@@ -110,7 +125,7 @@ fn names_and_json() -> impl Iterator<Item = (&'static str, &'static str)> {
 mod tests {
     use super::*;
     use crate::sim::GoDuration;
-    use crate::sim::experiment::ScenarioReport;
+    use crate::sim::spec::RunSpec;
 
     /// The fingerprint of each built-in scenario with its default seed. Permalinks contain these
     /// fingerprints, so they must not change.
@@ -124,14 +139,16 @@ mod tests {
     fn scenario_expectations_hold_for_every_seed() {
         let seeds =
             std::env::var("RINGSIDE_SEEDS").map_or(DEFAULT_SEED_COUNT, |seeds| seeds.parse().unwrap());
-        for (scenario, seed) in
-            all().flat_map(|scenario| (1..=seeds).map(move |seed| (scenario.clone(), seed)))
-        {
-            let report = ScenarioReport::run(&Scenario { seed, ..scenario.clone() }).unwrap();
-            assert!(report.is_as_expected(), "seed {seed}: {}", report.to_text());
-            if seed == scenario.seed {
-                let actual = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
-                assert!(FINGERPRINTS.lines().any(|line| line == actual), "now {actual}");
+        for scenario in RunSpec::built_in_names().filter_map(RunSpec::built_in) {
+            for seed in 1..=seeds {
+                let mut seeded = scenario.clone();
+                seeded.seed = seed;
+                let report = seeded.run().unwrap();
+                assert!(report.is_as_expected(), "seed {seed}: {}", report.to_text());
+                if seed == scenario.seed {
+                    let actual = format!("{} {:016x}", scenario.name, report.simulation.fingerprint());
+                    assert!(FINGERPRINTS.lines().any(|line| line == actual), "now {actual}");
+                }
             }
         }
     }
@@ -140,7 +157,7 @@ mod tests {
     fn every_scenario_has_one_fingerprint_and_a_tested_default_seed() {
         let mut fingerprinted_names: Vec<_> =
             FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
-        let mut built_in_names: Vec<_> = names().collect();
+        let mut built_in_names: Vec<_> = RunSpec::built_in_names().collect();
         fingerprinted_names.sort_unstable();
         built_in_names.sort_unstable();
         assert_eq!(fingerprinted_names, built_in_names);
@@ -151,8 +168,8 @@ mod tests {
 
     #[test]
     fn every_scenario_parses_and_is_documented() {
-        for (name, text) in names_and_json() {
-            let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
+        for (name, text) in all_groups().flat_map(|(_, files)| files).copied() {
+            let scenario = RunSpec::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(scenario.name, name);
             assert!(!scenario.title.is_empty() && !scenario.about.is_empty(), "{name}");
             assert!(!scenario.watch.is_empty(), "{name} has nothing to look at");
@@ -163,8 +180,10 @@ mod tests {
 
     #[test]
     fn every_scenario_file_is_listed_exactly_once() {
-        let mut listed: Vec<_> =
-            groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name).collect();
+        let mut listed: Vec<_> = RunSpec::built_in_groups()
+            .flat_map(|(_, scenarios)| scenarios)
+            .map(|scenario| scenario.name)
+            .collect();
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../public/scenarios");
         let file_names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());

@@ -8,7 +8,7 @@ use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::internal::{RunLink, RunSpec};
-use ringside::sim::experiment::{ScenarioReport, catalog};
+use ringside::sim::experiment::ScenarioReport;
 use ringside::sim::{JournalEvent, Simulation};
 use ringside::simulator::share::MAX_FILE_BYTES;
 use serde_json::{Value, json};
@@ -78,12 +78,12 @@ pub(crate) fn load_scenario(name: &str) -> Result<RunSpec, InputError> {
 /// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
 /// start time.
 pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
-    if let Some(scenario) = catalog::find(name) {
-        return Ok(RunLink::new(scenario.into()));
+    if let Some(scenario) = RunSpec::built_in(name) {
+        return Ok(RunLink::new(scenario));
     }
     let path = Path::new(name);
     if name != "-" && !path.exists() && !name.ends_with(".json") {
-        let known_names = catalog::names().collect::<Vec<_>>().join(", ");
+        let known_names = RunSpec::built_in_names().collect::<Vec<_>>().join(", ");
         return Err(InputError::scenario(format!(
             "there is no scenario {name:?}; there are {known_names}, or give a file"
         )));
@@ -216,8 +216,10 @@ impl ScenariosCommand {
         if let Some(name) = self.name {
             return Ok((format!("{}\n", load_scenario(&name)?.to_json()), CommandOutcome::Healthy));
         }
-        let width = catalog::names().map(str::len).max().unwrap_or(0);
-        let lines = catalog::all().map(|scenario| format!("{:width$}  {}\n", scenario.name, scenario.title));
+        let width = RunSpec::built_in_names().map(str::len).max().unwrap_or(0);
+        let lines = RunSpec::built_in_names()
+            .filter_map(RunSpec::built_in)
+            .map(|scenario| format!("{:width$}  {}\n", scenario.name, scenario.title));
         Ok((lines.collect(), CommandOutcome::Healthy))
     }
 }

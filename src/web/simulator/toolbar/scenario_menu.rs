@@ -5,8 +5,6 @@ use std::collections::BTreeSet;
 use leptos::prelude::*;
 use ringside_engine::internal::RunSpec;
 
-use crate::sim::Scenario;
-use crate::sim::experiment::catalog;
 use crate::web::simulator::session::SimulatorSession;
 use crate::web::simulator::widgets::panel::DetailsSection;
 use crate::web::text::render_prose;
@@ -19,13 +17,13 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
         (name, watch, seed)
     });
     let is_current = move |name: &str| current.with(|(current_name, ..)| current_name == name);
-    let groups: Vec<_> = catalog::groups().collect();
+    let groups: Vec<_> = RunSpec::built_in_groups().collect();
     let own_group = groups
         .iter()
         .find(|(_, scenarios)| scenarios.iter().any(|scenario| untrack(|| is_current(&scenario.name))));
     let open_heading = own_group.or(groups.first()).map(|(heading, _)| (*heading).to_owned());
     let expanded_titles = RwSignal::new(BTreeSet::from_iter(open_heading));
-    let render_scenario = move |scenario: Scenario| {
+    let render_scenario = move |scenario: RunSpec| {
         let (name, title) = (scenario.name.clone(), scenario.title.clone());
         let open = move |_| {
             if session.open_and_play(scenario.clone()) {
