@@ -1,7 +1,7 @@
 //! Draws the cells of the belief matrix when they are large enough for shapes and text.
 
 use super::BeliefMatrix;
-use super::tints::{TINT_COUNT, cell_tints, dominant_tint, is_highlighted, tint_for_index};
+use super::tints::{TINT_COUNT, cell_tints, dominant_tint, is_highlighted, shown_member, tint_for_index};
 use super::words::{Spellings, member_spellings, ring_spellings};
 use crate::draw::cluster::node_status;
 use crate::draw::geometry::{Point, Size};
@@ -63,6 +63,7 @@ impl BeliefMatrix {
                 if observer == Some(subject) {
                     add_cell_to(diagonal_layer);
                 }
+                let belief = Belief { member: shown_member(belief, true_state), ..belief };
                 label_cell(cell_lines(belief, tints, !beliefs.only_newest), origin, size, scene);
             }
         }
@@ -160,6 +161,21 @@ fn label_cell(mut lines: [Option<CellLine>; 2], origin: Point, size: Size, scene
     {
         let prefers_member = ring.is_usual || member.is_wrong && !ring.is_wrong;
         lines = [Some(if prefers_member { member } else { ring }), None];
+    }
+    // Two bare states, such as ACTIVE and dead, would seem to contradict each other.
+    if let [Some(ring), Some(member)] = lines {
+        let texts = [format!("ring: {}", ring.spellings[0]), format!("gossip: {}", member.spellings[0])];
+        if texts.iter().all(|text| text_width(text, FONT_SIZES[0], false) <= size.width) {
+            for (text, offset) in texts.iter().zip([-LINE_HEIGHT, LINE_HEIGHT]) {
+                scene.add_text(
+                    origin.offset(size.width / 2.0, (size.height + offset) / 2.0),
+                    role,
+                    Anchor::Middle,
+                    text,
+                );
+            }
+            return;
+        }
     }
     let fitted = lines.map(|line| fit_line(line?, size.width - 2.0));
     let line_count = fitted.iter().flatten().count() as f64;

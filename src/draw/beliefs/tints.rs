@@ -36,6 +36,11 @@ pub(super) const fn dominant_tint([ring_tint, member_tint]: [u8; 2]) -> u8 {
     if is_notable && !is_highlighted(ring_tint) { member_tint } else { ring_tint }
 }
 
+/// Memberlist drops a dead member after a while. That is still the right belief, so it looks the same.
+pub(super) fn shown_member(belief: Belief, true_state: Belief) -> Option<MemberState> {
+    if belief.member_agrees_with(true_state) { true_state.member } else { belief.member }
+}
+
 /// The tint indices of a belief's two parts: ring, memberlist.
 pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
     // A higher rank is a more important state, which wins if several cells share a pixel.
@@ -53,7 +58,7 @@ pub(super) fn cell_tints(belief: Belief, true_state: Belief) -> [u8; 2] {
     } else {
         HIGHLIGHT_RING_BASE + ring_rank
     };
-    let member_rank = match belief.member {
+    let member_rank = match shown_member(belief, true_state) {
         None => 0,
         Some(MemberState::Left) => 1,
         Some(MemberState::Alive) => 2,
