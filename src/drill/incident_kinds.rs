@@ -152,7 +152,7 @@ fn wal_replay(builder: &mut IncidentBuilder) {
     builder.lesson = LessonLink::WAL_REPLAY;
     builder.title = format!("{} replayed their write-ahead logs", format_list(&killed_pods));
     builder.description = "Their own logs say `recovering from checkpoint` or `recovering from WAL`. They reject pushes until that is \
-        done. They need more memory.".into();
+        done. Afterwards, give them more memory, so that it doesn’t happen again.".into();
     builder.claims = &[(DoesNotHelp(Restart), "A restart doesn’t help: it only begins a replay again.")];
 }
 

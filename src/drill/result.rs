@@ -91,7 +91,10 @@ fn alternatives<'r>(
     let mut groups: Vec<Vec<&TrialOutcome>> = Vec::new();
     for outcome in review.outcomes() {
         let is_alike = |other: &TrialOutcome| {
-            !is_marked(outcome) && !is_marked(other) && outcome.resembles(other, baseline)
+            !is_marked(outcome)
+                && !is_marked(other)
+                && outcome.resembles(other, baseline)
+                && review.worst_line_level(&outcome.deed) == review.worst_line_level(&other.deed)
         };
         match groups.iter_mut().find(|group| is_alike(group[0])) {
             Some(group) => group.push(outcome),

@@ -2,6 +2,7 @@
 
 use super::{Action, TrialOutcome};
 use crate::base::text::plural;
+use crate::draw::timeline::LineLevel;
 
 /// Differences in failure time up to this many seconds are ignored, because requests may already be in flight
 /// when an action takes effect.
@@ -24,6 +25,8 @@ pub struct DrillReview {
     outcomes: Vec<TrialOutcome>,
     /// Whether everything worked at the time of the alert.
     was_healthy_at_alert: bool,
+    /// For each outcome, the level of the log lines in each second. Empty if they weren't followed.
+    line_levels: Vec<Vec<LineLevel>>,
 }
 
 impl Assessment {
@@ -40,7 +43,25 @@ impl Assessment {
 
 impl DrillReview {
     pub fn new(outcomes: Vec<TrialOutcome>, was_healthy_at_alert: bool) -> Self {
-        Self { outcomes, was_healthy_at_alert }
+        Self { outcomes, was_healthy_at_alert, line_levels: Vec::new() }
+    }
+
+    #[cfg_attr(not(feature = "web"), allow(dead_code))]
+    pub(crate) fn with_lines(
+        trials: Vec<(TrialOutcome, Vec<LineLevel>)>,
+        was_healthy_at_alert: bool,
+    ) -> Self {
+        let (outcomes, line_levels) = trials.into_iter().unzip();
+        Self { outcomes, was_healthy_at_alert, line_levels }
+    }
+
+    pub(crate) fn line_levels(&self, action: &Action) -> &[LineLevel] {
+        let mut trials = self.outcomes.iter().zip(&self.line_levels);
+        trials.find(|(outcome, _)| outcome.deed == *action).map_or(&[], |(_, levels)| levels)
+    }
+
+    pub(crate) fn worst_line_level(&self, action: &Action) -> LineLevel {
+        self.line_levels(action).iter().copied().max().unwrap_or(LineLevel::Unknown)
     }
 
     pub(super) fn outcomes(&self) -> &[TrialOutcome] {

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use super::{Action, Drill};
+use crate::draw::timeline::LineLevel;
 use crate::sim::{Command, CommandError, Simulation, TimedCommand};
+use crate::simulator::health::lines::LineProbe;
 
 /// How long the simulation continues after the action.
 pub const TRIAL_SECS: usize = 300;
@@ -20,6 +22,8 @@ pub struct Trial {
     /// down.
     deleted_pods: Vec<(u32, usize)>,
     outcome: TrialOutcome,
+    line_probe: LineProbe,
+    line_levels: Vec<LineLevel>,
 }
 
 /// The result of simulating an action.
@@ -62,7 +66,13 @@ impl Trial {
         let mut simulation = drill.simulation.clone();
         let deleted_pods = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
         let outcome = TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() };
-        Ok(Self { simulation, deleted_pods, outcome })
+        Ok(Self {
+            simulation,
+            deleted_pods,
+            outcome,
+            line_probe: LineProbe::default(),
+            line_levels: Vec::new(),
+        })
     }
 
     /// Simulates one second. Returns the outcome once the trial is over.
@@ -90,6 +100,16 @@ impl Trial {
         }
         self.outcome.commands = self.simulation.commands().to_vec();
         Some(&self.outcome)
+    }
+
+    /// Like [`Self::step`], and also gives the level of the log lines in each second.
+    #[cfg_attr(not(feature = "web"), allow(dead_code))]
+    pub(crate) fn step_with_lines(&mut self) -> Option<(TrialOutcome, Vec<LineLevel>)> {
+        let outcome = self.step().cloned();
+        let previous = self.line_levels.last().copied().unwrap_or(LineLevel::Unknown);
+        self.line_levels
+            .push(self.line_probe.measure(&self.simulation).map_or(previous, |lines| lines.level));
+        Some((outcome?, self.line_levels.clone()))
     }
 
     /// Runs the trial to completion.

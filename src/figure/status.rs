@@ -3,6 +3,7 @@
 use super::Figure;
 use crate::draw::ring::TracedStream;
 use crate::loki::service::{Availability, RequestPrediction};
+use crate::simulator::health::lines::LineStatus;
 use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::ClientRequest;
 use crate::simulator::health::verdicts::push_label;
@@ -71,6 +72,24 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
             StatusBadge { service: push.service, text: format!("{}: {outcome}", stream_name(stream)), why };
     }
     vec![push_badge, query_badge]
+}
+
+impl Figure {
+    /// What has become of the log lines; `None` until clients begin.
+    pub(crate) fn line_status(&self) -> Option<&LineStatus> {
+        self.branch().line_status()
+    }
+
+    /// The third badge. It isn't among [`Self::badges`], whose two entries are released.
+    #[cfg_attr(not(feature = "web"), allow(dead_code))]
+    pub(crate) fn line_badge(&self) -> Option<StatusBadge> {
+        let lines = self.line_status()?;
+        Some(StatusBadge {
+            service: lines.severity(),
+            text: lines.label().to_owned(),
+            why: lines.explanation(self.simulation()),
+        })
+    }
 }
 
 /// The traced stream, unless a cloud of streams is shown in its place.

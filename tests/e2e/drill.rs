@@ -22,6 +22,7 @@ fn user_investigates_acts_and_sees_the_result() {
     page.click(".drill-deeds .primary");
     page.wait_for_text("#drill-title.drill-right", "Right");
     page.wait_for_text(".drill-strips", "Restart all pods");
+    page.wait_for_text("#drill-lines", "log lines");
     assert_eq!((page.count(".drill-ring svg"), page.count("#drill-lesson[href$='#scaling-down']")), (1, 1));
     assert_no_violation(&page, "the result of a drill");
     // After a visit to the simulator, the drill keeps its state.

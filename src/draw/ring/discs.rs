@@ -24,6 +24,7 @@ const MAX_BADGED_DOTS: usize = 8;
 /// Draws all discs. The hovered and the selected disc get an extra outline.
 pub(super) fn paint(
     (view, shades): (&RingView, &[Shade]),
+    unreachable: &[u32],
     layout: &RingLayout,
     selected: Option<u32>,
     hovered: Option<u32>,
@@ -35,7 +36,10 @@ pub(super) fn paint(
         let background_layer = scene.add_layer(Role::Ground, Style::Fill);
         layout.discs.iter().for_each(|disc| background_layer.disc(*disc, radius + layout.rim_margin()));
     }
-    let shades = disc_shades(view, layout, shades);
+    let mut shades = disc_shades(view, layout, shades);
+    for index in unreachable {
+        shades[*index as usize] = Shade::solid(Role::Mute);
+    }
     paint_fills(view, layout, &shades, scene);
     let down_count = view.ingesters.iter().filter(|ingester| ingester.process == ProcessState::Down).count();
     for (index, (ingester, shade)) in view.ingesters.iter().zip(&shades).enumerate() {

@@ -111,6 +111,10 @@ pub(crate) struct Overlays {
     pub is_compact: bool,
     /// Set for a ring that explains one idea. Its band and tokens are larger, and it has fewer labels.
     pub is_bare: bool,
+    /// Set if panels narrow the canvas, so that the walk’s strip doesn’t come and go with them.
+    pub keeps_strip: bool,
+    /// The ingesters on the other side of a cut network.
+    pub unreachable: Vec<u32>,
 }
 
 /// Everything that one frame of the diagram is drawn from.
@@ -170,9 +174,12 @@ impl<'a> RingPainter<'a> {
     fn regions(&self, viewport: Rect) -> Regions {
         match (self.cloud(), self.traced_stream()) {
             (Some(cloud), _) => Regions::for_cloud(cloud, viewport),
-            (None, Some(_)) if !self.overlays.is_compact => {
-                Regions::for_stream(self.view, self.overlays.walk.as_ref(), viewport)
-            }
+            (None, Some(_)) if !self.overlays.is_compact => Regions::for_stream(
+                self.view,
+                self.overlays.walk.as_ref(),
+                self.overlays.keeps_strip,
+                viewport,
+            ),
             (None, _) => Regions::whole(viewport),
         }
     }
@@ -249,7 +256,7 @@ impl<'a> RingPainter<'a> {
             None
         };
         let outlined = selected.or(view.followed.as_ref().map(|followed| followed.of));
-        discs::paint((view, &shades), &layout, outlined, hovered_ingester, scene);
+        discs::paint((view, &shades), &overlays.unreachable, &layout, outlined, hovered_ingester, scene);
         if let Some(stream) = &stream {
             stream.paint(&layout, &shades, occupancy, scene);
         }

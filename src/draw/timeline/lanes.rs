@@ -149,7 +149,7 @@ impl TimelineDiagram {
                     let sharing = (0..self.node_count).filter(|node| self.own_lane(*node).is_none());
                     (sharing.max_by_key(changed_at), None)
                 }
-                Row::Requests(_) => continue,
+                Row::Requests(_) | Row::LogLines => continue,
             };
             let Some(lane) = node.map(|node| &history.lanes[node as usize]) else { continue };
             let top = area.lane_top(row) + inset;

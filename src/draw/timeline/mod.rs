@@ -4,6 +4,7 @@
 
 mod axis;
 mod lanes;
+mod log_lines;
 mod markers;
 mod overview;
 mod requests;
@@ -11,6 +12,7 @@ mod requests;
 mod tests;
 mod window;
 
+pub(crate) use log_lines::{LineBar, LineLevel, format_share};
 use markers::MARKER_OFFSET;
 pub(crate) use markers::Marker;
 use overview::{FOOTER_HEIGHT, MARKERS_HEIGHT, ROW_HEIGHT};
@@ -40,7 +42,7 @@ const MAX_LANE_HEIGHT: f64 = 30.0;
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
 const MARGIN: f64 = 6.0;
 /// The room for the names of the lanes of requests.
-const REQUEST_NAMES_WIDTH: f64 = 64.0;
+const REQUEST_NAMES_WIDTH: f64 = 76.0;
 const FONT_SIZE: f64 = 12.0;
 
 /// What a row of the timeline shows.
@@ -48,6 +50,7 @@ const FONT_SIZE: f64 = 12.0;
 enum Row {
     /// Pushes (0) or queries (1).
     Requests(usize),
+    LogLines,
     Node(u32),
     /// All nodes without a lane of their own.
     Rest,
@@ -64,6 +67,8 @@ pub struct TimelineDiagram {
     pub owners: Vec<Option<u32>>,
     /// The events of an overview, oldest first. Without them, it marks the commands.
     pub(crate) markers: Option<Vec<Marker<'static>>>,
+    /// Gives an overview a lane for log lines.
+    pub(crate) log_lines: Option<Vec<LineBar>>,
     /// Whether an overview also has lanes for pods.
     pub(crate) shows_pods: bool,
     node_labels: NodeLabels,
@@ -139,6 +144,9 @@ impl TimelineDiagram {
         if let Some(overview) = &self.overview {
             for (levels, lane) in overview.levels.iter().zip(0..) {
                 self.paint_requests(levels, lane, scene);
+            }
+            if let Some(bars) = &self.log_lines {
+                self.paint_log_lines(bars, overview.levels.len() as u32, scene);
             }
             self.flags = self.paint_markers(overview, history, snapshot.now, scene);
         } else {
@@ -263,6 +271,7 @@ impl TimelineDiagram {
     fn row_label(&self, row: Row) -> String {
         match row {
             Row::Requests(index) => ["Pushes", "Queries"][index].to_owned(),
+            Row::LogLines => "Log lines".to_owned(),
             Row::Node(node) => self.node_labels.get(node).to_owned(),
             Row::Rest => match self.rows.len() as u64 - 1 {
                 0 => plural(u64::from(self.node_count), "node"),

@@ -53,7 +53,13 @@ impl TimelineDiagram {
     /// The canvas height, in pixels, at which all rows are legible.
     pub fn preferred_height(&self) -> f64 {
         let pod_count = self.unfolded_pods().take(MAX_POD_LANES).count();
-        MARKERS_HEIGHT + (2 + pod_count) as f64 * ROW_HEIGHT + FOOTER_HEIGHT
+        MARKERS_HEIGHT + (self.status_rows().count() + pod_count) as f64 * ROW_HEIGHT + FOOTER_HEIGHT
+    }
+
+    fn status_rows(&self) -> impl Iterator<Item = Row> {
+        [Row::Requests(0), Row::Requests(1)]
+            .into_iter()
+            .chain(self.log_lines.is_some().then_some(Row::LogLines))
     }
 
     /// The index and the kind of each pod, if the pods are unfolded.
@@ -69,9 +75,9 @@ impl TimelineDiagram {
         pods.sort_by_key(|&(node, kind)| {
             (selected != Some(node), !history.lanes[node as usize].has_had_problem(), kind != INGESTER)
         });
-        pods.truncate(MAX_POD_LANES.min(max_rows.saturating_sub(2)));
+        pods.truncate(MAX_POD_LANES.min(max_rows.saturating_sub(self.status_rows().count())));
         pods.sort_by_key(|(node, _)| *node);
         let pods = pods.into_iter().map(|(node, _)| Row::Node(node));
-        [Row::Requests(0), Row::Requests(1)].into_iter().chain(pods).collect()
+        self.status_rows().chain(pods).collect()
     }
 }

@@ -1,6 +1,7 @@
 //! Draws the lanes of pushes and queries. They are quiet while all is well.
 
 use std::f64::consts::FRAC_PI_2;
+use std::ops::Range;
 use std::time::Duration;
 
 use super::{TimelineDiagram, label_width};
@@ -14,39 +15,64 @@ use crate::loki::service::ServiceLevel;
 const MIN_BAR_WIDTH: f64 = 2.0;
 const BAR_PADDING: f64 = 8.0;
 
+#[derive(Clone, Copy)]
+pub(super) struct BarLook {
+    pub(super) fill: Role,
+    pub(super) opacity: f64,
+    pub(super) text: Role,
+}
+
+pub(super) const FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 1.0, text: Role::Surface };
+const PARTLY_FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 0.3, text: Role::Ink };
+pub(super) const WARNING: BarLook = BarLook { fill: Role::Warn, opacity: 0.15, text: Role::Warn };
+pub(super) const QUIET: BarLook = BarLook { fill: Role::LineStrong, opacity: 0.16, text: Role::InkSoft };
+
 impl TimelineDiagram {
     pub(super) fn paint_requests(&self, levels: &[(Instant, ServiceLevel)], lane: u32, scene: &mut Scene) {
-        let (area, y) = (self.area, self.area.lane_middle(lane));
-        let start = levels.first().map_or(self.simulated_until, |(at, _)| *at);
-        let unknown = scene.add_layer(Role::Line, Style::Stroke(1.0));
-        for (from, to) in [(Instant::START, start), (self.simulated_until, area.window.to)] {
-            if let Some((left, right)) = self.visible_range(from, to) {
-                unknown.line(Point::new(left, y), Point::new(right, y));
-            }
-        }
-        // In the order of `ServiceLevel`: the fill, its opacity, and the text on it.
-        let looks = [
-            (Role::Bad, 1.0, Role::Surface),
-            (Role::Bad, 0.3, Role::Ink),
-            (Role::Warn, 0.15, Role::Warn),
-            (Role::LineStrong, 0.16, Role::InkSoft),
-        ];
-        let first_layer = scene.add_layers(looks.iter().map(|(role, ..)| *role), Style::Fill);
+        self.paint_blank_parts(levels.first().map(|(at, _)| *at), lane, scene);
         let ends = levels.iter().skip(1).map(|(at, _)| *at).chain([self.simulated_until]);
         for (&(from, level), to) in levels.iter().zip(ends) {
-            let Some((left, right)) = self.visible_range(from, to) else { continue };
-            let (_, opacity, text_role) = looks[level as usize];
-            let (width, height) =
-                ((right - left - 1.0).max(MIN_BAR_WIDTH), (area.lane_height - 3.0).max(1.0));
-            let layer = scene.layer_at(first_layer + level as usize).with_opacity(opacity);
-            rounded_rect(layer, Point::new(left, y - height / 2.0), width, height);
-            let word = ["fail", "some fail", "no spare", "work"][level as usize];
+            let (look, word) = match level {
+                ServiceLevel::Fails => (FAILING, "fail"),
+                ServiceLevel::SomeFail => (PARTLY_FAILING, "some fail"),
+                ServiceLevel::NoSpare => (WARNING, "no spare"),
+                ServiceLevel::Works => (QUIET, "work"),
+            };
             let timed = level.has_failures().then(|| format!("{word} for {}", format_length(to.since(from))));
-            let fits = |text: &&str| label_width(text) + BAR_PADDING * 1.5 <= width && height >= 12.0;
-            if let Some(text) = timed.as_deref().into_iter().chain([word]).find(fits) {
-                let at = Point::new(left + BAR_PADDING, y);
-                scene.add_text(at, text_role, Anchor::Start, text);
+            self.paint_bar(from..to, lane, look, [timed.as_deref().unwrap_or(word), word], scene);
+        }
+    }
+
+    /// Draws a thin line before a lane's first bar and after its last.
+    pub(super) fn paint_blank_parts(&self, start: Option<Instant>, lane: u32, scene: &mut Scene) {
+        let y = self.area.lane_middle(lane);
+        let start = start.unwrap_or(self.simulated_until);
+        let layer = scene.add_layer(Role::Line, Style::Stroke(1.0));
+        for (from, to) in [(Instant::START, start), (self.simulated_until, self.area.window.to)] {
+            if let Some((left, right)) = self.visible_range(from, to) {
+                layer.line(Point::new(left, y), Point::new(right, y));
             }
+        }
+    }
+
+    /// Draws a bar with the first of `texts` that fits.
+    pub(super) fn paint_bar(
+        &self,
+        time: Range<Instant>,
+        lane: u32,
+        look: BarLook,
+        texts: [&str; 2],
+        scene: &mut Scene,
+    ) {
+        let Some((left, right)) = self.visible_range(time.start, time.end) else { return };
+        let y = self.area.lane_middle(lane);
+        let width = (right - left - 1.0).max(MIN_BAR_WIDTH);
+        let height = (self.area.lane_height - 3.0).max(1.0);
+        let layer = scene.add_layer(look.fill, Style::Fill).with_opacity(look.opacity);
+        rounded_rect(layer, Point::new(left, y - height / 2.0), width, height);
+        let fits = |text: &&str| label_width(text) + BAR_PADDING * 1.5 <= width && height >= 12.0;
+        if let Some(text) = texts.into_iter().find(fits) {
+            scene.add_text(Point::new(left + BAR_PADDING, y), look.text, Anchor::Start, text);
         }
     }
 

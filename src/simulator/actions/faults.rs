@@ -1,21 +1,11 @@
 //! The faults that take one click, and the one click that ends them. Each chooses its own target, unless the
 //! user has selected a pod.
 
-use std::time::Duration;
-
 use super::menu::zone::{ZoneAction, zone_commands};
 use super::partition::partition_command;
-use crate::base::time::Instant;
 use crate::draw::ring::RingView;
-use crate::sim::{Command, GoDuration, Pod, Scenario, ScenarioError, Simulation, TimedCommand};
-use crate::simulator::setup::own_cluster::{ClusterShape, keep_settings};
-use crate::simulator::setup::settings;
+use crate::sim::{Command, Pod, Simulation, TimedCommand};
 use crate::simulator::story::main_events;
-
-/// A cluster without zones gets this many, so that it can lose one.
-const ZONE_COUNT: usize = 3;
-/// Such a cluster runs this long before it loses a zone, so that the timeline shows it healthy first.
-const ZONE_LOSS_AFTER: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum QuickAction {
@@ -29,7 +19,7 @@ pub(crate) enum QuickAction {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
     Commands(Vec<Command>),
-    /// The cluster has no zones; see [`zone_loss_scenario`].
+    /// The cluster has no zones.
     NeedsZones,
     /// There is nothing for the action to do.
     Nothing,
@@ -170,24 +160,17 @@ fn has_zones(simulation: &Simulation) -> bool {
     zones.next().is_some_and(|first| zones.any(|zone| zone != first))
 }
 
-/// A cluster like `running`, but in zones of equal size, and the time at which it has just lost one of them.
-pub(crate) fn zone_loss_scenario(running: &Scenario) -> Result<(Scenario, Instant), ScenarioError> {
-    let shape = ClusterShape::of(running);
-    let ingesters = shape.ingesters.max(1).next_multiple_of(ZONE_COUNT).min(ClusterShape::MAX_INGESTERS);
-    let zoned = ClusterShape { ingesters, zones: ZONE_COUNT, is_zone_aware: true, ..shape };
-    let mut scenario = keep_settings(zoned.preset()?, running, running)?;
-    let last_zone = settings::zone_names(ZONE_COUNT).pop().expect("there are zones");
-    let command = Command::Kill { pod: format!("zone:{last_zone}"), dark: true };
-    scenario.steps.push(TimedCommand { at: GoDuration(ZONE_LOSS_AFTER), command, note: String::new() });
-    Ok((scenario, Instant::START + ZONE_LOSS_AFTER + Duration::from_millis(1)))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
+    use crate::base::time::Instant;
     use crate::loki::Labels;
+    use crate::sim::Scenario;
     use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
+    use crate::simulator::setup::own_cluster::ClusterShape;
     use crate::simulator::story::DEFAULT_STREAM;
     use crate::simulator::view::cluster_picture::ClusterDiagram;
     use crate::simulator::view::ring_view::StreamSelection;
@@ -258,15 +241,11 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_without_zones_gets_three_and_loses_one_which_one_command_starts_again() {
+    fn only_a_cluster_with_zones_loses_one_which_one_command_starts_again() {
         let five = ClusterShape::new(5, 1).scenario().unwrap();
-        assert_eq!(
-            effect(QuickAction::LoseZone, &Simulator::new(five.clone()).unwrap(), None),
-            Effect::NeedsZones
-        );
-        let (scenario, at) = zone_loss_scenario(&five).unwrap();
-        let mut simulator = Simulator::new(scenario).unwrap();
-        run_to(&mut simulator, at);
+        assert_eq!(effect(QuickAction::LoseZone, &Simulator::new(five).unwrap(), None), Effect::NeedsZones);
+        let mut simulator = after_a_minute(ClusterShape::new(6, 3).scenario().unwrap());
+        click(QuickAction::LoseZone, &mut simulator);
         let running =
             |simulator: &Simulator| simulator.simulation().pods.iter().filter(|pod| pod.is_up()).count();
         assert_eq!(running(&simulator), 4);
@@ -288,10 +267,7 @@ mod tests {
             for action in QuickAction::ALL {
                 match effect(action, &simulator, None) {
                     Effect::Commands(commands) => apply(&mut simulator, commands),
-                    Effect::NeedsZones => {
-                        drop(Simulator::new(zone_loss_scenario(&scenario).unwrap().0).unwrap())
-                    }
-                    Effect::Nothing => {}
+                    Effect::NeedsZones | Effect::Nothing => {}
                 }
             }
             assert!(simulator.simulation().world.network.is_healthy(), "{}", scenario.name);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::loki::service::{Availability, ServiceLevel};
 use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences};
 use crate::simulator::health::status::{Cause, ClientRequest};
+use crate::simulator::health::usual_tokens::{describe_usual_share, has_few_tokens, mean_failing_share};
 use crate::simulator::health::verdicts::{
     RequestVerdict, push_verdict, query_verdict, ready_verdict, verdicts_without_ring,
 };
@@ -60,6 +61,20 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
         let ids = verdict.culprits.iter().filter_map(|instance| Some(worst?.1.0.id(*instance)));
         Chip { culprit: first_pod(run, ids), verdict }
     })
+}
+
+/// If pushes fail for a share of streams in a ring with few tokens, what that share usually is.
+pub(crate) fn usual_push_share(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
+    let simulation = run.simulation();
+    let pushes = diagram.service_status().of(ClientRequest::Push);
+    if !has_few_tokens(simulation) || pushes.level != ServiceLevel::SomeFail || !pushes.follows_from_ring() {
+        return None;
+    }
+    let (observer, evaluated, _) = diagram.evaluated_rings().next()?;
+    let (ring, outcome) =
+        evaluated.filter(|(_, outcome)| outcome.level(ClientRequest::Push) == pushes.level)?;
+    mean_failing_share(ring, observer_time(simulation, observer), &outcome.responding)
+        .map(describe_usual_share)
 }
 
 /// The chip for readiness; `None` if a new pod would get ready.

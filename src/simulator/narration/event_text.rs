@@ -9,11 +9,12 @@ use crate::base::text::{format_list, plural};
 use crate::base::time::Instant;
 use crate::draw::palette::Role;
 use crate::draw::table::natural_cmp;
-use crate::draw::timeline::Marker;
+use crate::draw::timeline::{LineLevel, Marker};
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Command, Pod, Simulation, TimedCommand};
 use crate::simulator::run::pod_events::PodChange;
 use crate::simulator::story::ingester_names::list_ingesters;
+use crate::simulator::story::is_by_user;
 use crate::simulator::story::phrases::{Tense, clause_in_tense, store_name};
 use crate::simulator::story::sentences::Phrase;
 
@@ -24,10 +25,16 @@ impl Event {
         let tense = if self.at > simulation.now() { Tense::Future } else { Tense::Present };
         match &self.kind {
             EventKind::Command(step) => {
-                // Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
-                let is_by_user =
-                    tense == Tense::Present && !step.at.0.subsec_nanos().is_multiple_of(1_000_000);
+                let is_by_user = tense == Tense::Present && is_by_user(self.at);
                 describe_step(step, &self.pods, tense, is_by_user, simulation)
+            }
+            EventKind::Change(Change::LoseDisk { .. }) if !self.pods.is_empty() => {
+                let disks = if self.pods.len() == 1 { "disk" } else { "disks" };
+                format!(
+                    "The {disks} of {} {} lost",
+                    name_pods(&self.pods, simulation),
+                    to_be(self.pods.len(), tense)
+                )
             }
             // A pod's name keeps its case.
             EventKind::Change(change) if change.selector().contains(':') => {
@@ -37,8 +44,11 @@ impl Event {
             EventKind::Pods(change) => {
                 let is_known = self.pods.len() == 1 && previous.is_some_and(|event| event.pods == self.pods);
                 let pods = if is_known { Phrase::words("it") } else { name_pods(&self.pods, simulation) };
-                describe_change(*change, &pods, self.pods.len(), tense)
+                let text = describe_change(*change, &pods, self.pods.len(), tense);
+                let [first, last] = [self.at, self.last_at].map(|at| at.format_stopwatch(0));
+                if first == last { text } else { format!("{text}, the last at {last}") }
             }
+            EventKind::Lines(level) => describe_lines(*level, tense),
             EventKind::Requests(requests, level) => {
                 let some = if *level == ServiceLevel::SomeFail { "some " } else { "" };
                 let requests = match requests {
@@ -69,6 +79,8 @@ impl Event {
             EventKind::Requests(_, level) if level.has_failures() => Role::Bad,
             EventKind::Pods(PodChange::Killed | PodChange::Crashed) => Role::Bad,
             EventKind::Pods(PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy) => Role::Warn,
+            EventKind::Lines(LineLevel::Lost) => Role::Bad,
+            EventKind::Lines(level) if *level != LineLevel::Safe => Role::Warn,
             _ => Role::LineStrong,
         }
     }
@@ -79,7 +91,6 @@ impl Event {
             EventKind::Command(step) => match step.command {
                 Command::Partition { .. } | Command::Cut { .. } => "cut",
                 Command::Heal {} | Command::Mend { .. } => "healed",
-                Command::Forget { .. } => "forgotten",
                 Command::Scale { .. } => "scaled",
                 Command::Rollout { .. } | Command::OperatorRollout { .. } => "rollout",
                 Command::Dns { down: true } => "DNS down",
@@ -91,7 +102,9 @@ impl Event {
             EventKind::Change(Change::Flush { .. }) => "flushed",
             EventKind::Change(Change::Shutdown { .. }) => "shut down",
             EventKind::Change(_) => "",
-            EventKind::Requests(..) | EventKind::Pods(PodChange::Ready | PodChange::Stopped) => return None,
+            EventKind::Requests(..)
+            | EventKind::Lines(_)
+            | EventKind::Pods(PodChange::Ready | PodChange::Stopped) => return None,
             EventKind::Pods(PodChange::Restarted) => "restarted",
             EventKind::Pods(PodChange::Killed) => "killed",
             EventKind::Pods(PodChange::Crashed) => "crashed",
@@ -162,6 +175,19 @@ fn describe_change(change: PodChange, pods: &Phrase, count: usize, tense: Tense)
         PodChange::Suspected => opinion("Gossip", "suspect", ""),
         PodChange::Dead => opinion("Gossip", "declare", " dead"),
         PodChange::Unhealthy => opinion("The ring", "show", " as UNHEALTHY"),
+    }
+}
+
+fn describe_lines(level: LineLevel, tense: Tense) -> String {
+    let are = to_be(2, tense);
+    match level {
+        LineLevel::Safe => format!("All log lines {are} safe again"),
+        LineLevel::NoneAccepted => format!("No log lines {are} accepted"),
+        LineLevel::Unknown => format!("Log lines {are} too many to count"),
+        LineLevel::Offline => format!("Some log lines {are} out of reach"),
+        LineLevel::Dropped => "Clients may drop refused log lines".to_owned(),
+        LineLevel::Hidden => format!("Some log lines {are} hidden"),
+        LineLevel::Lost => format!("Log lines {are} lost"),
     }
 }
 

@@ -1,13 +1,14 @@
-//! The main events of a run as data: its commands, what happens to its pods, and when requests fail.
+//! The main events of a run as data: its commands, what happens to its pods, when requests fail, and what becomes
+//! of its log lines.
 
 use std::collections::BTreeMap;
-use std::mem::discriminant;
 use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::internal::{Change, RunAction, run_steps, sort};
 
 use crate::base::time::Instant;
+use crate::draw::timeline::LineLevel;
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Command, Simulation, TimedCommand};
 use crate::simulator::run::pod_events::PodChange;
@@ -21,8 +22,9 @@ const MAX_GAP: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Event {
-    /// If several pods are affected, when it has happened to the last one.
+    /// If several pods are affected, when it has happened to the first one, and to the last.
     pub(crate) at: Instant,
+    pub(super) last_at: Instant,
     pub(super) kind: EventKind,
     pub(super) pods: Vec<Arc<str>>,
 }
@@ -34,9 +36,14 @@ pub(super) enum EventKind {
     Pods(PodChange),
     /// `[pushes, queries]` begin to fail, or work again.
     Requests([bool; 2], ServiceLevel),
+    Lines(LineLevel),
 }
 
 impl Event {
+    const fn new(at: Instant, kind: EventKind, pods: Vec<Arc<str>>) -> Self {
+        Self { at, last_at: at, kind, pods }
+    }
+
     /// Whether the event is that requests begin to fail.
     pub(crate) const fn is_failure(&self) -> bool {
         matches!(self.kind, EventKind::Requests(_, level) if level.has_failures())
@@ -56,25 +63,24 @@ pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Ev
             ),
         };
         let pods = pods.into_iter().map(|pod| Arc::clone(&simulation.pods[pod as usize].name)).collect();
-        Some(Event { at: step.instant(), kind, pods })
+        Some(Event::new(step.instant(), kind, pods))
     });
-    let changes = record.pod_events.iter().map(|event| Event {
-        at: event.at,
-        kind: EventKind::Pods(event.change),
-        pods: event.pod.iter().cloned().collect(),
+    let changes = record.pod_events.iter().map(|event| {
+        Event::new(event.began_at(), EventKind::Pods(event.change), event.pod.iter().cloned().collect())
     });
     let requests = record.service_levels().iter().zip([[true, false], [false, true]]);
     let requests = requests.flat_map(|(levels, requests)| {
-        let to_event =
-            move |(at, level)| Event { at, kind: EventKind::Requests(requests, level), pods: Vec::new() };
+        let to_event = move |(at, level)| Event::new(at, EventKind::Requests(requests, level), Vec::new());
         outage_edges(levels).into_iter().map(to_event)
     });
-    let mut all: Vec<_> = commands.chain(changes).chain(requests).collect();
+    let bars = record.lines.bars().into_iter().skip_while(|bar| bar.level <= LineLevel::NoneAccepted);
+    let lines = bars.map(|bar| Event::new(bar.from, EventKind::Lines(bar.level), Vec::new()));
+    let mut all: Vec<_> = commands.chain(changes).chain(requests).chain(lines).collect();
     sort::by_key(&mut all, |event| event.at);
     drop_repeats(&mut all);
     let mut events = Vec::new();
     for event in all {
-        merge(&mut events, event);
+        merge(&mut events, event, simulation.now());
     }
     events
 }
@@ -112,37 +118,46 @@ fn drop_repeats(events: &mut Vec<Event>) {
             EventKind::Command(_) | EventKind::Change(_) => {
                 event.pods.iter().for_each(|pod| _ = seen.remove(&Some(Arc::clone(pod))))
             }
-            EventKind::Requests(..) => {}
+            EventKind::Requests(..) | EventKind::Lines(_) => {}
         }
         true
     });
 }
 
-/// Appends `event`, together with a recent one that says the same of other pods or requests.
-fn merge(events: &mut Vec<Event>, mut event: Event) {
-    let is_alike = |earlier: &Event| match (&earlier.kind, &event.kind) {
-        (EventKind::Command(a), EventKind::Command(b)) => {
-            a.at == b.at && discriminant(&a.command) == discriminant(&b.command) && pod_verb(a).is_some()
+/// Appends `event`, or adds it to a recent one that says the same of other pods or requests. What has happened by
+/// `now` stays apart from what is to come.
+fn merge(events: &mut Vec<Event>, mut event: Event, now: Instant) {
+    for earlier in events.iter_mut().rev() {
+        if is_alike(earlier, &event) && (earlier.at <= now) == (event.at <= now) {
+            earlier.pods.append(&mut event.pods);
+            earlier.last_at = event.at;
+            if let EventKind::Requests(requests, _) = &mut earlier.kind {
+                *requests = [true; 2];
+            }
+            return;
         }
-        (EventKind::Pods(a), EventKind::Pods(b)) => {
-            a == b && earlier.pods.is_empty() == event.pods.is_empty()
-        }
-        (EventKind::Requests(_, a), EventKind::Requests(_, b)) => a == b && earlier.at == event.at,
-        _ => false,
-    };
-    let recent = events.iter().rev().take_while(|earlier| event.at.since(earlier.at) <= MAX_GAP);
-    // What follows a command is its effect, and so a new event.
-    let is_barrier = |earlier: &Event| matches!(earlier.kind, EventKind::Command(_) | EventKind::Change(_));
-    let nearest = recent.enumerate().find(|(_, earlier)| is_alike(earlier) || is_barrier(earlier));
-    if let Some((distance, _)) = nearest.filter(|(_, earlier)| is_alike(earlier)) {
-        let mut earlier = events.remove(events.len() - 1 - distance);
-        earlier.pods.append(&mut event.pods);
-        event.pods = earlier.pods;
-        if let EventKind::Requests(requests, _) = &mut event.kind {
-            *requests = [true; 2];
+        // What follows a command is its effect, and so a new event.
+        if matches!(earlier.kind, EventKind::Command(_) | EventKind::Change(_)) {
+            break;
         }
     }
     events.push(event);
+}
+
+fn is_alike(earlier: &Event, later: &Event) -> bool {
+    let gap = later.at.since(earlier.last_at);
+    let have_pods = !earlier.pods.is_empty() && !later.pods.is_empty();
+    match (&earlier.kind, &later.kind) {
+        (EventKind::Command(a), EventKind::Command(b)) => {
+            gap.is_zero() && have_pods && pod_verb(a).is_some() && pod_verb(a) == pod_verb(b)
+        }
+        (EventKind::Change(Change::LoseDisk { .. }), EventKind::Change(Change::LoseDisk { .. })) => {
+            gap.is_zero()
+        }
+        (EventKind::Pods(a), EventKind::Pods(b)) => a == b && gap <= MAX_GAP && have_pods,
+        (EventKind::Requests(_, a), EventKind::Requests(_, b)) => a == b && gap.is_zero(),
+        _ => false,
+    }
 }
 
 /// The verb and its participle, for a command that says nothing but what is done to some pods.
@@ -153,6 +168,7 @@ pub(super) fn pod_verb(step: &TimedCommand) -> Option<(&'static str, &'static st
         Command::Start { .. } => ("start", "started"),
         Command::Pause { .. } => ("pause", "paused"),
         Command::Resume { .. } => ("resume", "resumed"),
+        Command::Forget { .. } => ("forget", "forgotten"),
         _ => return None,
     })
 }

@@ -24,8 +24,8 @@ pub(crate) struct Forecast {
     scenario: Option<RunSpec>,
     ahead: Option<(Simulation, RunRecord)>,
     events: Vec<Event>,
-    /// How many changes the record had when `events` were listed.
-    change_count: Option<usize>,
+    /// How many changes the record had when `events` were listed, and how many of its pods' were past.
+    change_count: Option<(usize, usize)>,
 }
 
 impl Forecast {
@@ -43,11 +43,13 @@ impl Forecast {
         }
     }
 
-    /// Lists the events again if more are known, and returns whether it did.
+    /// Lists the events again if more are known or past, and returns whether it did.
     pub(crate) fn update_events(&mut self, run: &Branch) -> bool {
         let record = self.furthest_record(run);
         let level_count: usize = record.service_levels().iter().map(Vec::len).sum();
-        let change_count = Some(record.pod_events.len() + level_count);
+        let past_count = record.pod_events.iter().filter(|event| event.began_at() <= run.now()).count();
+        let change_count =
+            Some((record.pod_events.len() + level_count + record.lines.change_count(), past_count));
         let has_changed = change_count != self.change_count;
         if has_changed {
             (self.events, self.change_count) = (list_events(record, run.simulation()), change_count);
@@ -61,7 +63,7 @@ impl Forecast {
         self.ahead.take_if(|(simulation, _)| simulation.now() < run.now());
         let horizon = run.now() + HORIZON;
         let last_event = self.events.iter().rfind(|event| event.at <= horizon);
-        let until = horizon.min(last_event.map_or(Instant::START, |event| event.at) + HORIZON);
+        let until = horizon.min(last_event.map_or(Instant::START, |event| event.last_at) + HORIZON);
         let start = self.ahead.as_ref().map_or(run.simulation(), |(simulation, _)| simulation);
         if until <= self.furthest_record(run).history.explored
             || start.pods.len() > MAX_PODS
@@ -78,8 +80,7 @@ impl Forecast {
                 break;
             }
             // The run takes its samples at the same instants, and so finds the same events there.
-            let next_sample_at = Some(record.series.next_at()).filter(|at| *at > simulation.now());
-            simulation.advance(next_sample_at.map_or(until, |at| at.min(until)), WORK_SLICE / 4);
+            simulation.advance(record.next_sample_at(simulation).min(until), WORK_SLICE / 4);
             record.read_journal(simulation);
             record.sample_if_due(simulation);
         }
@@ -137,14 +138,14 @@ mod tests {
     }
 
     fn assert_forecast_comes_true(forecast: &Forecast, simulator: &mut Simulator) {
-        let Some((ahead, _)) = &forecast.ahead else { return };
+        let Some((ahead, record)) = &forecast.ahead else { return };
         go_to(simulator, ahead.now());
         let name = simulator.current().scenario().name;
         let changes = |events: &[Event]| -> Vec<_> {
             events.iter().map(|event| (event.at, event.kind.clone())).collect()
         };
         let happened = list_events(simulator.current().record(), simulator.simulation());
-        assert_eq!(changes(&happened), changes(forecast.events()), "{name}");
+        assert_eq!(changes(&happened), changes(&list_events(record, ahead)), "{name}");
         assert_eq!(simulator.simulation().fingerprint(), ahead.fingerprint(), "{name}");
     }
 
@@ -175,7 +176,7 @@ mod tests {
         assert_eq!(
             lines(&forecast, &simulator),
             [
-                "All 6 ingesters are ready",
+                "All 6 ingesters are ready, the last at 0:37",
                 "You kill ingester-4",
                 "Gossip will suspect it",
                 "Gossip will declare it dead",

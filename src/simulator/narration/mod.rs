@@ -8,6 +8,7 @@ pub mod event_list;
 pub(crate) mod event_text;
 pub(crate) mod events;
 pub(crate) mod forecast;
+mod line_text;
 mod outlook;
 pub mod overview;
 
@@ -31,6 +32,7 @@ use crate::draw::ring::{
     StreamCloud,
 };
 use crate::draw::snapshot::{Phase, ProcessState};
+use crate::draw::timeline::LineLevel;
 use crate::dskit::ring::InstanceState;
 use crate::sim::{Command, ExitReason, Pod, Simulation};
 
@@ -150,6 +152,18 @@ enum LossKind {
     Down,
 }
 
+impl LostIngester<'_> {
+    /// Unlike the sentences below it, this has no clock in it, so it only changes when the story does.
+    fn headline(&self) -> String {
+        let entry = self.ingester.entry;
+        let is_unnoticed =
+            entry.is_some_and(|entry| entry.state == InstanceState::Active && !entry.is_unhealthy());
+        let state = if self.kind == LossKind::Paused { "paused" } else { "gone" };
+        let ring = if is_unnoticed { "but the ring doesn’t know yet" } else { "and the ring knows" };
+        format!("{} is {state}, {ring}.", self.ingester.name)
+    }
+}
+
 impl<'r> Narrator<'r> {
     fn new(run: &'r Branch, diagram: &'r ClusterDiagram) -> Self {
         let status = run.record().with_observed_failures(diagram.service_status(), run.simulation());
@@ -170,12 +184,20 @@ impl<'r> Narrator<'r> {
         }
         let text = match self.status.failure_cause() {
             Some(cause) => Some(self.describe_failure(cause)),
+            // That requests work again would be half the truth.
+            None if self.has_headline
+                && self.line_level().has_gaps()
+                && !self.lost_ingesters().is_empty() =>
+            {
+                self.describe_losses()
+            }
             None => self
                 .describe_recovery()
                 .or_else(|| self.describe_ingesters())
                 .or_else(|| self.describe_cut_link())
                 .or_else(|| self.describe_recent_command()),
         };
+        let text = self.with_lines(text);
         let announcement = self.announce_next_command();
         if text.is_none() && announcement.is_none() && !has_observed_failures(&self.status) {
             return None;
@@ -186,6 +208,50 @@ impl<'r> Narrator<'r> {
             self.with_impact(Sentences::new(format!("{} running.", count_are(count))))
         });
         Some(text.then(announcement.unwrap_or_default()))
+    }
+
+    fn line_level(&self) -> LineLevel {
+        self.run.line_status().map_or(LineLevel::Unknown, |lines| lines.level)
+    }
+
+    /// Adds why log lines are missing. A figure has little room, so it only says that if there is no other news.
+    fn with_lines(&self, text: Option<Sentences>) -> Option<Sentences> {
+        let Some(lines) = self.run.line_status() else { return text };
+        let text = match (text, lines.level) {
+            (Some(text), _) if self.has_headline => text,
+            (None, LineLevel::Hidden) => Sentences::new("Requests work, but queries have gaps."),
+            (None, LineLevel::Lost) => Sentences::new("Requests work, but log lines are lost."),
+            (text, _) => return text,
+        };
+        Some(text.chain(lines.advice(self.simulation())))
+    }
+
+    /// With several ingesters missing, the headline counts them, and their clocks are left to the events.
+    fn describe_cluster_losses(&self, losses: &[LostIngester<'_>]) -> Sentences {
+        let is_removed =
+            |ingester| self.pod(ingester).is_some_and(|pod| self.simulation().is_scaled_down(pod));
+        let total = self.view.ingesters.iter().filter(|ingester| !is_removed(ingester)).count();
+        let consequence = match self.line_level() {
+            LineLevel::Lost => ", and log lines are lost",
+            _ if self.status.has_failures() => ", and requests fail",
+            LineLevel::Hidden => ", and queries have gaps",
+            _ => "",
+        };
+        let count = losses.len();
+        let headline =
+            format!("{count} of {} are {}{consequence}.", format_ingester_count(total), lost_state(losses));
+        let listed = losses.iter().filter(|loss| loss.ingester.entry.is_some());
+        let (unhealthy, unnoticed): (Vec<_>, Vec<_>) =
+            listed.copied().partition(|loss| loss.ingester.entry.is_some_and(|entry| entry.is_unhealthy()));
+        let names = |lost: &[LostIngester<'_>]| format_lost_names(lost, self.simulation());
+        let ring = match (unnoticed.is_empty(), unhealthy.is_empty()) {
+            (true, true) => "The ring doesn’t list them.".to_owned(),
+            // The log lines need the room.
+            _ if self.run.line_status().is_some_and(|lines| !lines.gaps.is_empty()) => String::new(),
+            (true, false) => format!("The ring marks {} as UNHEALTHY.", names(&unhealthy)),
+            (false, _) => format!("The ring still counts on {}.", names(&unnoticed)),
+        };
+        self.with_impact(Sentences::new(headline).then(ring))
     }
 
     /// Describes a cluster whose pods can't reach each other, or haven't heard from each other.
@@ -307,7 +373,11 @@ impl<'r> Narrator<'r> {
             Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. })
         );
         let impact = match next_loss_warning(&self.status).filter(|_| !has_observed_failures(&self.status)) {
-            _ if is_all_well(&self.status) => "Nothing fails.".to_owned(),
+            _ if is_all_well(&self.status) => match self.line_level() {
+                level if !level.has_gaps() => "Nothing fails.".to_owned(),
+                _ if self.has_headline => "No request fails.".to_owned(),
+                level => format!("No request fails, but some log lines are {}.", level.word()),
+            },
             Some(warning) => format!("Nothing fails yet, but {warning}."),
             None => self.describe_failing_requests(),
         };
@@ -416,6 +486,9 @@ impl<'r> Narrator<'r> {
     /// together.
     fn describe_losses(&self) -> Option<Sentences> {
         let losses = self.lost_ingesters();
+        if self.has_headline && (2..self.view.ingesters.len()).contains(&losses.len()) {
+            return Some(self.describe_cluster_losses(&losses));
+        }
         let latest = losses.iter().max_by_key(|loss| loss.at)?;
         let coincides_with_latest = |loss: &LostIngester<'_>| {
             let gap = latest.at.zip(loss.at).map(|(latest, at)| latest.since(at));
@@ -444,12 +517,7 @@ impl<'r> Narrator<'r> {
             return Some(text.then(loss(&names.at_start())));
         }
         let text = if self.has_headline && latest.at.is_some() {
-            let subject = match recent.len() {
-                1 => "It".to_owned(),
-                _ if names.at_start().len() <= MAX_HEADLINE_NAMES_LEN => "They".to_owned(),
-                _ => names.at_start(),
-            };
-            Sentences::new(self.loss_headline(&recent, latest.kind)).then(loss(&subject))
+            Sentences::new(latest.headline()).then(loss("It"))
         } else {
             Sentences::new(loss(&names.at_start()))
         };
@@ -460,16 +528,6 @@ impl<'r> Narrator<'r> {
             names.to_string()
         };
         Some(self.with_impact(text.then(self.describe_lost_entries(&recent, &referent))))
-    }
-
-    /// Unlike the sentences below it, this has no clock in it, so it only changes when the story does.
-    fn loss_headline(&self, lost: &[LostIngester<'_>], kind: LossKind) -> String {
-        let ingesters: Vec<_> = lost.iter().map(|loss| loss.ingester).collect();
-        let mut entries = ingesters.iter().filter_map(|ingester| ingester.entry);
-        let is_unnoticed = entries.any(|entry| entry.state == InstanceState::Active && !entry.is_unhealthy());
-        let state = if kind == LossKind::Paused { "paused" } else { "gone" };
-        let ring = if is_unnoticed { "but the ring doesn’t know yet" } else { "and the ring knows" };
-        format!("{} {state}, {ring}.", self.names_are(&ingesters))
     }
 
     /// Describes entries that stayed in the ring after their pods were removed by a scale-down.
@@ -732,14 +790,17 @@ fn format_lost_names(lost: &[LostIngester<'_>], simulation: &Simulation) -> Phra
 
 /// For example, `ingester-4 is still down`.
 fn describe_still_lost(lost: &[LostIngester<'_>], simulation: &Simulation) -> Phrase {
-    let state = if lost.iter().any(|loss| loss.kind == LossKind::Unresponsive) {
+    format_lost_names(lost, simulation).then(is_or_are(lost.len())).then("still").then(lost_state(lost))
+}
+
+fn lost_state(lost: &[LostIngester<'_>]) -> &'static str {
+    if lost.iter().any(|loss| loss.kind == LossKind::Unresponsive) {
         "not responding"
     } else if lost.iter().all(|loss| loss.kind == LossKind::Paused) {
         "paused"
     } else {
         "down"
-    };
-    format_lost_names(lost, simulation).then(is_or_are(lost.len())).then("still").then(state)
+    }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::{RunSpec, RunStep};
+use ringside_engine::internal::{RunSettings, RunSpec, RunStep};
 
 use super::{Simulator, SimulatorError};
 use crate::base::text::{capitalize, format_short_list};
@@ -32,11 +32,8 @@ impl Simulator {
 /// Of two identical runs, one is the original and the other its copy.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
     let [scenario_a, scenario_b] = [a, b].map(Branch::spec);
-    let [mut differences_a, mut differences_b] = [Vec::new(), Vec::new()];
-    for change in setting_changes(&scenario_a, &scenario_b) {
-        differences_a.push(describe_setting(&scenario_a, &change, &change.value));
-        differences_b.push(describe_setting(&scenario_b, &change, &change.before));
-    }
+    let (mut differences_a, mut differences_b): (Vec<_>, Vec<_>) =
+        setting_changes(&scenario_a, &scenario_b).into_iter().unzip();
     let (steps_a, steps_b) = differing_steps(&scenario_a.steps, &scenario_b.steps);
     differences_a.extend(steps_a.iter().map(describe_condition));
     differences_b.extend(steps_b.iter().map(describe_condition));
@@ -64,9 +61,8 @@ pub(crate) fn run_labels(runs: &[Branch]) -> Vec<String> {
     let mut labels = vec![String::new()];
     for (index, (run, scenario)) in runs.iter().zip(&scenarios).enumerate().skip(1) {
         let mut differences = Vec::new();
-        for change in setting_changes(scenario, oldest) {
-            differences.push(describe_setting(scenario, &change, &change.value));
-            let before = describe_setting(oldest, &change, &change.before);
+        for (own, before) in setting_changes(scenario, oldest) {
+            differences.push(own);
             if !oldest_settings.contains(&before) {
                 oldest_settings.push(before);
             }
@@ -90,8 +86,27 @@ fn copy_label(run: &Branch) -> String {
         .map_or_else(|| "Copy".to_owned(), |(_, at)| format!("Copy from {}", at.format_stopwatch(0)))
 }
 
-/// The settings that differ between `a` and `b`, including those that only `b` has.
-fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<SettingChange> {
+/// Each setting that differs, as it is in `a` and in `b`.
+fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<(String, String)> {
+    let options = option_changes(a, b).into_iter().map(|change| {
+        (describe_setting(a, &change, &change.value), describe_setting(b, &change, &change.before))
+    });
+    let others = list_run_settings(a.settings).into_iter().zip(list_run_settings(b.settings));
+    options.chain(others.filter(|(a, b)| a != b)).collect()
+}
+
+fn list_run_settings(RunSettings { volumes, index, query_tries }: RunSettings) -> [String; 5] {
+    [
+        format!("Volumes {}", if volumes { "on" } else { "off" }),
+        format!("Index cut period {}", index.cut_period),
+        format!("Index upload interval {}", index.upload_interval),
+        format!("Index resync interval {}", index.resync_interval),
+        format!("Query tries {query_tries}"),
+    ]
+}
+
+/// The options that differ between `a` and `b`, including those that only `b` has.
+fn option_changes(a: &RunSpec, b: &RunSpec) -> Vec<SettingChange> {
     let (a, b) = (SettingValues::from_scenario(&a.base()), SettingValues::from_scenario(&b.base()));
     let mut changes = a.changed_since(&b);
     for mut change in b.changed_since(&a) {
@@ -172,6 +187,15 @@ mod tests {
         assert_eq!(simulator.compared().unwrap().now(), simulator.now());
         let title = |is_on| format!("Zone awareness {}", if is_on { "on" } else { "off" });
         assert_eq!(current_titles(&simulator), [title(!is_on), title(is_on)]);
+    }
+
+    #[test]
+    fn runs_that_differ_in_their_volumes_say_so() {
+        let mut simulator = at_thirty_seconds("healthy-3");
+        let mut spec = simulator.current().spec();
+        spec.settings.volumes = false;
+        simulator.restart_with_spec(spec).unwrap();
+        assert_eq!(run_labels(simulator.branches()), ["Volumes on", "Volumes off"]);
     }
 
     #[test]

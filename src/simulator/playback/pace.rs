@@ -1,14 +1,17 @@
 //! Chooses the playback speed automatically until the user picks one: real time around events, and faster
-//! between them.
+//! between them. Once the user has acted, it stays at real time.
 
 use std::time::Duration;
 
+use ringside_engine::internal::Cause;
+
 use crate::simulator::clock::Speed;
 use crate::simulator::run::branch::Branch;
-use crate::simulator::story::main_step_times;
+use crate::simulator::story::{is_by_user, main_step_times};
 
-/// How long playback stays at real time after something has happened, measured in real time.
-const REAL_TIME_HOLD: Duration = Duration::from_secs(10);
+/// How long playback stays at real time after something has happened, measured in real time. Reading the story
+/// takes about this long.
+const REAL_TIME_HOLD: Duration = Duration::from_secs(15);
 /// The speed between events.
 const IDLE_SPEED: Speed = Speed::TEN;
 
@@ -30,6 +33,9 @@ impl AutoSpeed {
     /// The speed for the next frame. `real_time` is the duration of the previous frame.
     pub(crate) fn speed(&mut self, run: &Branch, real_time: Duration) -> Speed {
         let now = run.now();
+        if main_step_times(run.run_steps()).any(is_by_user) {
+            return Speed::REAL_TIME;
+        }
         let past_event_count = main_step_times(run.run_steps()).filter(|at| *at <= now).count();
         let counts = (past_event_count, run.record().course.transitions(now).len());
         self.hold_remaining = if counts == self.last_counts {
@@ -52,12 +58,15 @@ fn has_pending_changes(run: &Branch) -> bool {
         // missing.
         health.missing != health.unhealthy || health.missing == 0 && !health.all_requests_work()
     });
-    has_scheduled_event || is_health_changing && !run.is_over()
+    let mut gaps = run.line_status().into_iter().flat_map(|lines| &lines.gaps);
+    let awaits_index = gaps.any(|gap| gap.cause == Cause::IndexPending);
+    has_scheduled_event || (is_health_changing || awaits_index) && !run.is_over()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sim::Command;
     use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
     use crate::simulator::story::opening_time;
@@ -91,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn playback_speeds_up_between_events_and_slows_for_ten_seconds_at_each() {
+    fn playback_speeds_up_between_events_and_slows_for_fifteen_seconds_at_each() {
         let mut simulator = start_playing("second-ghost");
         let speeds = record_speeds(&mut simulator, 60);
         let (start_seconds, factors): (Vec<_>, Vec<_>) = speeds.into_iter().unzip();
@@ -99,7 +108,7 @@ mod tests {
         // An ingester dies at 1:00, its entry becomes UNHEALTHY a minute after its last heartbeat, and a
         // second ingester dies at 3:00.
         assert_eq!(start_seconds[0], 55);
-        assert!((69..=72).contains(&start_seconds[1]), "{start_seconds:?}");
+        assert!((74..=77).contains(&start_seconds[1]), "{start_seconds:?}");
         assert!((110..=122).contains(&start_seconds[2]), "{start_seconds:?}");
         assert!((179..=181).contains(&start_seconds[4]), "{start_seconds:?}");
     }
@@ -108,6 +117,13 @@ mod tests {
     fn an_uneventful_cluster_plays_in_real_time() {
         let mut simulator = start_playing("six-ingesters");
         assert_eq!(record_speeds(&mut simulator, 30), [(60, 1.0)]);
+    }
+
+    #[test]
+    fn the_speed_stays_while_the_user_reads_about_their_own_fault() {
+        let mut simulator = start_playing("six-ingesters");
+        simulator.apply_commands(vec![Command::Kill { pod: "ingester-4".into(), dark: false }]).unwrap();
+        assert_eq!(record_speeds(&mut simulator, 40), [(60, 1.0)]);
     }
 
     #[test]

@@ -8,6 +8,7 @@ use ringside_engine::internal::{RunSpec, RunStep, with_run_steps};
 use super::record::RunRecord;
 use crate::base::time::Instant;
 use crate::sim::{AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline};
+use crate::simulator::health::lines::LineStatus;
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
 /// simulated so far.
@@ -77,6 +78,11 @@ impl Branch {
         &self.record
     }
 
+    /// What has become of the log lines at the cursor; `None` until clients begin.
+    pub(crate) fn line_status(&self) -> Option<&LineStatus> {
+        self.record.lines.at(self.now())
+    }
+
     /// Mutable access to the record, for searching it.
     pub fn record_mut(&mut self) -> &mut RunRecord {
         &mut self.record
@@ -133,9 +139,7 @@ impl Branch {
     pub fn advance(&mut self, until: Instant, mut has_budget: impl FnMut() -> bool) -> bool {
         let window_start = until.saturating_sub(CHECKPOINT_WINDOW);
         loop {
-            // Stop at the next chart sample. Ignore a sample that is overdue, or time would never advance.
-            let next_sample_at = Some(self.record.series.next_at()).filter(|at| *at > self.now());
-            let mut slice_end = next_sample_at.map_or(until, |at| at.min(until));
+            let mut slice_end = self.record.next_sample_at(self.simulation()).min(until);
             if self.now() < window_start {
                 slice_end = slice_end.min(window_start);
             } else {

@@ -2,6 +2,7 @@
 
 pub(crate) mod branch;
 pub mod health_history;
+pub(crate) mod line_history;
 pub mod log_store;
 mod observed_failures;
 pub(crate) mod ownership;

@@ -26,6 +26,16 @@ pub(crate) struct PodEvent {
 }
 
 impl PodEvent {
+    /// Heartbeats have whole seconds, so one expires just after a whole second, and the next sample finds that.
+    pub(crate) fn began_at(&self) -> Instant {
+        const SECOND: u64 = 1_000_000_000;
+
+        match (self.change, self.at.nanos()) {
+            (PodChange::Unhealthy, nanos @ 1..) => Instant::from_nanos((nanos - 1) / SECOND * SECOND + 1),
+            _ => self.at,
+        }
+    }
+
     pub(super) fn new(at: Instant, change: PodChange, name: &Arc<str>, simulation: &Simulation) -> Self {
         let is_across_cut = matches!(change, PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy)
             && simulation.world.network.is_partitioned()

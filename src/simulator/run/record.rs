@@ -9,6 +9,7 @@ use litemap::LiteMap;
 use ringside_engine::internal::{RunAction, RunStep, run_steps};
 
 use super::health_history::HealthHistory;
+use super::line_history::LineHistory;
 use super::log_store::{LogStore, StoredLogLine};
 use super::observed_failures::add_observed_failures;
 use super::ownership::{CloudMode, OwnershipHistory};
@@ -24,8 +25,8 @@ use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreK
 use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
-use crate::simulator::story::is_main_step;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
+use crate::simulator::story::{is_by_user, is_main_step, main_step_times};
 use crate::simulator::view::series::Series;
 use crate::simulator::view::snapshot;
 
@@ -57,6 +58,7 @@ pub struct RunRecord {
     ownership_spread: Option<(f64, f64)>,
     ownership: OwnershipHistory,
     pub(crate) pod_events: Vec<PodEvent>,
+    pub(crate) lines: LineHistory,
 }
 
 /// The maximum delay between a command and its effect on a process.
@@ -110,17 +112,37 @@ impl RunRecord {
         self.history.explored = self.history.explored.max(simulation.now());
     }
 
-    /// Takes a sample for the charts, if one is due.
+    /// When the run has to stop for [`Self::sample_if_due`]. An overdue sample doesn't count, or time would never
+    /// advance.
+    pub(crate) fn next_sample_at(&self, simulation: &Simulation) -> Instant {
+        let times = main_step_times(run_steps(simulation)).chain([self.series.next_at()]);
+        times.filter(|at| *at > simulation.now()).min().unwrap_or(Instant::NEVER)
+    }
+
+    /// Takes a sample for the charts, if one is due. The effect of a command doesn't wait for the next one.
     pub fn sample_if_due(&mut self, simulation: &Simulation) {
-        if simulation.now() >= self.series.next_at() && simulation.now() >= self.history.explored {
+        let now = simulation.now();
+        if now < self.history.explored {
+            return;
+        }
+        let is_due = now >= self.series.next_at();
+        if is_due {
             if simulation.world.options.store != StoreKind::Memberlist {
                 self.sample_instance_states(simulation);
             }
             self.ownership.record(simulation, self.ownership_spread.is_none());
             let spread = *self.ownership_spread.get_or_insert_with(|| snapshot::ownership_spread(simulation));
             self.series.push(snapshot::take_sample(simulation, spread));
+        }
+        let mut commands =
+            run_steps(simulation).iter().filter(|step| step.instant() == now && is_main_step(step));
+        // A fix has only reached one pod so far, which isn't worth an event about requests.
+        if is_due || commands.clone().any(is_user_fault) {
             self.course.record(simulation);
             self.record_health_changes(simulation);
+        }
+        if is_due || commands.next().is_some() {
+            self.lines.record(simulation);
         }
     }
 
@@ -184,6 +206,7 @@ impl RunRecord {
         self.series.truncate(now);
         self.log.truncate(now);
         self.course.truncate(now);
+        self.lines.truncate(now);
         self.ownership.truncate(now);
         self.pod_events.retain(|event| event.at <= now);
         self.failures_after_heal.retain(|at| *at <= now);
@@ -293,10 +316,11 @@ impl RunRecord {
                     if state == MemberState::Suspect { PodChange::Suspected } else { PodChange::Dead };
                 // Dials to lost hosts hold up memberlist's few writers, so running pods miss pings too. They refute
                 // that at once, and it would bury the events about the lost ones.
+                let phases = || self.history.lanes.iter().map(|lane| lane.phase_at(entry.at));
                 let is_side_effect = change == PodChange::Suspected
-                    && pod.is_responsive()
+                    && !matches!(phases().nth(pod.index as usize), Some(Phase::Down | Phase::Paused))
                     && !simulation.world.network.is_partitioned()
-                    && !simulation.pods.iter().all(|pod| pod.is_up());
+                    && phases().any(|phase| matches!(phase, Phase::Down | Phase::Waiting));
                 if !is_side_effect {
                     self.pod_events.push(PodEvent::new(entry.at, change, &pod.name, simulation));
                 }
@@ -465,6 +489,14 @@ fn member_display_name(member: &str, simulation: &Simulation) -> String {
 /// The name of the entry's pod; empty if the entry isn't about a pod.
 fn pod_name(entry: &JournalEntry, simulation: &Simulation) -> Arc<str> {
     entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name))
+}
+
+fn is_user_fault(step: &RunStep) -> bool {
+    let is_harmful = match &step.action {
+        RunAction::Command(command) => command.is_harmful(),
+        RunAction::Change(change) => change.is_harmful(),
+    };
+    is_harmful && is_by_user(step.instant())
 }
 
 fn command_milestone(step: &RunStep, simulation: &Simulation) -> Milestone {

@@ -1,4 +1,4 @@
-//! "My own cluster": a running cluster from the few numbers that a user knows by heart.
+//! A running cluster from the few numbers that a user knows by heart.
 
 use serde_json::json;
 
@@ -7,6 +7,7 @@ use crate::base::query;
 use crate::base::text::{format_count, plural};
 use crate::sim::experiment::catalog;
 use crate::sim::{Scenario, ScenarioError, StoreKind};
+use crate::simulator::story::DEFAULT_SCENARIO;
 
 const SCENARIO_NAME: &str = "my-own-cluster";
 const PRESET_NAME: &str = "preset-cluster";
@@ -153,7 +154,7 @@ impl ClusterShape {
         };
         Scenario::from_value(&json!({
             "name": SCENARIO_NAME,
-            "title": "My own cluster",
+            "title": "A cluster to break",
             "about": "The cluster is running, and clients push and query. A pod that you kill stays down until you start it.",
             "until": "10m",
             "options": {
@@ -181,6 +182,11 @@ impl ClusterShape {
                 .into();
         Ok(scenario)
     }
+}
+
+/// Whether the scenario is only a cluster, with no story of its own to introduce.
+pub(crate) fn is_plain_cluster(scenario_name: &str) -> bool {
+    [DEFAULT_SCENARIO, SCENARIO_NAME, PRESET_NAME].contains(&scenario_name)
 }
 
 /// Copies the settings that the user changed into `scenario`. `opened` is the scenario that is running, and

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::base::text::capitalize;
 use crate::base::time::Instant;
 use crate::draw::snapshot::MilestoneTopic;
-use crate::draw::timeline::format_length;
+use crate::draw::timeline::{LineLevel, format_length, format_share};
 use crate::loki::service::ServiceLevel;
 use crate::simulator::health::status::ClientRequest;
 use crate::simulator::run::branch::Branch;
@@ -122,16 +122,46 @@ impl Outage {
         let mut milestones = run.record().history.milestones.iter();
         let cause = milestones.rfind(|event| event.topic == MilestoneTopic::Command && event.at <= onset);
         let before = cause.map_or(onset, |cause| cause.at).saturating_sub(LEAD_TIME);
+        // Log lines can be missing for longer than requests fail.
+        let last_bar = run.record().lines.bars().pop();
+        let safe_since = last_bar.filter(|bar| bar.level == LineLevel::Safe).map(|bar| bar.from);
         let last_failure = stretches.iter().rfind(|stretch| stretch.has_failures());
         [
             (before, if before < stretches[0].from { "At the start" } else { "Before" }),
             (worst.from + worst.length() / 2, if worst.has_failures() { "At its worst" } else { "Midway" }),
-            match last_failure.filter(|_| stretches.last().is_some_and(|last| !last.has_failures())) {
-                Some(failure) => (now.min(failure.to + SETTLE_TIME), "After"),
-                None => (now, "Latest"),
+            match last_failure.zip(safe_since) {
+                Some((failure, safe_since)) if !stretches.last().is_some_and(Stretch::has_failures) => {
+                    (now.min(failure.to.max(safe_since) + SETTLE_TIME), "After")
+                }
+                _ => (now, "Latest"),
             },
         ]
     }
+}
+
+/// What became of the log lines of a run whose cursor is at the end of its record.
+pub(super) fn summarize_lines(run: &Branch) -> String {
+    let Some(lines) = run.line_status() else { return String::new() };
+    if lines.level != LineLevel::Safe {
+        let extent = lines.extent().map(|extent| format!(" {extent}")).unwrap_or_default();
+        return capitalize(&format!("{}{extent}", lines.label()));
+    }
+    let mut length = Duration::ZERO;
+    let mut share = 0.0;
+    for [bar, next] in run.record().lines.bars().array_windows() {
+        if bar.level == LineLevel::Hidden {
+            length += next.from.since(bar.from);
+            share = bar.peak_share.max(share);
+        }
+    }
+    if length.is_zero() {
+        return "No log lines were lost".to_owned();
+    }
+    format!(
+        "No log lines were lost, but up to {} of streams had gaps for {}",
+        format_share(share),
+        format_length(length)
+    )
 }
 
 #[cfg(test)]

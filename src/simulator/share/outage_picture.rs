@@ -1,9 +1,9 @@
-//! A run's outage as one image for a postmortem: a title, the lanes of pushes and queries, three key frames of
+//! A run's outage as one image for a postmortem: a title, the lanes of requests and log lines, three key frames of
 //! the ring, and the events.
 
 use std::time::Duration;
 
-use super::outage::Outage;
+use super::outage::{Outage, summarize_lines};
 use crate::base::text::ellipsize;
 use crate::base::time::Instant;
 use crate::draw::Interaction;
@@ -21,12 +21,12 @@ use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::StreamSelection;
 
 const MARGIN: f64 = 36.0;
-const LANES_TOP: f64 = 100.0;
-const LANES_SIZE: Size = Size { width: 1008.0, height: 100.0 };
-const FRAMES_TOP: f64 = 250.0;
+const LANES_TOP: f64 = 124.0;
+const LANES_SIZE: Size = Size { width: 1008.0, height: 121.0 };
+const FRAMES_TOP: f64 = 295.0;
 const FRAME_SIZE: Size = Size { width: 328.0, height: 340.0 };
 const FRAME_GAP: f64 = 12.0;
-const EVENTS_TOP: f64 = 624.0;
+const EVENTS_TOP: f64 = 669.0;
 const EVENT_HEIGHT: f64 = 26.0;
 const EVENT_TEXT_X: f64 = MARGIN + 80.0;
 const ERROR_X: f64 = 360.0;
@@ -60,7 +60,8 @@ impl OutagePainter {
         let title_size = (LANES_SIZE.width * 1.5 / title.len() as f64).min(28.0).floor();
         add_text(&mut scene, (MARGIN, 48.0), Role::Ink, title_size, &title).strong = true;
         let origin = format!("{} · simulated with Ringside", cluster_label(&run.spec().base()));
-        add_text(&mut scene, (MARGIN, 80.0), Role::InkSoft, 15.0, &origin);
+        add_text(&mut scene, (MARGIN, 81.0), Role::Ink, 19.0, &summarize_lines(&run));
+        add_text(&mut scene, (MARGIN, 108.0), Role::InkSoft, 15.0, &origin);
         let lanes = paint_lanes(&run, from.saturating_sub(to.since(from) / 8), to, LANES_SIZE);
         scene.insert(&lanes, Point::new(MARGIN, LANES_TOP), LANES_SIZE);
         for (index, (at, caption)) in frames.iter().enumerate() {
@@ -101,6 +102,7 @@ impl OutagePainter {
 pub fn paint_lanes(run: &Branch, from: Instant, to: Instant, size: Size) -> Scene {
     let (mut timeline, mut scene) = (TimelineDiagram::new(), Scene::default());
     timeline.set_overview(run_overview(run.record(), run.simulation(), run.steps()));
+    timeline.log_lines = Some(run.record().lines.bars());
     let events = list_events(run.record(), run.simulation());
     timeline.markers = Some(events.iter().filter_map(Event::marker).collect());
     // A picture has no cursor, so it stands just outside the window.
@@ -171,12 +173,13 @@ fn add_text<'s>(
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::internal::RunSpec;
+
     use super::*;
     use crate::sim::Command;
-    use crate::sim::experiment::catalog;
 
     fn run_to(scenario: &str, second: u64) -> Branch {
-        let mut run = Branch::new("run", catalog::find(scenario).unwrap()).unwrap();
+        let mut run = Branch::from_spec("run", RunSpec::built_in(scenario).unwrap()).unwrap();
         run.advance(Instant::START + Duration::from_secs(second), || true);
         run
     }
@@ -202,6 +205,16 @@ mod tests {
             assert!(has(&texts, wanted), "{wanted} in {texts:#?}");
         }
         assert!(slice_count >= 3, "each frame gives the caller a turn");
+    }
+
+    #[test]
+    fn the_picture_says_what_became_of_the_log_lines() {
+        for (scenario, wanted) in
+            [("rollout-without-volumes", "lost in 100"), ("forget-hides-lines", "had gaps for")]
+        {
+            let (texts, _) = paint(&run_to(scenario, 200));
+            assert!(texts[1].contains(wanted) && has(&texts, "Log lines"), "{texts:#?}");
+        }
     }
 
     #[test]

@@ -18,6 +18,8 @@ const SETTLE_TIME: Duration = Duration::from_secs(60);
 /// How long before its first event a scenario opens.
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
+/// The scenario that Simulate opens if its link names none. It is the same cluster as on the home page.
+pub(crate) const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
 /// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
@@ -57,6 +59,11 @@ pub(crate) fn is_main_step(step: &RunStep) -> bool {
         RunAction::Command(command) => is_main_event(command),
         RunAction::Change(_) => true,
     }
+}
+
+/// Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
+pub(crate) fn is_by_user(command_at: Instant) -> bool {
+    !command_at.nanos().is_multiple_of(1_000_000)
 }
 
 pub(crate) fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {

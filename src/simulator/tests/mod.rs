@@ -313,7 +313,10 @@ fn each_of_several_commands_at_one_instant_gets_its_own_milestone() {
         .filter(|milestone| milestone.at > at_second(40))
         .map(|milestone| &*milestone.text)
         .collect();
-    assert_eq!(texts, ["loki-2 was paused", "the network was healed", "loki-0 was paused"]);
+    assert_eq!(
+        texts,
+        ["loki-2 was paused", "the network was healed", "loki-0 was paused", "pushes and queries fail"]
+    );
 }
 
 #[test]

@@ -5,6 +5,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
+use ringside_engine::internal::RunSpec;
+
 use super::finish_in_slices;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
@@ -20,12 +22,18 @@ use crate::figure::{Figure, FigureOptions, FigureProbe};
 use crate::loki::Labels;
 use crate::sim::experiment::catalog;
 use crate::sim::{Command, Pod, Scenario};
-use crate::simulator::actions::menu::{MenuTarget, common_disabled_reason, menu_for, primary_actions};
+use crate::simulator::actions::menu::{
+    MenuTarget, common_disabled_reason, menu_for, menu_with_changes, primary_actions,
+};
 use crate::simulator::actions::partition::partition_command;
+use crate::simulator::actions::remedy::offers::offers;
+use crate::simulator::narration::caption;
+use crate::simulator::narration::chips::usual_push_share;
 use crate::simulator::narration::ending::for_finished_run;
 use crate::simulator::setup::from_ring::scenario_from_ring;
 use crate::simulator::setup::settings;
 use crate::simulator::share::Permalink;
+use crate::simulator::share::outage_picture::paint_lanes;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::simulator::view::inspect;
 use crate::simulator::view::islands::find_islands;
@@ -120,7 +128,7 @@ impl HeadlessUi {
         let kill = |pod: &String| Command::Kill { pod: pod.clone(), dark: false };
         let pick = |prng: &mut Prng, names: &[String]| names.get(prng.index(names.len().max(1))).cloned();
         let groups = self.simulator.simulation().world.options.groups.clone();
-        let choice = prng.index(20);
+        let choice = prng.index(23);
         let (description, result) = match choice {
             0 => (
                 "kill all".to_owned(),
@@ -157,8 +165,9 @@ impl HeadlessUi {
                 (format!("replication factor {replication_factor}"), restart_result)
             }
             16 => {
-                let name = catalog::names().collect::<Vec<_>>()[prng.index(catalog::names().count())];
-                (format!("open {name}"), self.simulator.open(catalog::find(name).unwrap()))
+                let name =
+                    RunSpec::built_in_names().nth(prng.index(RunSpec::built_in_names().count())).unwrap();
+                (format!("open {name}"), self.simulator.open_spec(RunSpec::built_in(name).unwrap()))
             }
             17 => {
                 let cut =
@@ -170,6 +179,18 @@ impl HeadlessUi {
                 let start = Command::Start { pod, rename: None, address: None };
                 (start.describe(), self.simulator.apply_commands(vec![start]))
             }
+            19 => {
+                let target = MenuTarget::Node(prng.index(all_pods.len()) as u32);
+                let menu = menu_with_changes(target, None, self.simulator.simulation());
+                let change = menu.into_iter().find_map(|(_, change)| change).unwrap();
+                (change.describe(), self.simulator.apply_actions(vec![change.into()]))
+            }
+            20 | 21 => match offers(self.simulator.current(), &self.cluster_diagram).get(prng.index(2)) {
+                Some(offer) => {
+                    (offer.label().to_owned(), self.simulator.apply_actions(offer.actions.clone()))
+                }
+                None => ("find no offer".to_owned(), Ok(())),
+            },
             _ => {
                 let name = pick(prng, &all_pods);
                 self.simulator.follow(name.as_deref());
@@ -251,6 +272,9 @@ impl HeadlessUi {
             let _ = (
                 diagram.hit_test(SIZE.center(), 300.0),
                 diagram.descriptions(),
+                caption(run, diagram, ""),
+                usual_push_share(run, diagram),
+                paint_lanes(run, Instant::START, run.now(), SIZE),
                 diagram.request_statuses().count(),
             );
         }
@@ -376,6 +400,7 @@ fn a_figure_always_renders_and_has_a_caption() {
             let _ = (
                 figure.text_alternative(),
                 figure.badges(),
+                figure.line_badge(),
                 figure.pod_to_kill(),
                 figure.selected_pod_name().cloned(),
             );

@@ -38,6 +38,8 @@ pub struct ClusterDiagram {
     pub(crate) stream_handle: StreamHandle,
     /// Whether the diagram of another run stands beside this one.
     pub(crate) is_beside_another: bool,
+    /// See [`Overlays::keeps_strip`].
+    pub(crate) keeps_strip: bool,
     /// How the followed heartbeat will spread. Its wave is laid out for this, so that the pods stay in place.
     pub(crate) expected_arrivals: Option<Arc<[Arrival]>>,
     /// How it has spread so far.
@@ -115,6 +117,7 @@ impl ClusterDiagram {
             traced,
             stream_handle: StreamHandle::default(),
             is_beside_another: false,
+            keeps_strip: false,
             expected_arrivals: None,
             arrivals: Vec::new(),
             is_cut: false,
@@ -193,6 +196,12 @@ impl ClusterDiagram {
             );
             partition.overlays = partition.view_builder.overlays(simulation, partition.status.as_ref());
             partition.overlays.is_compact = is_partitioned || self.is_beside_another;
+            partition.overlays.keeps_strip = self.keeps_strip;
+            if is_partitioned && let Some(observer) = observer {
+                let is_cut_off = |pod: &u32| !simulation.world.network.in_same_partition(observer, *pod);
+                let cut_off = (0..simulation.pods.len() as u32).filter(is_cut_off);
+                partition.overlays.unreachable = cut_off.filter_map(|pod| view.ingester_index(pod)).collect();
+            }
             if is_partitioned {
                 // Each side has its own answer.
                 partition.overlays.walk = None;

@@ -10,6 +10,7 @@ use super::session::DrillSession;
 use super::share_url;
 use crate::base::text::plural;
 use crate::draw::geometry::Size;
+use crate::draw::timeline::LineLevel;
 use crate::drill::result::{Alternative, DrillResult};
 use crate::drill::{Action, Assessment, Difficulty, Drill, DrillReview, DrillSet};
 use crate::web::browser;
@@ -29,6 +30,13 @@ pub(super) fn render_outcome(
         session.progress.with_untracked(|progress| progress.score(&session.drill_set.get_untracked()));
     let (alert, incident) = (drill.alert(), render_incident(drill, &drill.moral(&result).join(" ")));
     let DrillResult { is_right, headline, detail, alternatives } = result;
+    let are_all_safe =
+        alternatives.iter().all(|row| review.worst_line_level(&row.outcome.deed) == LineLevel::Safe);
+    let lines_note = if are_all_safe {
+        "Accepted log lines stay safe with every answer."
+    } else {
+        "An answer has a second bar if it leaves log lines at risk."
+    };
     Some(view! {
         <section class="drill-told">
             <p class="drill-alert">
@@ -37,7 +45,8 @@ pub(super) fn render_outcome(
             <h1 id="drill-title" tabindex="-1" class=if is_right { "drill-right" } else { "drill-wrong" }>{headline}</h1>
             <p>{detail}</p>
             <h2>"The next 5 minutes, with each answer"</h2>
-            <ul class="drill-strips">{alternatives.iter().map(render_alternative).collect_view()}</ul>
+            <ul class="drill-strips">{alternatives.iter().map(|row| render_alternative(row, review)).collect_view()}</ul>
+            <p class="note" id="drill-lines">{lines_note}</p>
             {score.map(|score| view! {
                 <section class="drill-score" id="drill-score"><h2>{score.summary()}</h2><p>{score.explanation()}</p></section>
             })}
@@ -48,7 +57,7 @@ pub(super) fn render_outcome(
 }
 
 /// A bar for the five minutes after the action, red where requests failed.
-fn render_alternative(alternative: &Alternative<'_>) -> impl IntoView + use<> {
+fn render_alternative(alternative: &Alternative<'_>, review: &DrillReview) -> impl IntoView + use<> {
     let failing: Vec<_> = alternative.outcome.failing.iter().copied().map(f64::from).collect();
     view! {
         <li>
@@ -59,8 +68,24 @@ fn render_alternative(alternative: &Alternative<'_>) -> impl IntoView + use<> {
                 <span class="note">{alternative.describe_failures()}</span>
             </p>
             {render_lane(&failing)}
+            {render_lines(&alternative.outcome.deed, review)}
         </li>
     }
+}
+
+/// A second bar for the time in which log lines are at their worst, unless they stay safe.
+fn render_lines(action: &Action, review: &DrillReview) -> Option<impl IntoView + use<>> {
+    let worst = review.worst_line_level(action);
+    let is_worst: Vec<_> =
+        review.line_levels(action).iter().map(|level| f64::from(*level == worst)).collect();
+    (worst != LineLevel::Safe).then(|| {
+        view! {
+            <div class="drill-lines" class:lost=worst == LineLevel::Lost>
+                {render_lane(&is_worst)}
+                <p><span class="note">"log lines: "{worst.word()}</span></p>
+            </div>
+        }
+    })
 }
 
 /// What had happened, and what follows from it.

@@ -168,7 +168,7 @@ impl FigureElements {
     /// "Play" becomes "Next event".
     pub(super) fn update(&self, model: &FigureModel, narration: &str, badges: &[StatusBadge]) {
         self.badges.set_text_content(None);
-        for badge in badges {
+        for badge in badges.iter().chain(&model.line_badge()) {
             let class = match badge.service {
                 Availability::Works => "figure-chip",
                 Availability::NoSpare => "figure-chip warn",

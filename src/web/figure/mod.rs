@@ -450,7 +450,9 @@ impl FigureState {
         let narration = self.view_caption.clone().unwrap_or(narration);
         let badges = model.badges();
         let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
-        let key = format!("{narration}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
+        let lines = model.line_status().map_or("", |lines| lines.label());
+        let key =
+            format!("{narration}{lines}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
         if key == self.text_cache_key && badges == self.badges {
             return;
         }

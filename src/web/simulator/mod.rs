@@ -1,6 +1,7 @@
 //! The simulator's web UI. Its state is in a [`session::SimulatorSession`] and nothing is global, so one HTML
 //! page can have several instances.
 
+mod copies;
 mod drawer;
 mod inspector;
 mod menu;

@@ -41,7 +41,7 @@ fn killed_instance_turns_unhealthy_after_a_minute_and_the_run_can_be_branched() 
     );
     page.wait_for_text("[data-testid=verdict-0]", "no spare");
     page.click("[data-testid=verdict-1]");
-    page.wait_for_text("[open] > [data-testid=explained]", "loki-1");
+    page.wait_for_text("[open] > [data-testid=explained]", "Show loki-1");
 
     // Go back to before loki-1 turned UNHEALTHY, branch the run, and kill a second ingester.
     page.scrub_to(HEALTHY_AT_SECS + 20.0);
@@ -195,7 +195,7 @@ fn going_to_the_start_while_a_verdict_has_the_focus_does_not_panic() {
         SimulatorPage::open_at(&site.address, "#/simulate?scenario=second-ghost&t=2m", Screen::DESKTOP);
     page.wait_for_text("[data-testid=verdict-1]", "no spare");
     page.click("[data-testid=verdict-1]");
-    page.wait_for_text("[open] > [data-testid=explained]", "ingester-4");
+    page.wait_for_text("[open] > [data-testid=explained]", "Show ingester-4");
     page.press("Home");
     page.wait_until("the verdicts are gone", |page| {
         page.count("[data-testid=verdict-1]") == 0 || page.count("#stopped") == 1
@@ -220,7 +220,7 @@ fn saving_a_chart_does_not_violate_the_content_security_policy() {
     let page = SimulatorPage::open(&site);
     page.devtools("Page.setDownloadBehavior", json!({ "behavior": "deny" }));
     page.scrub_to(HEALTHY_AT_SECS);
-    page.click("[data-testid=tab-charts]");
+    page.choose_from_more("more-charts");
     page.click("[data-testid^=chart-png-]");
     page.wait_until("the file is saved", |page| {
         page.eval("return document.querySelector('#said').textContent.startsWith('Saved')", &[]) == true

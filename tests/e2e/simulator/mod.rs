@@ -5,6 +5,7 @@ mod controls;
 mod crash_recovery;
 mod heartbeat;
 mod learning;
+mod log_lines;
 mod messages;
 mod own_cluster;
 mod panels;

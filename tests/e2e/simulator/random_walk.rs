@@ -7,7 +7,7 @@
 
 use crate::sweep;
 use ringside::base::prng::Prng;
-use ringside::sim::experiment::catalog;
+use ringside::internal::RunSpec;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -17,11 +17,11 @@ use crate::policy::CSP;
 use crate::server::Site;
 
 const STEPS_PER_WALK: usize = 40;
-const DEFAULT_SCENARIOS: [&str; 4] = ["six-ingesters", "healthy-3", "second-ghost", "zone-outage"];
+const DEFAULT_SCENARIOS: [&str; 4] = ["six-ingesters", "healthy-3", "forget-hides-lines&t=2m", "zone-outage"];
 
 /// The simulator’s shortcuts and the keys that move the focus or edit a field, separated by spaces.
 const KEYS: &str = "Home Home End Space Escape Escape Enter Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown \
-    Backspace Control+k Control+z . , n l j [ ] i w 2 o k t s p f h b u ?";
+    Backspace Control+k Control+z . , n l j [ ] i w 2 c o k t s p f h b u ?";
 
 /// A script that keeps the walk on its page by disabling links to other pages and file choosers.
 const STAY_ON_PAGE_SCRIPT: &str = "addEventListener('click', event => {
@@ -70,7 +70,7 @@ impl RandomWalk<'_> {
     fn step(&mut self) -> Option<String> {
         match self.prng.below(20) {
             0..5 => self.click_control(),
-            5..8 => self.click("main :is([data-testid^=fault-], [data-testid^=tab-], [data-testid=undo], [data-testid=story] button)"),
+            5..8 => self.click("main :is([data-testid^=fault-], [data-testid^=offer-], [data-testid^=tab-], [data-testid=undo], [data-testid=story] button)"),
             8..10 => self.click_canvas(),
             10..12 => self.drag(),
             12 => self.pick_element("main select").map(|select| format!("choose {}", select.name)),
@@ -179,7 +179,9 @@ fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation
     let site = Site::start();
     assert_eq!(ureq::get(&site.address).call().unwrap().headers()["content-security-policy"], CSP);
     let (scenarios, seed_count): (Vec<&str>, u64) = match std::env::var("RINGSIDE_WALK_SEEDS") {
-        Ok(seeds) => (catalog::names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number")),
+        Ok(seeds) => {
+            (RunSpec::built_in_names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number"))
+        }
         Err(_) => (DEFAULT_SCENARIOS.to_vec(), 1),
     };
     let mut routes: Vec<String> =

@@ -135,6 +135,6 @@ fn a_slow_replay_can_be_left_for_another_cluster() {
     page.wait_for_text(SCENARIO_TITLE, "1,000 ingesters");
     page.click("[data-testid=side-cluster]");
     page.click("[data-testid=own-preset-3]");
-    page.wait_for_text(SCENARIO_TITLE, "My own cluster");
+    page.wait_for_text(SCENARIO_TITLE, "A cluster to break");
     page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
 }

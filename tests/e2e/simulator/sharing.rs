@@ -34,7 +34,7 @@ fn link_restores_the_time_and_diagrams_and_verifies_the_fingerprint() {
     page.navigate(LEGACY_LINK);
     page.wait_for_text("[data-testid=now]", "1:15.000");
     let pressed_script =
-        "return document.querySelector('[data-testid=tab-beliefs]').getAttribute('aria-pressed')";
+        "return document.querySelector('[data-testid=tab-beliefs]')?.getAttribute('aria-pressed')";
     assert_eq!(page.eval(pressed_script, &[]), "true");
     let link = open_share_dialog(&page);
     let (address, rest) = link.split_once(LINK).unwrap_or_else(|| panic!("{link}"));

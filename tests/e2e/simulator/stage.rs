@@ -11,7 +11,7 @@ use crate::site::accessibility::assert_no_violation;
 const PAUSED_SIX: &str = "#/simulate?scenario=six-ingesters&t=1m";
 const CANVAS: &str = "[data-testid=pane-cluster] canvas";
 const PANEL_BUTTONS: [&str; 3] = ["side-scenario", "side-cluster", "side-more"];
-const TABS: [&str; 5] = ["tab-messages", "tab-beliefs", "tab-log", "tab-charts", "tab-ring"];
+const TABS: [&str; 6] = ["tab-copies", "tab-messages", "more-beliefs", "tab-log", "more-charts", "tab-ring"];
 
 /// The stream's walk as screen readers get it.
 fn walk(page: &SimulatorPage) -> String {
@@ -78,6 +78,9 @@ fn the_story_stays_beside_every_tab_and_panel_and_escape_closes_a_panel() {
     page.click("[data-testid=play]");
     let story = bounds(&page, ".lab-column");
     for tab in TABS {
+        if tab.starts_with("more-") {
+            page.click("[data-testid=side-more]");
+        }
         page.click(&format!("[data-testid={tab}]"));
         page.wait_for_text("[data-testid=verdict-1]", "no spare");
         assert_eq!(bounds(&page, ".lab-column"), story, "{tab}");
@@ -96,16 +99,18 @@ fn the_story_stays_beside_every_tab_and_panel_and_escape_closes_a_panel() {
 }
 
 #[test]
-fn on_a_phone_the_ring_stays_visible_while_it_is_broken() {
+fn on_a_phone_the_story_and_the_ring_stay_visible_while_the_cluster_is_broken() {
     let site = Site::start();
     let page = open_six(&site, Screen::PHONE);
     let assert_ring_is_above = |selector: &str| {
         let ([_, ring_top, _, ring_bottom], [_, top, ..]) = (bounds(&page, CANVAS), bounds(&page, selector));
         assert!(ring_top >= 0.0 && ring_bottom <= top + 30.0, "{selector}: {ring_top}, {ring_bottom}, {top}");
     };
-    for fault in ["kill", "cut", "heal", "zone"] {
+    for fault in ["kill", "kill", "kill", "cut", "heal"] {
         page.click(&format!("[data-testid=fault-{fault}]"));
         assert_ring_is_above(".lab-quick");
+        let [_, top, _, bottom] = bounds(&page, "[data-testid=caption] h2");
+        assert!(top >= 0.0 && bottom <= bounds(&page, CANVAS)[1], "{fault}: {top}, {bottom}");
     }
     page.choose_from_more("side-commands");
     assert_ring_is_above(".lab-panel");
@@ -156,7 +161,8 @@ fn a_stream_that_is_dragged_or_moved_by_keyboard_is_a_position_without_labels() 
 fn three_clicks_lose_a_zone_of_twelve_ingesters_and_a_zone_has_its_own_menu() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
-    for button in ["side-cluster", "own-preset-12", "fault-zone"] {
+    wait_for_walk(&page, "ingester-");
+    for button in ["fault-zone", "own-preset-12", "fault-zone"] {
         page.click(&format!("[data-testid={button}]"));
     }
     page.wait_for_text("[data-testid=verdict-1]", "no spare");

@@ -92,7 +92,13 @@ impl<'a> StreamPainter<'a> {
             };
             let beside =
                 |gap: f64| angles.map(|angle| Rect::beside(disc, angle, layout.rim_radius() + gap, size));
-            let free = gaps.iter().flat_map(|gap| beside(*gap)).find(|bounds| occupancy.is_free(bounds));
+            let is_near_other = |bounds: &Rect| {
+                let mut others = layout.discs.iter().filter(|other| **other != disc);
+                layout.scale == DetailLevel::Few
+                    && others.any(|other| bounds.distance(*other) < layout.rim_radius() + size.height / 2.0)
+            };
+            let places = gaps.iter().flat_map(|gap| beside(*gap));
+            let free = places.filter(|bounds| occupancy.is_free(bounds)).min_by_key(is_near_other);
             let cramped =
                 beside(if layout.scale == DetailLevel::Dots { gaps[0] } else { -layout.rim_margin() });
             let bounds = free.or_else(|| cramped.into_iter().find(|bounds| occupancy.is_off_texts(bounds)));

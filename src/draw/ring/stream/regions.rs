@@ -42,7 +42,12 @@ impl Regions {
         Self { ring: viewport, around_ring: viewport, header: None, strip: None, modulo: None }
     }
 
-    pub(in crate::draw::ring) fn for_stream(view: &RingView, walk: Option<&Walk>, viewport: Rect) -> Self {
+    pub(in crate::draw::ring) fn for_stream(
+        view: &RingView,
+        walk: Option<&Walk>,
+        keeps_strip: bool,
+        viewport: Rect,
+    ) -> Self {
         let mut regions = Self::whole(viewport);
         let (width, size) = (viewport.width(), viewport.width().min(viewport.height()));
         if width < MIN_WIDTH {
@@ -53,7 +58,8 @@ impl Regions {
         let shows_tokens = size * 0.75 * PI / view.tokens.len().max(1) as f64 >= MIN_TOKEN_SPACING;
         let height_beside_strip = viewport.height() - (viewport.height() * 0.19).clamp(96.0, 130.0);
         let is_square = width.max(viewport.height()) < size * MAX_SQUARE_ASPECT;
-        if walk.is_some() && !(is_square && shows_tokens) && height_beside_strip >= MIN_RING_ABOVE_STRIP {
+        let wants_strip = keeps_strip || !is_square || !shows_tokens;
+        if walk.is_some() && wants_strip && height_beside_strip >= MIN_RING_ABOVE_STRIP {
             let (above, strip) = viewport.split_at_y(height_beside_strip);
             (regions.around_ring, regions.strip) = (above, Some(strip));
         }

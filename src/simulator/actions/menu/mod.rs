@@ -6,10 +6,11 @@ mod node;
 mod prompt;
 pub(crate) mod zone;
 
-use item::MenuGroup::{Network, Ring};
+use item::MenuGroup::{Disk, Network, Ring};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
+use ringside_engine::internal::Change;
 
 use crate::sim::{Command, GoDuration, Simulation, StoreKind};
 
@@ -60,6 +61,27 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
         MenuTarget::Store => vec![store_item(simulation)],
         MenuTarget::Network => network::network_items(simulation),
     }
+}
+
+/// Like [`menu_for`], with the commands of version 2. A `MenuAction` can't hold one, so it comes beside its item.
+pub(crate) fn menu_with_changes(
+    target: MenuTarget,
+    observer: Option<u32>,
+    simulation: &Simulation,
+) -> Vec<(MenuItem, Option<Change>)> {
+    let mut entries: Vec<_> =
+        menu_for(target, observer, simulation).into_iter().map(|item| (item, None)).collect();
+    if let Some(pod) = target.pod_index().and_then(|pod| simulation.pods.get(pod as usize))
+        && let Some(position) = entries.iter().position(|(item, _)| item.group == Disk)
+    {
+        let item = Disk.fault(
+            'l',
+            "Lose its disk",
+            "Destroys its WAL and its tokens file, and kills it if it runs.",
+        );
+        entries.insert(position, (item, Some(Change::LoseDisk { pod: pod.name.to_string() })));
+    }
+    entries
 }
 
 /// The most frequent reason why items are disabled, to be shown once instead of next to each item.

@@ -2,6 +2,7 @@
 //! of the run.
 
 mod adviser;
+pub(crate) mod offers;
 
 pub use adviser::Adviser;
 

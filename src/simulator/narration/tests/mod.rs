@@ -1,13 +1,16 @@
 //! Tests for the narration, including a snapshot over all built-in scenarios.
 
+mod agreement;
+mod lines;
 mod truth;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use ringside_engine::internal::RunSpec;
+
 use super::*;
 use crate::loki::Labels;
-use crate::sim::experiment::catalog;
 use crate::simulator::Simulator;
 use crate::simulator::tests::{finish_pending_work, go_to};
 use crate::simulator::view::ring_view::StreamSelection;
@@ -18,7 +21,7 @@ fn instant_at_secs(second: u64) -> Instant {
 }
 
 fn open_scenario(scenario: &str) -> Simulator {
-    Simulator::new(catalog::find(scenario).unwrap()).unwrap()
+    Simulator::from_spec(RunSpec::built_in(scenario).unwrap()).unwrap()
 }
 
 fn seek_secs(simulator: &mut Simulator, seconds: u64) {
@@ -179,7 +182,7 @@ fn narration_matches_its_snapshots() {
     const MAX_HEADLINE_CHARS: usize = 70;
 
     let (mut cases, mut malformed) = (Vec::new(), Vec::new());
-    let built_in = catalog::names().map(|name| (name.to_owned(), name, &[][..]));
+    let built_in = RunSpec::built_in_names().map(|name| (name.to_owned(), name, &[][..]));
     let extra = EXTRA_INCIDENTS
         .iter()
         .map(|(name, commands)| (format!("six-ingesters with {name}"), "six-ingesters", *commands));

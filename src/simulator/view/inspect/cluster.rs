@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::{InspectorSection, RowTone, format_counts, pod_name};
-use crate::base::text::{format_bytes, plural_without_separators};
+use crate::base::text::format_bytes;
 use crate::base::time::Instant;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
@@ -143,8 +143,7 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
 
 fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSection {
     let mut section = InspectorSection::new("Traffic since the start");
-    let ledger = &simulation.world.ledger;
-    let totals = &ledger.tally;
+    let totals = &simulation.world.ledger.tally;
     for (label, ok, failed) in [
         ("Pushes", totals.pushes_ok, totals.pushes_failed),
         ("Queries", totals.queries_ok, totals.queries_failed),
@@ -160,19 +159,6 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
         };
         section.add_row(label, text).set_tone(tone).set_help("Since the start.");
     }
-    if totals.lines_accepted > 0 {
-        let lost = totals.lines_lost;
-        section
-            .add_row("Log lines", format!("{} accepted, {lost} of them lost", totals.lines_accepted))
-            .set_tone(if lost == 0 { RowTone::Good } else { RowTone::Bad })
-            .set_help("Lost means: the push succeeded, but no copy of the line exists any more.");
-    }
-    let mut errors: Vec<_> = ledger.errors.iter().collect();
-    errors.sort_by_key(|(_, count)| std::cmp::Reverse(**count));
-    let error_row = |(text, count): (&String, &u64)| {
-        (Cow::from(plural_without_separators(*count as usize, "time")), text.clone(), RowTone::Warn)
-    };
-    section.add_rows(errors.into_iter().map(error_row), 3);
     let recent = &samples[samples.len().saturating_sub(RATE_SAMPLES + 1)..];
     if let [first, .., last] = recent {
         let seconds = last.at_nanos.saturating_sub(first.at_nanos).max(1) as f64 / 1e9;
@@ -185,7 +171,7 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
                 format!("{message_rate:.1} messages/s, {}/s", format_bytes(byte_rate as usize)),
             )
             .set_help(
-                "Sent by all nodes together, averaged over the last ten samples (at first one per second).",
+                "Sent by all pods together, averaged over the last ten samples (at first one per second).",
             );
     }
     section

@@ -9,6 +9,7 @@ use endpoints::{EndpointsPanel, EndpointsPanelState};
 use leptos::prelude::*;
 use log::LogPanel;
 
+use super::copies::CopiesView;
 use super::messages::MessagesPanel;
 use super::session::SimulatorSession;
 use super::session::open_panels::StageTab;
@@ -42,6 +43,7 @@ pub(super) fn OpenTab() -> impl IntoView {
     move || {
         let content = match tab.get() {
             StageTab::Ring => return None,
+            StageTab::Copies => view! { <CopiesView /> }.into_any(),
             StageTab::Messages => view! { <MessagesPanel /> }.into_any(),
             StageTab::Beliefs => view! { <BeliefsPane /> }.into_any(),
             StageTab::Logs => view! { <LogPanel state=log_state /> }.into_any(),

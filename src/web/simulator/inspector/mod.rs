@@ -43,7 +43,7 @@ pub(super) fn target_title(state: &SimulatorState, target: MenuTarget) -> String
     }
 }
 
-/// The collapsible sections of facts about a target.
+/// The facts about a target, in one fold. They are only gathered while it is open.
 #[component]
 pub(super) fn Details(#[prop(into)] target: Signal<MenuTarget>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -80,10 +80,12 @@ pub(super) fn Details(#[prop(into)] target: Signal<MenuTarget>) -> impl IntoView
         sections.with(|sections| sections.iter().map(|section| section.title.clone()).collect::<Vec<_>>())
     });
     view! {
-        <For each=move || titles.get() key=Clone::clone children=move |title| {
-            let section_title = title.clone();
-            view! { <DetailsSection expanded_titles title><FactList sections title=section_title.clone() /></DetailsSection> }
-        } />
+        <DetailsSection expanded_titles title="Details".to_owned()>
+            <For each=move || titles.get() key=Clone::clone let:title>
+                <h4 class="lab-facts-title">{title.clone()}</h4>
+                <FactList sections title=title.clone() />
+            </For>
+        </DetailsSection>
     }
 }
 
@@ -142,7 +144,7 @@ fn wrong_beliefs_section(
     let text_row = |value: String, tone: RowTone| InspectorRow { label: "".into(), value, tone, help: None };
     let rows = match beliefs_snapshot {
         None => {
-            vec![text_row("In a cluster this large, open the tab Beliefs.".into(), RowTone::Plain)]
+            vec![text_row("In a cluster this large, open Beliefs.".into(), RowTone::Plain)]
         }
         Some(snapshot) => match beliefs::describe_wrong_beliefs(snapshot, MAX_WRONG_BELIEFS) {
             lines if lines.is_empty() => vec![text_row("None.".into(), RowTone::Good)],

@@ -115,10 +115,10 @@ fn SpeedMenu(playback: Memo<PlaybackState>) -> impl IntoView {
             <Show when=move || is_open.get()>
                 <div class="lab-speeds" role="group" aria-label="Speed" tabindex="-1">
                     {SPEED_INDICES.into_iter().map(speed_button).collect_view()}
-                    <label class="check" title="10× while nothing happens, 1× for 10 s after each event (i)">
+                    <label class="check" title="10× while nothing happens, 1× for 15 s after each event, and 1× once you act (i)">
                         <input type="checkbox" data-testid="skip-idle" prop:checked=move || playback.with(|playback| playback.skips_idle)
                             on:change=move |_| session.run_action(UiAction::ToggleSkipIdle) />
-                        "Skip idle time"
+                        "Skip a scenario’s idle time"
                     </label>
                 </div>
             </Show>

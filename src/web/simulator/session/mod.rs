@@ -11,13 +11,13 @@ use std::time::Duration;
 use leptos::prelude::*;
 use open_panels::{SideTab, StageTab};
 use pane::{Pane, PaneContent, PaneKind, StreamChoice};
-use ringside_engine::internal::RunSpec;
+use ringside_engine::internal::{RunAction, RunSpec};
 
 use crate::base::time::{Instant, WallTime};
 use crate::draw::snapshot::Snapshot;
 use crate::dskit::ring::Ring;
 use crate::loki::Labels;
-use crate::sim::{Command, MAX_MEGABYTES};
+use crate::sim::MAX_MEGABYTES;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::actions::remedy::{Adviser, Remedy};
 use crate::simulator::narration::forecast::Forecast;
@@ -308,9 +308,14 @@ impl SimulatorSession {
     }
 
     /// Sends commands to the cluster, and returns whether they were accepted.
-    pub(super) fn send_commands(self, commands: Vec<Command>) -> bool {
-        let description = commands.iter().map(Command::describe).collect::<Vec<_>>().join(", ");
-        let succeeded = self.try_apply_change(|simulator| simulator.apply_commands(commands));
+    pub(super) fn send_commands(self, commands: Vec<impl Into<RunAction>>) -> bool {
+        let actions: Vec<RunAction> = commands.into_iter().map(Into::into).collect();
+        let descriptions = actions.iter().map(|action| match action {
+            RunAction::Command(command) => command.describe(),
+            RunAction::Change(change) => change.describe(),
+        });
+        let description = descriptions.collect::<Vec<_>>().join(", ");
+        let succeeded = self.try_apply_change(|simulator| simulator.apply_actions(actions));
         if succeeded {
             // The caption and the timeline show the effect.
             self.announcement.set(description);
@@ -319,7 +324,7 @@ impl SimulatorSession {
     }
 
     /// Sends commands, and resumes playback to show their effect.
-    pub(super) fn send_and_play(self, commands: Vec<Command>) {
+    pub(super) fn send_and_play(self, commands: Vec<impl Into<RunAction>>) {
         if self.send_commands(commands) {
             self.apply_change(|simulator| simulator.clock.playing = !browser::prefers_reduced_motion());
         }
@@ -333,8 +338,8 @@ impl SimulatorSession {
             .update(|notice| *notice = Some((notice.as_ref().map_or(0, |(serial, _)| serial + 1), text)));
     }
 
-    pub(super) fn show_beliefs(self, is_shown: bool) {
-        self.open_tab(if is_shown { StageTab::Beliefs } else { StageTab::Ring });
+    pub(super) fn toggle_tab(self, tab: StageTab) {
+        self.open_tab(if self.stage_tab.get_untracked() == tab { StageTab::Ring } else { tab });
     }
 
     pub(super) fn open_tab(self, tab: StageTab) {

@@ -37,6 +37,7 @@ impl SideTab {
 pub(crate) enum StageTab {
     #[default]
     Ring,
+    Copies,
     Messages,
     Beliefs,
     Logs,
@@ -47,25 +48,29 @@ pub(crate) enum StageTab {
 
 impl StageTab {
     /// The tabs that are always offered. The others are opened from More.
-    pub(crate) const PRIMARY: [Self; 5] =
-        [Self::Ring, Self::Messages, Self::Beliefs, Self::Logs, Self::Charts];
+    pub(crate) const PRIMARY: [Self; 4] = [Self::Ring, Self::Copies, Self::Messages, Self::Logs];
+
+    /// The tabs that a link can name.
+    pub(crate) const LINKED: [Self; 2] = [Self::Copies, Self::Beliefs];
 
     pub(crate) const fn label(self) -> &'static str {
         match self {
             Self::Ring => "Ring",
+            Self::Copies => "Copies",
             Self::Messages => "Messages",
             Self::Beliefs => "Beliefs",
-            Self::Logs => "Logs",
+            Self::Logs => "Pod logs",
             Self::Charts => "Charts",
             Self::Nodes => "Pods",
             Self::Endpoints => "Loki’s pages",
         }
     }
 
-    /// The identifier used in test IDs.
+    /// The identifier used in links and test IDs.
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::Ring => "ring",
+            Self::Copies => "copies",
             Self::Messages => "messages",
             Self::Beliefs => "beliefs",
             Self::Logs => "log",

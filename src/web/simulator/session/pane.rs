@@ -113,6 +113,7 @@ impl Pane {
         stream.tenant.clone_into(&mut self.diagram.traced.tenant);
         self.diagram.expected_arrivals = content.simulator.expected_arrivals();
         self.diagram.is_beside_another = content.simulator.compared().is_some();
+        self.diagram.keeps_strip = true;
         self.diagram.stream_handle.position = stream.position;
         let PaneContent { merged_ring, branch, snapshot, simulator, .. } = content;
         let (simulation, flight_time) = (branch.simulation(), simulator.min_flight_time());
@@ -187,6 +188,7 @@ impl Pane {
                 timeline.parts_at = diverges_at;
                 timeline.owners = colour_indices(branch.simulation());
                 timeline.set_overview(run_overview(branch.record(), branch.simulation(), branch.steps()));
+                timeline.log_lines = Some(branch.record().lines.bars());
                 timeline.markers = Some(content.events.iter().filter_map(Event::marker).collect());
                 self.surface
                     .paint(|scene| timeline.paint(history, snapshot, window, &interaction, size, scene));

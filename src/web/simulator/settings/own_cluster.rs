@@ -9,6 +9,13 @@ use crate::web::browser;
 use crate::web::handover::{CarriedCluster, Origin};
 use crate::web::simulator::session::settings_state::SettingsPanelContext;
 
+/// What keeps an ingester's recent lines when its pod is replaced.
+#[derive(Clone, Copy)]
+struct Storage {
+    has_volumes: bool,
+    flushes: bool,
+}
+
 #[component]
 pub(crate) fn ClusterForm() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
@@ -23,8 +30,13 @@ pub(crate) fn ClusterForm() -> impl IntoView {
         Memo::new(move |_| ClusterShape::parse(&ingesters.get(), &zones.get(), &replication_factor.get()));
     let has_zones = move || zones.with(|zones| zones.trim().parse().is_ok_and(|zones: usize| zones > 1));
     let start_error = RwSignal::new(None::<String>);
+    let opened = panel.session.with(|state| state.simulator.current().spec());
+    let has_volumes = RwSignal::new(opened.is_none_or(|spec| spec.settings.volumes));
+    let flushes =
+        RwSignal::new(untrack(|| panel.with(|cluster| cluster.edited.options.ingester.flush_on_shutdown)));
     let start = move |scenario| {
-        if let Err(error) = start_cluster(panel, scenario) {
+        let storage = Storage { has_volumes: has_volumes.get_untracked(), flushes: flushes.get_untracked() };
+        if let Err(error) = start_cluster(panel, scenario, storage) {
             start_error.set(Some(error));
         }
     };
@@ -69,6 +81,8 @@ pub(crate) fn ClusterForm() -> impl IntoView {
                 </label>
                 <p class="note">"It is off by default in Loki, and without it the copies of a stream can land in one zone."</p>
             </Show>
+            <label class="check"><input type="checkbox" data-testid="own-volumes" bind:checked=has_volumes />"Persistent volumes"</label>
+            <label class="check"><input type="checkbox" data-testid="own-flush" bind:checked=flushes />"Flush on shutdown"</label>
             <button type="submit" class="primary" data-testid="own-start">"Start this cluster"</button>
             <p class="error" role="alert">{move || start_error.get()}</p>
             <p class="note">"To scale the running cluster or change a timeout, see All settings under More."</p>
@@ -99,6 +113,7 @@ fn NumberField(
 fn start_cluster(
     panel: SettingsPanelContext,
     scenario: Result<Scenario, ScenarioError>,
+    storage: Storage,
 ) -> Result<(), String> {
     let session = panel.session;
     let Some(opened_spec) = session.with(|state| state.simulator.current().spec()) else { return Ok(()) };
@@ -111,6 +126,8 @@ fn start_cluster(
     session.error_message.set(None);
     let mut spec = RunSpec::from(scenario);
     spec.settings = opened_spec.settings;
+    spec.settings.volumes = storage.has_volumes;
+    spec.options.ingester.flush_on_shutdown = storage.flushes;
     if session.open_and_play(spec) {
         CarriedCluster { shape, origin: Origin::Simulate }.store();
         panel.draft.set(Default::default());

@@ -23,15 +23,10 @@ use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::setup::own_cluster::{ClusterShape, cluster_label};
 use crate::simulator::share::stored::StoredRun;
 use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
-use crate::simulator::story::{opening_time_of, stream_to_trace};
+use crate::simulator::story::{DEFAULT_SCENARIO, opening_time_of, stream_to_trace};
 use crate::web::browser;
 use crate::web::handover::{CarriedCluster, take_pending_scenario};
 use crate::web::page::{PageContext, drag_has_files, listen_on_window};
-
-/// The scenario that is opened if the URL names none. It is the same cluster as on the home page.
-const DEFAULT_SCENARIO: &str = "six-ingesters";
-/// The name of the beliefs diagram in links.
-const BELIEFS_VIEW_NAME: &str = "beliefs";
 
 /// The progress of opening a shared link or file.
 #[derive(Debug, Clone, PartialEq)]
@@ -187,7 +182,8 @@ fn open_permalink(
         return false;
     }
     let views = [Some(&*permalink.picture), permalink.second.as_deref()];
-    session.show_beliefs(views.contains(&Some(BELIEFS_VIEW_NAME)));
+    let tab = StageTab::LINKED.into_iter().find(|tab| views.contains(&Some(tab.key())));
+    session.open_tab(tab.unwrap_or_default());
     session.cloud_mode.set(CloudMode::from_view_name(&permalink.picture));
     session.error_message.set(None);
     session.is_share_open.set(false);
@@ -223,11 +219,11 @@ fn current_permalink(session: SimulatorSession) -> Option<RunLink> {
 /// Adds the diagrams, the observer, the selection and the stream to a permalink.
 fn with_current_view(session: SimulatorSession, permalink: RunLink) -> Option<RunLink> {
     let (observer, node) = (session.observer.get_untracked(), session.selection.get_untracked().pod_index());
-    let shows_beliefs = session.stage_tab.get_untracked() == StageTab::Beliefs;
+    let tab = session.stage_tab.get_untracked();
     let labels = session.traced_labels.get_untracked();
     session.with(|state| RunLink {
         picture: session.cloud_mode.get_untracked().map_or("", CloudMode::view_name).to_owned(),
-        second: shows_beliefs.then(|| BELIEFS_VIEW_NAME.to_owned()),
+        second: StageTab::LINKED.contains(&tab).then(|| tab.key().to_owned()),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)

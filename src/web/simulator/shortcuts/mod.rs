@@ -27,7 +27,7 @@ pub(super) enum UiAction {
     Faster,
     Slower,
     ToggleSkipIdle,
-    ToggleBeliefs,
+    ToggleTab(StageTab),
     ToggleFollow,
     ShowCloud(Option<CloudMode>),
     OpenSidePanel(SideTab),
@@ -91,10 +91,11 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Run until", "", "a query fails", UiAction::UntilFailedQuery),
     shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilRecovered),
     shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
-    shortcut("Run until", "", "any node sees the selected instance as UNHEALTHY", UiAction::UntilUnhealthy),
-    shortcut("Run until", "", "any node suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Run until", "", "any pod sees the selected ingester as UNHEALTHY", UiAction::UntilUnhealthy),
+    shortcut("Run until", "", "any pod suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Pictures", "c", "Copies of the log lines", UiAction::ToggleTab(StageTab::Copies)),
     shortcut("Pictures", "", "Messages between pods", UiAction::OpenTab(StageTab::Messages)),
-    shortcut("Pictures", "2", "Who believes what", UiAction::ToggleBeliefs),
+    shortcut("Pictures", "2", "Who believes what", UiAction::ToggleTab(StageTab::Beliefs)),
     shortcut("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
     shortcut("Pictures", "", "One stream and its walk", UiAction::ShowCloud(None)),
     shortcut(
@@ -113,8 +114,8 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         UiAction::OpenSidePanel(SideTab::Settings),
     ),
     shortcut("Pictures", "", "Start another cluster", UiAction::OpenSidePanel(SideTab::Cluster)),
-    shortcut("Pictures", "", "All nodes as a table", UiAction::OpenTab(StageTab::Nodes)),
-    shortcut("Pictures", "", "Logs", UiAction::OpenTab(StageTab::Logs)),
+    shortcut("Pictures", "", "All pods as a table", UiAction::OpenTab(StageTab::Nodes)),
+    shortcut("Pictures", "", "Pod logs", UiAction::OpenTab(StageTab::Logs)),
     shortcut("Pictures", "", "Charts", UiAction::OpenTab(StageTab::Charts)),
     shortcut(
         "Pictures",
@@ -122,14 +123,14 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         "Loki's pages: /ring, /memberlist, /metrics, /ready",
         UiAction::OpenTab(StageTab::Endpoints),
     ),
-    shortcut("Pictures", "o", "Switch to the next node's view", UiAction::NextObserver),
+    shortcut("Pictures", "o", "Switch to the next pod's view", UiAction::NextObserver),
     shortcut("Pictures", "O", "See the cluster as it really is", UiAction::ShowTrueState),
-    shortcut("Selected node", "k", "Kill it (kill -9)", UiAction::Kill),
-    shortcut("Selected node", "t", "Stop it (SIGTERM)", UiAction::Terminate),
-    shortcut("Selected node", "s", "Start it", UiAction::Start),
-    shortcut("Selected node", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
-    shortcut("Selected node", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
-    shortcut("Selected node", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
+    shortcut("Selected pod", "k", "Kill it (kill -9)", UiAction::Kill),
+    shortcut("Selected pod", "t", "Stop it (SIGTERM)", UiAction::Terminate),
+    shortcut("Selected pod", "s", "Start it", UiAction::Start),
+    shortcut("Selected pod", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
+    shortcut("Selected pod", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
+    shortcut("Selected pod", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
     shortcut(
         "Run",
         "",
@@ -189,7 +190,7 @@ impl SimulatorSession {
             UiAction::ToggleSkipIdle => {
                 self.apply_change(|simulator| simulator.clock.skips_idle = !simulator.clock.skips_idle)
             }
-            UiAction::ToggleBeliefs => self.show_beliefs(self.stage_tab.get_untracked() != StageTab::Beliefs),
+            UiAction::ToggleTab(tab) => self.toggle_tab(tab),
             UiAction::ShowCloud(mode) => self.show_cloud(mode),
             UiAction::ToggleFollow if self.unfollow() => {}
             UiAction::ToggleFollow => {
@@ -279,7 +280,7 @@ impl SimulatorSession {
         let node = self.selection.get_untracked().pod_index();
         let name = node.and_then(|node| self.with(|state| state.pod_name(node))?);
         if name.is_none() {
-            self.announce("Select a node first.");
+            self.announce("Select a pod first.");
         }
         name
     }

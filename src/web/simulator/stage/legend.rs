@@ -68,10 +68,11 @@ const RING_LEGEND: [LegendRow; 13] = [
     ),
 ];
 
-const TIMELINE_LEGEND: [LegendRow; 8] = [
+const TIMELINE_LEGEND: [LegendRow; 9] = [
     (&[stroked(HORIZONTAL_LINE, TRAFFIC_COLOUR, SOLID)], "All is well"),
     (&[stroked(HORIZONTAL_LINE, "var(--warn)", SOLID)], "Works, with no spare"),
-    (&[filled(BAND, ERROR_COLOUR)], "All requests fail"),
+    (&[filled(BAND, ERROR_COLOUR)], "All requests fail, or log lines are lost"),
+    (&[filled(BAND, "color-mix(in srgb, var(--warn) 42%, transparent)")], "Log lines are hidden"),
     (
         &[filled(BAND, "color-mix(in srgb, var(--bad) 45%, transparent)")],
         "Some requests fail, or pods are down",
@@ -101,7 +102,7 @@ pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
         }
         .into_any(),
         PaneKind::Beliefs => view! {
-            <p>"Each row is one node’s view, each column the node that it sees. Upper case is the state in the ring, \
+            <p>"Each row is one pod’s view, each column the pod that it sees. Upper case is the state in the ring, \
                 lower case the state in memberlist. Small cells have initials or only a colour."</p>
             <p>"Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
         }

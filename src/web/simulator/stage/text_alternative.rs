@@ -19,9 +19,7 @@ pub(crate) fn summarize_diagram(kind: PaneKind, content: PaneContent<'_>) -> Str
             let (instance_count, token_count) =
                 ring.map_or((0, 0), |ring| (ring.instances().len(), ring.topology().tokens().len()));
             let nodes = summarize_nodes(snapshot);
-            format!(
-                "Cluster picture. {nodes}. The ring has {instance_count} instances, {token_count} tokens."
-            )
+            format!("Cluster picture. {nodes}. The ring has {instance_count} entries, {token_count} tokens.")
         }
         PaneKind::Beliefs => format!("Beliefs picture. {}", beliefs::describe_matrix(snapshot)),
         PaneKind::Timeline => {
@@ -144,11 +142,11 @@ pub(crate) fn NodeTable() -> impl IntoView {
     };
     view! {
         <div class="lab-twin">
-            <div class="scroller" tabindex="0" role="region" aria-label="Nodes">
+            <div class="scroller" tabindex="0" role="region" aria-label="Pods">
                 <table data-testid="nodes">
-                    <caption class="unseen">"All nodes"</caption>
+                    <caption class="unseen">"All pods"</caption>
                     <thead><tr>
-                        <th scope="col">"node"</th><th scope="col">"process"</th>
+                        <th scope="col">"pod"</th><th scope="col">"process"</th>
                         <th scope="col">"ring, "{observer_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
                     </tr></thead>
                     <tbody>

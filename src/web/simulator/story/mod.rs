@@ -7,7 +7,7 @@ mod walk;
 
 use leptos::prelude::*;
 use narration::{Introduction, Narration};
-use remedy::RemedyButton;
+use remedy::{OfferButtons, RemedyButton};
 use verdicts::Verdicts;
 use walk::{MovedStreamsButton, WalkText};
 
@@ -27,7 +27,7 @@ pub(super) fn Story() -> impl IntoView {
         state.simulator.is_following() || ingester_count >= MIN_LARGE_CLUSTER_SIZE
     });
     view! {
-        <section class="lab-column" aria-label="What happens" tabindex="0">
+        <section class="lab-column" id="lab-story" aria-label="What happens" tabindex="0">
             <Verdicts />
             <ErrorNotice />
             <MismatchWarning />
@@ -35,6 +35,7 @@ pub(super) fn Story() -> impl IntoView {
                 <Introduction />
                 <Narration />
                 <div class="lab-offers">
+                    <OfferButtons />
                     <RemedyButton has_heal_button=true />
                     <Show when=move || offers_heartbeat.get()><FollowButton /></Show>
                     <MovedStreamsButton />

@@ -6,8 +6,9 @@ use leptos::prelude::*;
 use crate::base::time::Instant;
 use crate::simulator::narration::ending::{description, for_finished_run};
 use crate::simulator::narration::{caption, describe_remaining_faults, idle_hint_for};
-use crate::simulator::story::main_step_times;
+use crate::simulator::setup::own_cluster::is_plain_cluster;
 use crate::simulator::story::sentences::Sentences;
+use crate::simulator::story::{is_by_user, main_step_times};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::text::render_prose;
 
@@ -70,11 +71,15 @@ pub(super) fn Introduction() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let texts = session.edit_memo(|state| {
         let run = state.simulator.current();
+        let spec = run.spec();
         let title = match state.compared_titles() {
             Some([current, _]) => format!("In the run “{current}”"),
-            None => run.spec().title,
+            // The scenario's question isn't about the user's own faults.
+            None if main_step_times(&spec.steps).any(is_by_user) => String::new(),
+            None => spec.title,
         };
-        (title, description(run), main_step_times(run.run_steps()).min())
+        let about = if is_plain_cluster(&spec.name) { String::new() } else { description(run) };
+        (title, about, main_step_times(&spec.steps).min())
     });
     let about = Memo::new(move |_| {
         let now = session.with_tracked(|state| state.now())?;
@@ -83,7 +88,7 @@ pub(super) fn Introduction() -> impl IntoView {
         })
     });
     view! {
-        <p class="lab-kicker" data-testid="scenario-title">{move || texts.get().0}</p>
+        <p class="lab-kicker" class:gone=move || texts.read().0.is_empty() data-testid="scenario-title">{move || texts.get().0}</p>
         {move || about.get().map(|about| view! { <p class="lab-about">{render_prose(&about)}</p> })}
     }
 }

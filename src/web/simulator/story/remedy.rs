@@ -1,8 +1,10 @@
-//! The button that applies the remedy for a fault.
+//! The buttons that answer a fault.
 
 use leptos::prelude::*;
 
 use crate::sim::Command;
+use crate::simulator::actions::remedy::offers::{OfferKind, offers};
+use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 
 /// Beside a Heal button, only offers what that doesn't do: forgetting an entry, or restarting a running pod.
@@ -22,4 +24,33 @@ pub(crate) fn RemedyButton(has_heal_button: bool) -> impl IntoView {
             view! { <button type="button" class="chip" data-testid="remedy" on:click=apply>{remedy.words}</button> }
         })
     }
+}
+
+/// What can be done about the ingesters that are down, and so about their log lines.
+#[component]
+pub(super) fn OfferButtons() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let all = session.tick_memo(|state| Some(offers(state.simulator.current(), state.diagram()?)));
+    let button = move |kind: OfferKind, test_id: &'static str| {
+        let offer = Memo::new(move |_| all.read().iter().flatten().find(|offer| offer.kind == kind).cloned());
+        let apply = move |_| {
+            if let Some(offer) = offer.get_untracked() {
+                // The button disappears, so the story takes the focus.
+                browser::focus("lab-story");
+                session.send_and_play(offer.actions);
+            }
+        };
+        view! {
+            <Show when=move || offer.with(Option::is_some)>
+                <button type="button" class:primary=kind == OfferKind::Start data-testid=test_id on:click=apply>
+                    {move || offer.get().map(|offer| offer.label())}
+                </button>
+            </Show>
+        }
+    };
+    [
+        button(OfferKind::Start, "offer-start"),
+        button(OfferKind::Forget, "offer-forget"),
+        button(OfferKind::DeleteDisks, "offer-delete"),
+    ]
 }

@@ -1,13 +1,18 @@
-//! What users meet: whether pushes and queries work, and whether a new pod would get ready. A row that warns or
-//! fails unfolds its explanation.
+//! What users meet: whether pushes and queries work, what has become of the log lines, and whether a new pod would
+//! get ready. A row that warns or fails unfolds its explanation.
+
+use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_engine::internal::capitalize_ascii;
 
+use crate::draw::timeline::LineLevel;
 use crate::loki::service::{Availability, ServiceLevel};
+use crate::simulator::Branch;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::health::status::ClientRequest;
-use crate::simulator::narration::chips::{Chip, readiness_chip, request_chips};
+use crate::simulator::narration::chips::{Chip, readiness_chip, request_chips, usual_push_share};
+use crate::web::simulator::session::open_panels::StageTab;
 use crate::web::simulator::session::pane::{Pane, cluster_pane};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 use crate::web::simulator::shortcuts::UiAction;
@@ -15,35 +20,95 @@ use crate::web::text::render_prose;
 
 #[derive(Debug, Clone, PartialEq)]
 struct Row {
+    severity: Availability,
+    label: String,
+    /// Beside the icon, this is enough for a phone.
+    short_label: &'static str,
+    /// Small print below the label.
+    note: Option<String>,
     /// Whether the row says that requests work, beside the tag "no spare".
     has_no_spare: bool,
-    chip: Chip,
+    explanation: String,
+    next_step: Option<NextStep>,
 }
 
-/// The rows for pushes, queries and readiness. The diagram knows the observer and the traced stream, so they are
-/// always about what it shows.
-fn rows(state: &SimulatorState, is_compared: bool) -> Option<Vec<Row>> {
+#[derive(Debug, Clone, PartialEq)]
+enum NextStep {
+    RunUntilRecovered,
+    ShowPod(u32, Arc<str>),
+    ShowCopies,
+}
+
+impl Row {
+    fn from_chip(Chip { verdict, culprit }: Chip, short_label: &'static str) -> Self {
+        let next_step = match verdict.service {
+            Availability::Fails => Some(NextStep::RunUntilRecovered),
+            _ => culprit.map(|(pod, name)| NextStep::ShowPod(pod, name)),
+        };
+        Self {
+            severity: verdict.service,
+            label: verdict.word,
+            short_label,
+            note: None,
+            has_no_spare: false,
+            explanation: verdict.sentence,
+            next_step,
+        }
+    }
+
+    fn for_lines(run: &Branch) -> Option<Self> {
+        let lines = run.line_status()?;
+        let short_label = match lines.level {
+            LineLevel::Safe => "Log lines safe",
+            LineLevel::Offline => "No log lines lost",
+            LineLevel::Hidden => "Log lines hidden",
+            LineLevel::Lost => "Log lines lost",
+            LineLevel::NoneAccepted | LineLevel::Dropped => "Log lines refused",
+            LineLevel::Unknown => "Log lines unknown",
+        };
+        Some(Self {
+            severity: lines.severity(),
+            label: lines.label().to_owned(),
+            short_label,
+            note: lines.extent(),
+            has_no_spare: false,
+            explanation: lines.explanation(run.simulation()),
+            next_step: Some(NextStep::ShowCopies),
+        })
+    }
+}
+
+/// The rows for pushes, queries, log lines and readiness. The diagram knows the observer and the traced stream, so
+/// those of requests are always about what it shows.
+fn rows(state: &SimulatorState, is_compared: bool) -> Option<[Option<Row>; 4]> {
     let run = if is_compared { state.simulator.compared()? } else { state.simulator.current() };
     let diagram = &cluster_pane(&state.panes, is_compared)?.diagram;
     // The diagram is empty until it is first updated.
     diagram.view().ingesters.first()?;
     let status = run.record().with_observed_failures(diagram.service_status(), run.simulation());
-    let mut rows = Vec::new();
-    for (request, mut chip) in ClientRequest::ALL.into_iter().zip(request_chips(run, diagram)) {
+    let request_row = |request: ClientRequest, mut chip: Chip, short_label| {
         let health = status.of(request);
         let has_no_spare = health.level == ServiceLevel::NoSpare && health.cause.is_none();
         if has_no_spare {
             chip.verdict.word = format!("{} work", request.plural());
             chip.verdict.service = Availability::NoSpare;
         }
-        rows.push(Row { has_no_spare, chip });
-    }
-    // Failing readiness is only a warning, because it doesn't affect requests yet.
-    if let Some(mut chip) = readiness_chip(run, diagram) {
+        Row { has_no_spare, ..Row::from_chip(chip, short_label) }
+    };
+    let [pushes, queries] = request_chips(run, diagram);
+    let pushes =
+        Row { note: usual_push_share(run, diagram), ..request_row(ClientRequest::Push, pushes, "Pushes") };
+    let queries = request_row(ClientRequest::Query, queries, "Queries");
+    // Failing readiness doesn't affect requests yet, so it is a warning, and gives way to an outage.
+    let mut readiness = None;
+    if !is_compared
+        && !status.has_failures()
+        && let Some(mut chip) = readiness_chip(run, diagram)
+    {
         chip.verdict.service = Availability::NoSpare;
-        rows.push(Row { has_no_spare: false, chip });
+        readiness = Some(Row::from_chip(chip, "New pods wouldn’t get ready"));
     }
-    Some(rows)
+    Some([Some(pushes), Some(queries), Row::for_lines(run), readiness])
 }
 
 /// A cluster that is still starting isn't shown as failing.
@@ -59,7 +124,7 @@ pub(crate) fn Verdicts(#[prop(optional)] is_compared: bool) -> impl IntoView {
     let rows = session.tick_memo(move |state| rows(state, is_compared));
     let is_starting = session.tick_memo(|state| is_starting(state));
     let render_row = move |index: usize| {
-        let row = Memo::new(move |_| rows.with(|rows| rows.as_ref()?.get(index).cloned()));
+        let row = Memo::new(move |_| rows.with(|rows| rows.as_ref()?[index].clone()));
         let test_id = format!("{}verdict-{index}", if is_compared { "other-" } else { "" });
         view! { <VerdictRow row test_id is_compared /> }
     };
@@ -67,7 +132,7 @@ pub(crate) fn Verdicts(#[prop(optional)] is_compared: bool) -> impl IntoView {
         <div class="lab-verdicts">
             <Show when=move || !is_starting.get()
                 fallback=|| view! { <p class="lab-verdict starting" data-testid="starting">"The cluster is starting"</p> }>
-                {[0, 1, 2].map(render_row)}
+                {[0, 1, 2, 3].map(render_row)}
             </Show>
         </div>
     }
@@ -76,7 +141,7 @@ pub(crate) fn Verdicts(#[prop(optional)] is_compared: bool) -> impl IntoView {
 #[component]
 fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> impl IntoView {
     let test_id = StoredValue::new(test_id);
-    let availability = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.chip.verdict.service)));
+    let availability = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.severity)));
     let has_no_spare = move || row.with(|row| row.as_ref().is_some_and(|row| row.has_no_spare));
     let class = move || match availability.get() {
         Some(Availability::Fails) => "lab-verdict fails",
@@ -85,7 +150,10 @@ fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> imp
     };
     let content = move || {
         view! {
-            {move || row.with(|row| row.as_ref().map(|row| capitalize_ascii(&row.chip.verdict.word)))}
+            <span class="lab-verdict-text" data-short=move || row.with(|row| Some(row.as_ref()?.short_label))>
+                {move || row.with(|row| Some(capitalize_ascii(&row.as_ref()?.label)))}
+                {move || row.with(|row| row.as_ref()?.note.clone()).map(|note| view! { " "<small>{note}</small> })}
+            </span>
             {move || has_no_spare().then(|| view! { " "<span class="lab-tag">"no spare"</span> })}
         }
     };
@@ -105,28 +173,29 @@ fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> imp
     }
 }
 
-/// The verdict in one sentence, the calculation behind it, and a way to see more.
+/// The reason for the verdict, and a way to see more.
 #[component]
 fn Explanation(row: Memo<Option<Row>>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let lines = Memo::new(move |_| {
-        let verdict = row.get()?.chip.verdict;
-        Some([verdict.sentence].into_iter().chain(verdict.arithmetic).collect::<Vec<_>>())
-    });
-    let fails = Memo::new(move |_| {
-        row.with(|row| row.as_ref().is_some_and(|row| row.chip.verdict.service == Availability::Fails))
-    });
-    let culprit = Memo::new(move |_| row.with(|row| row.as_ref()?.chip.culprit.clone()));
+    let text = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.explanation.clone())));
+    let next_step = Memo::new(move |_| row.with(|row| row.as_ref()?.next_step.clone()));
+    let render_button = move |step: NextStep| {
+        let (test_id, label) = match &step {
+            NextStep::RunUntilRecovered => ("when-over", "Run until it works again".to_owned()),
+            NextStep::ShowPod(_, name) => ("show-culprit", format!("Show {name}")),
+            NextStep::ShowCopies => ("show-copies", "Show the copies".to_owned()),
+        };
+        let take_step = move |_| match step {
+            NextStep::RunUntilRecovered => session.run_action(UiAction::UntilRecovered),
+            NextStep::ShowPod(pod, _) => session.select(MenuTarget::Node(pod)),
+            NextStep::ShowCopies => session.open_tab(StageTab::Copies),
+        };
+        view! { <button type="button" class="chip" data-testid=test_id on:click=take_step>{label}</button> }
+    };
     view! {
         <div class="lab-explained" data-testid="explained">
-            {move || lines.get().into_iter().flatten().map(|line| view! { <p>{render_prose(&line)}</p> }).collect_view()}
-            <Show when=move || fails.get() fallback=move || culprit.get().map(|(pod, name)| view! {
-                <button type="button" class="chip" data-testid="show-culprit"
-                    on:click=move |_| session.select(MenuTarget::Node(pod))>{format!("Show {name}")}</button>
-            })>
-                <button type="button" class="chip" data-testid="when-over"
-                    on:click=move |_| session.run_action(UiAction::UntilRecovered)>"Run until it works again"</button>
-            </Show>
+            <p>{move || text.get().map(|text| render_prose(&text))}</p>
+            {move || next_step.get().map(render_button)}
         </div>
     }
 }

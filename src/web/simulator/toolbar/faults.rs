@@ -1,10 +1,9 @@
 //! The buttons that break the cluster, and heal it, with one click.
 
 use leptos::prelude::*;
-use ringside_engine::internal::RunSpec;
 
-use crate::simulator::actions::faults::{Effect, QuickAction, Situation, zone_loss_scenario};
-use crate::simulator::setup::settings::effective_scenario;
+use crate::simulator::actions::faults::{Effect, QuickAction, Situation};
+use crate::web::simulator::session::open_panels::SideTab;
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
 
 struct ButtonText {
@@ -36,7 +35,7 @@ const fn button_text(action: QuickAction) -> ButtonText {
         QuickAction::LoseZone => ButtonText {
             key: "zone",
             label: "Lose a zone",
-            tooltip: "Take down all pods of a zone. A cluster without zones gets three first.",
+            tooltip: "Take down all pods of a zone.",
             refusal: "All zones are down.",
             icon: "M2 5V2h3M7 2h2M11 2h3v3M14 7v2M14 11v3h-3M9 14H7M5 14H2v-3M2 9V7M5.5 8h5",
         },
@@ -77,29 +76,10 @@ fn run(session: SimulatorSession, action: QuickAction) {
     });
     match effect.flatten().unwrap_or(Effect::Nothing) {
         Effect::Commands(commands) => session.send_and_play(commands),
-        Effect::NeedsZones => lose_zone_of_new_cluster(session),
-        Effect::Nothing => session.announce(button_text(action).refusal),
-    }
-}
-
-fn lose_zone_of_new_cluster(session: SimulatorSession) {
-    let replacement = session.with(|state| {
-        let running = state.simulator.current().spec();
-        zone_loss_scenario(&effective_scenario(&running.base(), state.now())).map(|(scenario, at)| {
-            let mut spec = RunSpec::from(scenario);
-            spec.settings = running.settings;
-            (spec, at)
-        })
-    });
-    match replacement {
-        Some(Ok((scenario, at))) => {
-            let is_open = session.open(scenario);
-            if is_open {
-                session.start_playback_at(at, true);
-                session.announce("That cluster had no zones, so this one has three.");
-            }
+        Effect::NeedsZones => {
+            session.side_tab.set(Some(SideTab::Cluster));
+            session.announce("This cluster has no zones. Start one that has.");
         }
-        Some(Err(error)) => session.error_message.set(Some(error.to_string())),
-        None => {}
+        Effect::Nothing => session.announce(button_text(action).refusal),
     }
 }

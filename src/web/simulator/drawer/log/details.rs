@@ -35,7 +35,7 @@ pub(super) fn LogLineDetails(
                             </button>
                         </div>
                         <dl class="lab-log-fields">
-                            {field_row("node".into(), name.clone())}
+                            {field_row("pod".into(), name.clone())}
                             {field_row("part".into(), line.component_label().to_owned())}
                             {field_row("written at".into(), format!("{} of the run", line.at.format_stopwatch(3)))}
                             {field_row("its own clock".into(), line.clock.to_rfc3339())}

@@ -284,13 +284,13 @@ fn LogToolbar(list: LogList, node_names: Memo<Vec<String>>) -> impl IntoView {
         <div class="lab-log-bar">
             <input type="search" data-testid="log-search" aria-label="Text in a line" placeholder="Search"
                 prop:value=move || search_text.get() on:input=move |event| search(event_target_value(&event)) />
-            <select data-testid="log-node" aria-label="Node" on:change=on_node_change prop:value=move || match pod_filter.get() {
+            <select data-testid="log-node" aria-label="Pod" on:change=on_node_change prop:value=move || match pod_filter.get() {
                 PodFilter::All => String::new(),
                 PodFilter::Selected => "selected".into(),
                 PodFilter::Pod(pod) => pod.to_string(),
             }>
-                <option value="">"All nodes"</option>
-                <option value="selected">"The selected node"</option>
+                <option value="">"All pods"</option>
+                <option value="selected">"The selected pod"</option>
                 {move || node_names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
                     <option value=index.to_string() selected=move || pod_filter.get() == PodFilter::Pod(index)>{name}</option>
                 }).collect_view()}

@@ -1,0 +1,86 @@
+//! `LineStatus`: what has become of the log lines. The status, the lane, the events and the story all read it.
+
+use ringside_engine::internal::{LineAccount, LineGap, LineShares, LineState, LineWatcher};
+
+use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
+use crate::draw::timeline::LineLevel;
+use crate::sim::Simulation;
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct LineStatus {
+    pub(crate) level: LineLevel,
+    /// The streams that have lines at this level, from 0 to 1.
+    pub(crate) share: f64,
+    /// The same with Loki's number of tokens, if queries have gaps and the ring has far fewer.
+    pub(crate) usual_share: Option<f64>,
+    /// Worst first.
+    pub(crate) gaps: Vec<LineGap>,
+    /// Whether clients are still trying to send lines.
+    pub(crate) has_refused: bool,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct LineProbe {
+    watcher: LineWatcher,
+    usual_watcher: LineWatcher,
+}
+
+impl Default for LineProbe {
+    fn default() -> Self {
+        Self { watcher: LineWatcher::default(), usual_watcher: LineWatcher::with_tokens(USUAL_TOKENS) }
+    }
+}
+
+impl LineProbe {
+    /// `None` until clients begin, and if the last status still holds.
+    pub(crate) fn measure(&mut self, simulation: &Simulation) -> Option<LineStatus> {
+        let account = LineAccount::new(simulation);
+        if account.seconds().is_empty() || !self.watcher.has_changed(&account) {
+            return None;
+        }
+        let Some(shares) = self.watcher.shares(&account) else {
+            let level = LineLevel::Unknown;
+            return Some(LineStatus {
+                level,
+                share: 1.0,
+                usual_share: None,
+                gaps: Vec::new(),
+                has_refused: false,
+            });
+        };
+        let level = level_of(&shares, &account);
+        let share = share_at(level, &shares);
+        let mut usual_share = None;
+        if level.has_gaps() && share < 1.0 && has_few_tokens(simulation) {
+            usual_share = self.usual_watcher.shares(&account).map(|usual| share_at(level, &usual));
+        }
+        Some(LineStatus { level, share, usual_share, has_refused: shares.waiting > 0.0, gaps: shares.gaps })
+    }
+
+    /// Call this if the run continues from an earlier instant.
+    pub(crate) fn reset(&mut self) {
+        self.watcher.reset();
+    }
+}
+
+fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
+    match shares.gaps.first().map(|gap| gap.state) {
+        Some(LineState::Lost) => LineLevel::Lost,
+        Some(_) if !account.query_plans().is_empty() => LineLevel::Hidden,
+        _ if shares.dropped > 0.0 => LineLevel::Dropped,
+        Some(_) => LineLevel::Offline,
+        None if shares.of(LineState::Safe) > 0.0 => LineLevel::Safe,
+        None => LineLevel::NoneAccepted,
+    }
+}
+
+fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
+    match level {
+        LineLevel::Lost => shares.of(LineState::Lost),
+        LineLevel::Hidden | LineLevel::Offline => {
+            shares.of(LineState::Hidden) + shares.of(LineState::SometimesHidden)
+        }
+        LineLevel::Dropped => shares.dropped,
+        LineLevel::Safe | LineLevel::NoneAccepted | LineLevel::Unknown => 1.0,
+    }
+}

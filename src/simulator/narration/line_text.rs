@@ -1,0 +1,103 @@
+//! Puts the status of the log lines into words: what has become of them, why, and what brings them back.
+
+use ringside_engine::internal::{Cause, LineGap};
+
+use crate::base::time::Instant;
+use crate::draw::timeline::{LineLevel, format_share};
+use crate::loki::service::Availability;
+use crate::sim::Simulation;
+use crate::simulator::health::lines::LineStatus;
+use crate::simulator::health::usual_tokens::describe_usual_share;
+use crate::simulator::story::ingester_names::{format_ingester_count, list_ingesters};
+use crate::simulator::story::sentences::Sentences;
+
+impl LineStatus {
+    /// The text of a chip.
+    pub(crate) const fn label(&self) -> &'static str {
+        match self.level {
+            LineLevel::Safe if self.has_refused => "accepted log lines are safe",
+            LineLevel::Safe => "log lines are safe",
+            LineLevel::NoneAccepted => "no log lines are accepted",
+            LineLevel::Unknown => "log lines aren’t counted",
+            LineLevel::Offline => "no log lines are lost",
+            LineLevel::Dropped => "clients may drop log lines",
+            LineLevel::Hidden => "some log lines are hidden",
+            LineLevel::Lost => "some log lines are lost",
+        }
+    }
+
+    /// The kind of chip, among those of requests, that has the right colour.
+    pub(crate) const fn severity(&self) -> Availability {
+        match self.level {
+            LineLevel::Safe => Availability::Works,
+            LineLevel::Lost => Availability::Fails,
+            _ => Availability::NoSpare,
+        }
+    }
+
+    /// How many streams are affected, such as `in 73 % of streams; about 50 % with Loki’s 128 tokens`.
+    pub(crate) fn extent(&self) -> Option<String> {
+        let usual = self.usual_share.map(|share| format!("; {}", describe_usual_share(share)));
+        self.level
+            .has_gaps()
+            .then(|| format!("in {} of streams{}", format_share(self.share), usual.unwrap_or_default()))
+    }
+
+    /// The reason for the worst gap that lasts longest, and what closes it. Empty if there is none.
+    pub(super) fn advice(&self, simulation: &Simulation) -> Sentences {
+        let worst = self.gaps.iter().filter(|gap| gap.state == self.gaps[0].state);
+        let longest = worst.max_by_key(|gap| gap.safe_at.unwrap_or(Instant::NEVER));
+        longest.map(|gap| explain_gap(gap, simulation)).unwrap_or_default()
+    }
+
+    /// Every reason for a gap, and what becomes of refused lines.
+    pub(crate) fn explanation(&self, simulation: &Simulation) -> String {
+        let mut text = Sentences::new(match self.level {
+            LineLevel::Safe => "Every query that succeeds returns all lines that Loki accepted.",
+            LineLevel::Unknown => {
+                "This ring has changed too often to count them here. Save the run for `ringside run`."
+            }
+            LineLevel::Dropped => "Lines were refused for over 4 minutes, after which clients may give up.",
+            LineLevel::Hidden => "Queries succeed without them, and nothing warns of that.",
+            LineLevel::NoneAccepted | LineLevel::Offline | LineLevel::Lost => "",
+        });
+        for (index, gap) in self.gaps.iter().enumerate() {
+            if self.gaps[..index].iter().all(|worse| worse.cause != gap.cause) {
+                text = text.chain(explain_gap(gap, simulation));
+            }
+        }
+        if self.has_refused && self.level != LineLevel::Dropped {
+            text = text.then("Clients keep refused lines, and try again for about 4 minutes.");
+        }
+        text.to_string()
+    }
+}
+
+fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
+    let pods = gap.pods.iter().filter_map(|pod| simulation.pods.get(*pod as usize));
+    let names: Vec<_> = pods.map(|pod| &*pod.name).collect();
+    let (who, disks, run) = match names.len() {
+        1 => (list_ingesters(&names, simulation).to_string(), "disk", "it runs"),
+        count => (format_ingester_count(count), "disks", "those run"),
+    };
+    let reason = match gap.cause {
+        Cause::IngesterStopped => format!("Recent lines are on the {disks} of {who}, where no query looks."),
+        Cause::IngesterUnreached => format!("Recent lines are in {who}, which queries can’t use."),
+        Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
+        Cause::TooFewCopies => "Some lines have so few copies that a query can skip them all.".to_owned(),
+        Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),
+        Cause::DiskLost => format!("Lines that weren’t flushed were lost with the {disks} of {who}."),
+        Cause::NoWal => format!("Lines were only in the memory of {who}, without a working WAL."),
+    };
+    let outlook = match (gap.cause, gap.safe_at) {
+        (Cause::IngesterStopped, _) => format!("They return when {run} again."),
+        (Cause::IngesterUnreached, _) => "They return when all queriers can.".to_owned(),
+        (Cause::IndexPending | Cause::TooFewCopies, Some(at)) => {
+            let sampled_at = Instant::from_nanos(at.nanos().next_multiple_of(1_000_000_000));
+            format!("They return by {}.", sampled_at.format_stopwatch(0))
+        }
+        (Cause::IndexPending | Cause::TooFewCopies, None) => String::new(),
+        (Cause::IndexLost | Cause::DiskLost | Cause::NoWal, _) => "Nothing brings them back.".to_owned(),
+    };
+    Sentences::new(reason).then(outlook)
+}

@@ -1,0 +1,46 @@
+//! Tests what Simulate says about log lines, and the controls that hide, lose and restore them.
+
+use super::controls::SimulatorPage;
+use crate::page::Screen;
+use crate::server::Site;
+use crate::site::accessibility::assert_no_violation;
+
+const STATUS: &str = "[data-testid=verdict-2]";
+
+#[test]
+fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
+    let site = Site::start();
+    let page =
+        SimulatorPage::open_at(&site.address, "#/simulate?scenario=six-ingesters&t=1m", Screen::DESKTOP);
+    page.wait_for_text(STATUS, "Log lines are safe");
+    for headline in ["is gone", "2 of 6", "3 of 6"] {
+        page.click("[data-testid=fault-kill]");
+        page.wait_for_text("[data-testid=caption]", headline);
+    }
+    page.wait_for_text(STATUS, "No log lines are lost");
+    page.click("[data-testid=offer-forget]");
+    page.wait_for_text(STATUS, "hidden");
+    assert_no_violation(&page, "hidden log lines");
+    page.click("[data-testid=offer-start]");
+    page.wait_for_text(STATUS, "are safe");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
+    let site = Site::start();
+    let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
+    page.fill("[data-testid=own-replication-factor]", "1");
+    page.click("[data-testid=own-volumes]");
+    page.click("[data-testid=own-start]");
+    page.show_pods();
+    page.click("[data-testid=node-row]");
+    for item in ["l", "t"] {
+        page.wait_for_text(STATUS, "Log lines are safe");
+        page.click("[data-testid=more-actions]");
+        page.click(&format!("[data-testid=menu-item-{item}]"));
+        page.wait_for_text(STATUS, "Some log lines are lost");
+        page.click("[data-testid=undo]");
+    }
+    page.assert_console_is_clean();
+}
