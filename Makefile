@@ -74,11 +74,18 @@ page: toolchain ## Build the page to publish into dist/, optimised and compresse
 	@$(PARALLEL) dist/index.html.br $(SITE)
 	@$(SITE) sizes dist
 
+# Writes ringside-figure.tgz into a folder. npm expects an archive with one folder, called `package`.
+define write_package
+$(SITE) package dist target/release/package $(ADDRESS:%=--address '%')
+tar -czf $(1)/ringside-figure.tgz -C target/release package
+endef
+
 # Packing writes this file last.
 dist/index.html.br: $(SOURCES) | modules trunk wasm-bindgen $(SITE)
 	cargo fetch --quiet --locked
 	env -u NO_COLOR RUST_BACKTRACE=0 SITE=$(SITE) trunk build --release --offline
 	$(SITE) pack dist $(KEEP:%=--keep '%')
+	$(call write_package,dist)
 
 # The WASM modules. Trunk would compile them itself, but only once all tools are installed.
 modules: toolchain
@@ -96,10 +103,8 @@ single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scena
 	$(SITE) single dist ringside.html $(FIGURE)
 	@ls -l ringside.html
 
-# npm expects an archive with one folder, called `package`.
 package: page ## Figures as an npm package: target/release/ringside-figure.tgz
-	$(SITE) package dist target/release/package $(ADDRESS:%=--address '%')
-	tar -czf target/release/ringside-figure.tgz -C target/release package
+	$(call write_package,target/release)
 
 site-archive: page
 	@mkdir -p target/release

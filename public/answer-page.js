@@ -11,7 +11,13 @@ export const given = new URLSearchParams(location.search);
 const looks = [...given].filter(([key]) => key === "embed" || key === "theme");
 looks.forEach(([key]) => given.delete(key));
 /** @param {Record<string, string>} settings */
-export const updateAddress = (settings) => history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings)])}`);
+export const updateAddress = (settings) => {
+  try {
+    history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings)])}`);
+  } catch {
+    // WebKit allows 100 updates in 10 seconds, which a slider can exceed. The answer mustn't depend on it.
+  }
+};
 
 // Simulate and What if hand a cluster to each other within a tab (src/web/handover.rs).
 const CLUSTER_KEY = "ringside-cluster";

@@ -6,7 +6,11 @@ const SITE = new URL(".", import.meta.url).href;
 
 /** Whether the text around an element is light, which means that the page is dark. */
 const isOnDark = (element) => {
-  const [red, green, blue] = getComputedStyle(element).color.match(/[\d.]+/g).map(Number);
+  // Painting the colour converts it from any notation.
+  const brush = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
+  brush.fillStyle = getComputedStyle(element).color;
+  brush.fillRect(0, 0, 1, 1);
+  const [red, green, blue] = brush.getImageData(0, 0, 1, 1).data;
   return red * 0.3 + green * 0.6 + blue * 0.1 > 128;
 };
 

@@ -1,10 +1,9 @@
 // Turns fenced blocks of Markdown pages into figures: `ringside`, `ringside-predict` and `ringside-log`. One script line is
-// enough, whatever tool wrote the page. docs/embedding.md describes the blocks.
+// enough, whatever tool wrote the page. docs/embedding.md describes the blocks. This script only finds them; the figure's
+// program reads their text.
 
 import "./ringside.js";
 import { predict } from "./predict.js";
-
-const ATTRIBUTES = customElements.get("ringside-figure").observedAttributes;
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync(`
@@ -30,81 +29,31 @@ const make = (tag, text = "", ...inside) => {
   return element;
 };
 
-const pair = (line) => {
-  const found = line.match(/^\s*([^:]+?)\s*:\s*(.*?)\s*$/);
-  if (!found) throw new Error(`"${line.trim()}" isn't a line such as "scenario: zone-outage"`);
-  return found.slice(1);
-};
-
-const unknown = (key, allowed) => new Error(`There is no key "${key}". These are: ${allowed.join(", ")}.`);
-
-/** `1m30s` in seconds. */
-const seconds = (time) => {
-  const units = { h: 3600, m: 60, s: 1, ms: 0.001 };
-  if (!/^(\d+(\.\d+)?(ms|h|m|s))+$/.test(time)) throw new Error(`"${time}" isn't a time such as 1m30s`);
-  return [...time.matchAll(/([\d.]+)(ms|h|m|s)/g)].reduce((sum, [, count, unit]) => sum + count * units[unit], 0);
-};
-
-/** An action in words or as JSON, as JSON. */
-const command = (text) => {
-  try {
-    return JSON.stringify(text.startsWith("{") ? JSON.parse(text) : text);
-  } catch {
-    throw new Error(`"${text}" isn't a command such as {"kill": {"pod": "ingester-1"}}`);
-  }
-};
-
-const figureOf = (lines) => {
-  const figure = document.createElement("ringside-figure");
-  // Each action stays on its line, so that an error can name it.
-  const actions = [];
-  for (const [index, line] of lines.entries()) {
-    if (!line.trim()) continue;
-    const [key, value] = pair(line);
-    if (key === "do") actions[index] = value;
-    else if (key === "wait") actions[index] = `wait ${value}`;
-    else if (!ATTRIBUTES.includes(key)) throw new Error(`Line ${index + 1}: ${unknown(key, [...ATTRIBUTES, "wait"]).message}`);
-    else if (figure.hasAttribute(key)) throw new Error(`"${key}" is there twice`);
-    else figure.setAttribute(key, value);
-  }
-  if (actions.length > 0) figure.setAttribute("do", actions.join("\n"));
+const figureOf = (text, kind) => {
+  // The lines show until the figure runs, and beside an error.
+  const figure = make(customElements.get("ringside-block") ? "ringside-block" : "ringside-figure", "", make("pre", text));
+  figure.setBlock(kind, text);
   return figure;
 };
 
 /** A question about the figure before it. */
-const question = (allLines, block) => {
-  const lines = allLines.filter((line) => line.trim());
+const question = (text, _, block) => {
   const before = (figure) => figure.compareDocumentPosition(block) & Node.DOCUMENT_POSITION_FOLLOWING;
-  const figure = [...document.querySelectorAll("ringside-figure")].findLast(before);
+  const figure = [...document.querySelectorAll(":is(ringside-figure, ringside-block):not([hidden])")].findLast(before);
   if (!figure) throw new Error("A question needs a figure before it: a block `ringside`");
-  const plan = { ask: "", do: [], wait: 0, claims: [] };
-  const fieldset = make("fieldset", "", make("legend", lines[0]));
-  const button = make("button", "See");
-  button.disabled = true;
-  for (const line of lines.slice(1)) {
-    if (line.startsWith("- ")) {
-      const [claim, text] = pair(line.slice(2));
-      const [, is, scenario, t] = claim.match(/^(.+?) in (\S+) at (\S+)$/) ?? [null, claim];
-      plan.claims.push({ is, scene: scenario && { scenario, t } });
+  const form = make("form");
+  const write = (quiz) => {
+    if (!quiz) throw new Error("The figure before it doesn't run.");
+    const fieldset = make("fieldset", "", make("legend", quiz.question));
+    for (const { text, explanation } of quiz.choices) {
       const choice = Object.assign(make("input"), { type: "radio", name: "choice" });
-      const reason = Object.assign(make("div"), { className: "reason", hidden: true });
+      const reason = Object.assign(make("div", explanation), { className: "reason", hidden: true });
       fieldset.append(make("label", "", choice, make("span", text)), reason);
-    } else if (plan.claims.length > 0) {
-      fieldset.lastChild.append(`${line.trim()} `);
-    } else {
-      const [key, value] = pair(line);
-      if (key === "button") button.textContent = value;
-      else if (key === "ask") plan.ask = value;
-      else if (key === "do") plan.do.push(command(value));
-      else if (key === "wait") plan.wait += seconds(value);
-      else throw unknown(key, ["button", "ask", "do", "wait"]);
     }
-  }
-  if (!plan.ask || plan.claims.length < 2) throw new Error("A question needs a line `ask: …` and 2 choices, `- ANSWER: TEXT`");
-  const status = make("p");
-  status.role = "status";
-  const form = make("form", "", fieldset, button, status);
-  predict(form, plan, figure);
+    form.append(fieldset, Object.assign(make("button", quiz.button), { disabled: true }), Object.assign(make("p"), { role: "status" }));
+    predict(form, quiz, figure);
+  };
+  figure.readBlock("quiz", text).then(write).catch((error) => form.replaceChildren(refusal(error)));
   return form;
 };
 
@@ -126,37 +75,20 @@ const meaning = async (line) => {
 };
 
 /** What a pod logs, each line with what it means. */
-const log = (lines) => {
-  const own = { pod: "", only: "" };
-  const rest = lines.map((line) => {
-    const [key, value] = line.trim() ? pair(line) : [];
-    if (!Object.hasOwn(own, key)) return line;
-    own[key] = value;
-    return "";
-  });
-  if (!own.pod) throw new Error("A log needs a line `pod: …`");
-  const figure = figureOf([...rest, "play: click"]);
-  const list = make("ol");
-  const write = async () => {
-    figure.hidden = true;
-    list.append(figure);
-    const refused = new Promise((_, fail) => figure.addEventListener("error", ({ detail }) => fail(new Error(detail.message))));
-    const told = await Promise.race([figure.ask(`log ${own.pod}`).then((told) => told ?? new Promise(() => {})), refused]);
-    const wanted = own.only.split(", ");
-    for (const line of told.split("\n").filter((line) => line && wanted.some((word) => line.includes(word)))) {
-      const [, at, text] = line.match(/^(\S+) (.*)$/);
-      const code = make("code", text.replace(/\b(ts|caller)=\S+ /g, ""));
-      list.append(make("li", `${at} s `, code, make("br"), await meaning(text)));
+const log = (text, kind) => {
+  const figure = Object.assign(figureOf(text, kind), { hidden: true });
+  figure.setAttribute("play", "click");
+  const list = make("ol", "", figure);
+  const fail = (error) => list.replaceChildren(make("li", "", refusal(error)));
+  const write = async (lines) => {
+    for (const [seconds, line] of lines ?? []) {
+      const code = make("code", line.replace(/\b(ts|caller)=\S+ /g, ""));
+      list.append(make("li", `${seconds.toFixed(1)} s `, code, make("br"), await meaning(line)));
     }
-    if (!list.querySelector("li")) throw new Error(`${own.pod} logs nothing with "${own.only}"`);
     figure.remove();
   };
-  const sight = new IntersectionObserver((seen) => {
-    if (!seen.some((one) => one.isIntersecting)) return;
-    sight.disconnect();
-    write().catch((error) => list.replaceChildren(make("li", "", refusal(error))));
-  }, { rootMargin: "50%" });
-  sight.observe(list);
+  figure.addEventListener("error", ({ detail }) => fail(detail));
+  figure.readBlock("log", text).then(write).catch(fail);
   return list;
 };
 
@@ -167,19 +99,20 @@ const refusal = (error) => {
 };
 
 const KINDS = { ringside: figureOf, "ringside-predict": question, "ringside-log": log };
-/** Tools name the language of a block in many ways: `language-ringside`, `highlight-ringside`, `ringside`. */
+/** Tools name the language of a block in many ways: `language-ringside`, `highlight-ringside`, `ringside`, or in `data-language`. */
 const kindOf = (element) => {
   const names = [...element.classList].map((name) => name.replace(/^(language|lang|highlight)-/, ""));
-  return KINDS[names.find((name) => Object.hasOwn(KINDS, name))];
+  return [...names, element.dataset.language].find((name) => Object.hasOwn(KINDS, name));
 };
 
 const sourceOf = (block) => block.querySelector("code") ?? block;
 
-/** The lines of a block. Some tools end them with an element. */
-const linesOf = (block) => {
+/** The text of a block. Some tools end its lines with an element, and Starlight puts each into one. */
+const textOf = (block) => {
   const copy = sourceOf(block).cloneNode(true);
   for (const end of copy.querySelectorAll("br")) end.replaceWith("\n");
-  return copy.textContent.split("\n");
+  for (const line of copy.querySelectorAll(".ec-line")) line.replaceWith(`${(line.querySelector(".code") ?? line).textContent.trimEnd()}\n`);
+  return copy.textContent;
 };
 
 /** What was made of each block, and from which text. */
@@ -203,19 +136,20 @@ const scan = () => {
     result.remove();
     made.delete(block);
   }
-  for (const found of document.querySelectorAll('[class*="ringside"]')) {
+  for (const found of document.querySelectorAll('[class*="ringside"], [data-language^="ringside"]')) {
     const kind = kindOf(found);
-    const block = found.closest("pre") ?? found;
+    const block = found.closest(".expressive-code") ?? found.closest("pre") ?? found;
     if (!kind || [...made.keys()].some((one) => one.contains(block))) continue;
     // Another copy of this script has it. The two would displace each other's results for ever.
     if (block.closest(":has(+ .ringside-made)")) continue;
     let result;
     try {
-      result = kind(linesOf(block), block);
+      result = KINDS[kind](textOf(block), kind, block);
     } catch (error) {
       result = refusal(error);
     }
-    result.classList.add("ringside-made");
+    // Starlight leaves elements with the second class unstyled.
+    result.classList.add("ringside-made", "not-content");
     made.set(block, { result, text: sourceOf(block).textContent });
     cover(block, result);
   }

@@ -4,13 +4,13 @@
 const VERSION = 1;
 const ATTRIBUTES = [
   "tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal", "idle",
-  "ingesters", "zones", "zone-awareness", "replication-factor", "names", "do",
+  "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "names", "do",
 ];
 // Shared links also have names of pictures that no longer exist, and get the ring for those.
 const VIEWS = ["messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none }");
+sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } @media print { html { color-scheme: light !important } }");
 document.adoptedStyleSheets = [sheet];
 
 const figure = document.querySelector("ringside-figure");

@@ -1,6 +1,7 @@
 // An explainer: a diagram of one idea, with its controls. The WASM module draws it anew for every change.
 
 import { all, create, messageOf, one } from "./dom.js";
+import { instantiate, withCurrentFiles } from "./modules.js";
 
 /** @typedef {[x: number, y: number]} Point */
 /** @typedef {{ center: Point, discs: Point[], discRadius: number, key: number | null, handle: Point | null }} Ring */
@@ -31,12 +32,7 @@ const MODULES = {
 const loadedModules = {};
 
 /** @param {string[]} files */
-const loadModule = async ([script, code]) => {
-  const wasm = fetch(new URL(code, import.meta.url));
-  const module = await import(new URL(script, import.meta.url).href);
-  await module.default({ module_or_path: wasm });
-  return /** @type {Explain} */ (module.explain);
-};
+const loadModule = async (files) => /** @type {Explain} */ ((await withCurrentFiles(files, import.meta.url, instantiate)).explain);
 
 /**
  * Makes an explainer respond to its controls. If its module doesn't load, says so below it and rejects.
@@ -270,8 +266,9 @@ class Explainer {
    * @returns {Point}
    */
   #pointOf({ clientX, clientY }) {
-    const { left, top } = one(this.#picture, "svg", SVGSVGElement).getBoundingClientRect();
-    return [clientX - left, clientY - top];
+    // In a low iframe, the picture is scaled down.
+    const { x, y } = new DOMPoint(clientX, clientY).matrixTransform(one(this.#picture, "svg", SVGSVGElement).getScreenCTM()?.inverse());
+    return [x, y];
   }
 
   /** @param {MouseEvent} event */

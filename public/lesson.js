@@ -14,6 +14,15 @@ const alone = all(document, ".explainer", HTMLElement).find(({ dataset }) => wan
 if (wanted) {
   one(document, "main", HTMLElement).replaceChildren(alone ?? `This page has no figure “${wanted}”. The manual lists them under Embedding.`);
   document.body.classList.add("figure-alone");
+  const main = one(document, "main", HTMLElement);
+  const fit = () => {
+    const height = main.offsetHeight + 1;
+    if (parent !== window) parent.postMessage({ ringside: 1, height }, "*");
+    // In an iframe that stays too low, a smaller figure is better than one without its controls.
+    main.style.scale = String(Math.min(1, innerHeight / height));
+  };
+  new ResizeObserver(fit).observe(main);
+  addEventListener("resize", fit);
 }
 
 const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
@@ -25,7 +34,7 @@ for (const form of all(document, ".predict", HTMLFormElement)) {
   form.nextElementSibling?.remove(); // The answer for readers without this script.
   const [plan, explainer] = [JSON.parse(form.dataset.plan ?? ""), explainerByStep.get(form.parentElement)];
   if (explainer) {
-    predict(form, plan, { apply: async (changes) => (await explainer).apply(changes), ask: async () => (await explainer).ask() });
+    predict(form, plan, { apply: async (changes) => (await explainer).apply(JSON.parse(changes)), ask: async () => (await explainer).ask() });
     continue;
   }
   const figure = figureOf(form);

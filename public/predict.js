@@ -2,31 +2,30 @@
 
 import { holds, RUN_ATTRIBUTES } from "./ringside.js";
 
-/** @typedef {{ apply(command: any): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
+/** @typedef {{ apply(actions: string): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
 /**
  * @typedef {HTMLElement & Subject & {
- *   currentTime: number, pause(): Promise<void>, load(): Promise<void>, until(condition: string): Promise<unknown>,
+ *   currentTime: number, load(): Promise<void>,
  *   trace(labels: string): Promise<void>, snapshot(): Promise<{ rings: unknown } | null>
  * }} Figure
  */
-/** @typedef {Record<string, string>} Scene The attributes of a figure. */
+/** @typedef {[string, string][]} Scene The attributes of a figure. */
 /**
  * @typedef {object} Plan
  * @property {string} ask The question to the run.
- * @property {string[]} do The commands that come before it, as JSON.
- * @property {number} wait The seconds that pass after them.
- * @property {{ is: string, scene?: Scene }[]} claims For each choice, the answer that makes it right.
+ * @property {string} actions What happens before it, as in the attribute `do`.
+ * @property {{ is: string, scene: Scene | null }[]} choices For each choice, the answer that makes it right.
  */
 
-const moves = !matchMedia("(prefers-reduced-motion: reduce)").matches;
 const ATTRIBUTES = [...RUN_ATTRIBUTES, "tokens", "stream", "show", "follow", "speed"];
 
 /**
  * Brings a figure to a state of a run.
  * @param {Figure} figure
- * @param {Scene} scene
+ * @param {Scene} attributes
  */
-const show = (figure, scene) => {
+const show = (figure, attributes) => {
+  const scene = Object.fromEntries(attributes);
   for (const name of ATTRIBUTES) {
     if (scene[name] === undefined) figure.removeAttribute(name);
     else if (figure.getAttribute(name) !== scene[name]) figure.setAttribute(name, scene[name]);
@@ -34,39 +33,21 @@ const show = (figure, scene) => {
 };
 
 /**
- * Runs the cluster for this many of its seconds, in a few real ones, and stops at the moment that was asked about.
- * @param {Figure} figure
- * @param {number} seconds
- */
-const pass = async (figure, seconds) => {
-  await figure.pause();
-  const [start, startedAt, milliseconds] = [figure.currentTime, performance.now(), Math.min(seconds, 3) * 1000];
-  for (let share = 0; share < 1; ) {
-    share = moves ? Math.min(1, (performance.now() - startedAt) / milliseconds) : 1;
-    await figure.until(`at:${(start + share * seconds).toFixed(3)}s`);
-  }
-};
-
-/**
- * The run's answer for each choice. Either each choice is about its own cluster, or all are about this one.
+ * The run's answer for each choice.
  * @param {Plan} plan
  * @param {Subject} subject
  */
 const run = async (plan, subject) => {
-  // Only a figure has time and scenes, so only its plans use them.
+  // Only a figure has scenes, so only its plans use them.
   const figure = /** @type {Figure} */ (subject);
   /** @type {string[]} */
   const answers = [];
-  for (const { scene } of plan.claims) {
+  // The choices about this cluster come first, because a scene replaces it.
+  if (plan.actions && plan.choices.some(({ scene }) => !scene)) await subject.apply(plan.actions);
+  const ownAnswer = await subject.ask(plan.ask);
+  for (const { scene } of plan.choices) {
     if (scene) show(figure, scene);
-    else if (answers.length > 0) {
-      answers.push(answers[0]);
-      continue;
-    } else {
-      for (const command of plan.do) await subject.apply(JSON.parse(command));
-      if (plan.wait > 0) await pass(figure, plan.wait);
-    }
-    answers.push((await subject.ask(plan.ask)) ?? "nothing");
+    answers.push((scene ? await subject.ask(plan.ask) : ownAnswer) ?? "nothing");
   }
   return answers;
 };
@@ -90,13 +71,13 @@ export const predict = (form, plan, subject) => {
     status.focus({ preventScroll: true });
     form.querySelectorAll("fieldset, button").forEach((control) => control.setAttribute("disabled", ""));
     const answers = await run(plan, subject);
-    const right = plan.claims.findIndex((claim, place) => holds(claim.is, answers[place]));
+    const right = plan.choices.findIndex((claim, place) => holds(claim.is, answers[place]));
     labels[chosen].classList.add("chosen");
     // Readers may have changed the cluster before they answered.
     if (right < 0) return `In this run, none of these is right. It says: ${plan.ask} ${answers[0]}.`;
     labels[right].classList.add("right");
     for (const place of [chosen, right]) labels[place].nextElementSibling?.removeAttribute("hidden");
-    plan.claims.forEach(({ scene }, place) => {
+    plan.choices.forEach(({ scene }, place) => {
       if (!scene) return;
       const textContent = `${plan.ask} ${answers[place].replace(/^(work|fail)s/, "$1")}`;
       labels[place].append(Object.assign(document.createElement("span"), { className: "said", textContent }));

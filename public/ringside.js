@@ -1,6 +1,7 @@
 // @ts-nocheck
 // <ringside-figure>: a cluster that runs in any page. The content of the element shows until it runs, and without
-// JavaScript. All figures of a page share one program, which loads when the first figure comes near the screen.
+// JavaScript. All figures of a page share one program, which loads when the first figure comes near the screen, or when
+// the browser is idle.
 
 // A file with everything inside has no site to link to. A package names its own here.
 const inside = globalThis.ringsideInside;
@@ -20,17 +21,40 @@ const FILES = {
 
 /** The attributes that choose a run. */
 export const RUN_ATTRIBUTES = [
-  "scenario", "state", "seed", "t", "observer", "ingesters", "zones", "zone-awareness", "replication-factor", "names", "ring", "do",
+  "scenario", "state", "seed", "t", "observer", "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "names", "ring", "do",
 ];
 
+async function instantiate(program, glue) {
+  // If the glue fails too, nothing else waits for this.
+  program.catch?.(() => {});
+  const module = await import(/* @vite-ignore */ /* webpackIgnore: true */ glue + again);
+  await module.default({ module_or_path: program });
+  return module;
+}
+
+/** After a deploy, a cached copy of this script names files that are gone. The host's copy has their new names. */
+async function download(files) {
+  try {
+    return await instantiate(fetch(files[0]), files[1].href);
+  } catch (error) {
+    const source = await (await fetch(import.meta.url, { cache: "reload" })).text();
+    const [program, glue] = files.map((file) => {
+      const pattern = file.pathname.split("/").at(-1).replace(/-[0-9a-f]{16}/, "-[0-9a-f]{16}");
+      return new URL(source.match(pattern)?.[0] ?? file, file).href;
+    });
+    if (glue === files[1].href) throw error;
+    return instantiate(fetch(program), glue);
+  }
+}
+
 async function start(kind) {
-  const [program, glue] = inside && kind === "ring" ? [inside.program, inside.glue] : [fetch(FILES[kind]()[0]), FILES[kind]()[1].href];
-  const { default: init, Figure, stylesheet, readRing } = await import(/* @vite-ignore */ /* webpackIgnore: true */ glue + again);
-  await init({ module_or_path: program });
+  const module = await (inside && kind === "ring" ? instantiate(inside.program, inside.glue) : download(FILES[kind]()));
   const sheet = new CSSStyleSheet();
-  // The page may set each colour: `--ringside-ground` for `--ground`.
-  sheet.replaceSync(stylesheet().replace(/--([\w-]+): (#\w{6})/g, "--$1: var(--ringside-$1, $2)"));
-  return { Figure, sheet, readRing };
+  // The page may set each colour: `--ringside-ground` for `--ground`. Those of a dark page don't suit paper.
+  const colours = /--([\w-]+): (#\w{6})/g;
+  const resets = [...module.stylesheet().matchAll(colours)].map(([, name]) => `--ringside-${name}: initial;`);
+  sheet.replaceSync(`${module.stylesheet().replace(colours, "--$1: var(--ringside-$1, $2)")} @media print { .figure { ${resets.join("")} } }`);
+  return { ...module, sheet };
 }
 
 /** The place that a figure takes, whether it runs already or not. */
@@ -39,6 +63,7 @@ place.replaceSync(`
   :host {
     --hint: 0; --goal: 0; --caption: 0; --shape: 1.6; --lines: calc(var(--hint) + var(--goal) + var(--caption));
     display: block; width: 100%; aspect-ratio: 1 / calc(var(--shape) + var(--lines)); max-height: calc(608px + 300px * var(--lines)); container-type: size;
+    break-inside: avoid;
   }
   :host([hint]) { --hint: 0.1; }
   :host([goal]) { --goal: 0.1; }
@@ -77,7 +102,7 @@ export const holds = (claim, answer) => {
 
 /** Whether the text around an element is light, which means that the page is dark. */
 const isOnDark = (element) => {
-  const [red, green, blue] = getComputedStyle(element).color.match(/[\d.]+/g).map(Number);
+  const [red, green, blue] = colour(element, "color").match(/\w\w/g).map((digits) => Number.parseInt(digits, 16));
   return red * 0.3 + green * 0.6 + blue * 0.1 > 128;
 };
 const all = new Set();
@@ -86,6 +111,10 @@ const restyle = () => all.forEach((figure) => figure.restyle());
 new MutationObserver(restyle).observe(document.documentElement, { attributes: true });
 if (document.body) new MutationObserver(restyle).observe(document.body, { attributes: true });
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", restyle);
+
+let isPrinting = false;
+const whenIdle = globalThis.requestIdleCallback ?? ((task) => setTimeout(task, 500));
+const pageLoaded = new Promise((done) => (document.readyState === "complete" ? done() : addEventListener("load", done)));
 
 class RingsideFigure extends HTMLElement {
   static observedAttributes = [
@@ -102,6 +131,9 @@ class RingsideFigure extends HTMLElement {
   #seen;
   #begin;
   #running;
+  /** The fenced block that the attributes come from: its kind, its text, and a promise that they are set. */
+  #block;
+  #isReadingBlock = false;
 
   constructor() {
     super();
@@ -125,6 +157,8 @@ class RingsideFigure extends HTMLElement {
     this.#sight.observe(this);
     this.#size = new ResizeObserver(() => this.restyle());
     all.add(this);
+    // A figure can't load while the page is being printed. Out of sight, it stops after its first frame.
+    pageLoaded.then(() => whenIdle(() => this.isConnected && this.#run(), { timeout: 2000 }));
   }
 
   disconnectedCallback() {
@@ -137,7 +171,7 @@ class RingsideFigure extends HTMLElement {
 
   attributeChangedCallback(name, before, now) {
     if (name === "height") this.style.height = now && `${Number.parseFloat(now)}px`;
-    else if (before === now || !this.#running) return;
+    else if (before === now || !this.#running || this.#isReadingBlock) return;
     else if (name === "theme") this.restyle();
     else if (["caption", "hint", "goal", "idle"].includes(name)) this.#running.then((figure) => figure?.label());
     else if (name === "speed") this.#running.then((figure) => figure?.speed(now ?? "1"));
@@ -158,6 +192,7 @@ class RingsideFigure extends HTMLElement {
 
   /** Updates the colours to those of the page, unless the figure has a `theme`. */
   restyle() {
+    if (isPrinting) return this.#figure?.print();
     this.#figure?.restyle(isOnDark(this));
     this.#figure?.recolour?.(colour);
   }
@@ -175,9 +210,43 @@ class RingsideFigure extends HTMLElement {
     (await this.#run())?.seek(seconds);
   }
 
-  /** Runs a command, in words or as in a step of a scenario: "kill ingester-1", or { kill: { pod: "ingester-1" } }. */
-  async apply(command) {
-    (await this.#run())?.apply(typeof command === "string" ? command : JSON.stringify(command));
+  /** Runs what `do` takes, or a command as in a step of a scenario: "kill ingester-1", or { kill: { pod: "ingester-1" } }. */
+  async apply(actions) {
+    const figure = await this.#run();
+    if (!figure) return;
+    const end = figure.apply(typeof actions === "string" ? actions : JSON.stringify(actions));
+    const seconds = end - figure.now();
+    if (seconds < 0.001) return;
+    // Waits pass in a few real seconds, and the figure stops at their end.
+    figure.play(false);
+    const startedAt = performance.now();
+    const milliseconds = matchMedia("(prefers-reduced-motion: reduce)").matches ? 1 : Math.min(seconds, 3) * 1000;
+    for (let share = 0; share < 1 && figure === this.#figure; ) {
+      share = Math.min(1, (performance.now() - startedAt + 1) / milliseconds);
+      await this.until(`at:${(end - (1 - share) * seconds).toFixed(9)}s`);
+    }
+  }
+
+  /** For blocks.js: takes the attributes from the text of a fenced block. */
+  setBlock(kind, text) {
+    // Both programs read blocks. This guess only saves the download of the other one.
+    const applied = load(/^\s*(ring:|view:\s*[^r\s])/m.test(text) ? "views" : "ring").then(({ readBlock }) => {
+      const attributes = JSON.parse(readBlock(kind, text));
+      this.#isReadingBlock = true;
+      for (const [name, value] of attributes) if (!this.hasAttribute(name)) this.setAttribute(name, value);
+      this.#isReadingBlock = false;
+    });
+    this.#block = { kind, text, applied };
+    applied.catch(() => this.#run());
+  }
+
+  /** For blocks.js: the content of a `quiz` or a `log` block about this figure; null if it doesn't run. */
+  async readBlock(kind, text) {
+    const running = this.#run();
+    const figure = await running;
+    // It was started again in the meantime.
+    if (running !== this.#running && this.isConnected) return this.readBlock(kind, text);
+    return figure ? JSON.parse(figure[kind](text)) : null;
   }
 
   /** Runs until a condition is true, such as "push-fails". Returns { at, text }, or null if it never is. */
@@ -208,6 +277,7 @@ class RingsideFigure extends HTMLElement {
   /** Returns the figure once it runs, or nothing if it was stopped before. */
   async #open(text) {
     const turn = (this.#turn = {});
+    await this.#block?.applied;
     const ring = this.getAttribute("ring");
     const address = ring ?? this.getAttribute("scenario");
     let file;
@@ -222,7 +292,7 @@ class RingsideFigure extends HTMLElement {
     if (turn !== this.#turn) return undefined;
     this.shadowRoot.adoptedStyleSheets = [place, sheet];
     const begun = new Promise((done) => (this.#begin = done));
-    this.#figure = new Figure(this, this.shadowRoot, file, text, site);
+    this.#figure = new Figure(this, this.shadowRoot, file, text, site, this.#block?.kind, this.#block?.text);
     this.restyle();
     return begun;
   }
@@ -249,6 +319,18 @@ class RingsideFigure extends HTMLElement {
   }
 
   static {
+    addEventListener("beforeprint", () => {
+      isPrinting = true;
+      restyle();
+      for (const figure of all) figure.#run();
+    });
+    addEventListener("afterprint", () => {
+      isPrinting = false;
+      restyle();
+    });
+    // Only by then do figures have the size that they take on paper.
+    matchMedia("print").addEventListener("change", restyle);
+
     // A fault stops the program and all its figures for good. Their methods must not be called any more.
     addEventListener("ringside-figures-stopped", ({ detail }) => {
       programs = {};
@@ -281,5 +363,7 @@ class RingsideFigure extends HTMLElement {
   }
 }
 
-// A page may load two builds. The first one serves it.
-if (!customElements.get("ringside-figure")) customElements.define("ringside-figure", RingsideFigure);
+// A page may load two builds. The first one serves it, but fenced blocks need another name if it is too old to read them.
+const first = customElements.get("ringside-figure");
+if (!first) customElements.define("ringside-figure", RingsideFigure);
+else if (!first.prototype.setBlock && !customElements.get("ringside-block")) customElements.define("ringside-block", RingsideFigure);

@@ -1,18 +1,28 @@
 // Shows the home page, which needs no WASM module, or another route, whose module loads when it is first opened. A file
 // of its own, so that no page needs an inline script (Trunk.toml).
 {
-  const { js, wasm } = document.currentScript.dataset;
+  const script = document.currentScript;
+  const { js, wasm } = script.dataset;
   const root = document.documentElement;
   const element = (id) => document.getElementById(id);
   const parsed = new Promise((done) => addEventListener("DOMContentLoaded", done, { once: true }));
 
   const MODULES = {
-    cluster: { js, wasm },
-    simulator: { js: "./ringside-simulator.js", wasm: "./ringside-simulator_bg.wasm" },
+    cluster: { js, wasm, referrer: location.href },
+    simulator: { js: "./ringside-simulator.js", wasm: "./ringside-simulator_bg.wasm", referrer: script.src },
   };
 
   let home;
-  const start = (module) => (module.started ??= open(module));
+  const start = (module) => (module.started ??= open(module).catch((error) => reopen(module, error)));
+  // After a deploy, a cached page names files that are gone.
+  const reopen = async (module, error) => {
+    const { currentFiles } = await import("./modules.js");
+    const [js, wasm] = await currentFiles([module.js, module.wasm], module.referrer);
+    if (js === new URL(module.js, document.baseURI).href) throw error;
+    // My cluster starts its worker from this address.
+    if (module === MODULES.cluster) script.dataset.js = js;
+    return open(Object.assign(module, { js, wasm }));
+  };
   const open = async (module) => {
     const response = fetch(new URL(module.wasm, document.baseURI));
     const glue = await import(new URL(module.js, document.baseURI));

@@ -24,6 +24,11 @@
   choose();
   addEventListener("DOMContentLoaded", () => {
     tell();
+    addEventListener("beforeprint", () => {
+      const onScreen = root.dataset.theme;
+      root.dataset.theme = "light";
+      addEventListener("afterprint", () => (root.dataset.theme = onScreen), { once: true });
+    });
     system.addEventListener("change", () => {
       choose();
       tell();

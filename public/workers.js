@@ -1,25 +1,30 @@
 // Starts the WASM module of What if in workers (worker.js), and asks them questions.
 
-const [js, wasm] = ["../ringside-whatif.js", "../ringside-whatif_bg.wasm"];
-/** @type {Promise<WebAssembly.Module> | undefined} */
-let module;
+import { compile, withCurrentFiles } from "./modules.js";
 
-/** A new worker, as soon as it can be asked. All share the compiled program. */
-export const open = async () => {
-  module ??= WebAssembly.compileStreaming(fetch(new URL(wasm, document.baseURI)));
-  const compiled = await module.catch((error) => {
-    module = undefined; // The next attempt fetches it again.
-    throw error;
-  });
-  // A browser drops its requests whenever the network changes.
-  return started(compiled).catch(() => started(compiled));
-};
+let files = ["./ringside-whatif.js", "./ringside-whatif_bg.wasm"];
+/** @type {Map<string, Promise<WebAssembly.Module>>} */
+const modules = new Map();
 
 /**
+ * A new worker, as soon as it can be asked. All share the compiled program. The second attempt also helps when the network has
+ * changed, because a browser then drops its requests.
+ */
+export const open = () =>
+  withCurrentFiles(files, import.meta.url, async (addresses) => {
+    const [js, wasm] = (files = addresses);
+    const module = modules.get(wasm) ?? compile(wasm);
+    modules.set(wasm, module);
+    module.catch(() => modules.delete(wasm)); // The next attempt fetches it again.
+    return started(js, await module);
+  });
+
+/**
+ * @param {string} js
  * @param {WebAssembly.Module} compiled
  * @returns {Promise<Worker>}
  */
-const started = (compiled) =>
+const started = (js, compiled) =>
   new Promise((done, fail) => {
     const worker = new Worker("../worker.js", { type: "module" });
     const failed = (/** @type {string} */ why) => {
@@ -29,7 +34,7 @@ const started = (compiled) =>
     // If its script can't be fetched, the event has no message.
     worker.onerror = (event) => failed(event.message ?? "its script couldn\u2019t be loaded");
     worker.onmessage = ({ data: [word, why] }) => (word === "ready" ? done(worker) : failed(why));
-    worker.postMessage([new URL(js, document.baseURI).href, compiled]);
+    worker.postMessage([js, compiled]);
   });
 
 /** @type {WeakMap<Worker, Promise<unknown>>} */

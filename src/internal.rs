@@ -10,18 +10,23 @@ pub use crate::doctor::case::live::{add_found_file, has_unread_input};
 pub use crate::draw::adaptive_svg::render_adaptive_svg;
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
 use crate::figure::Figure;
-pub use crate::figure::block::{BlockError, parse_block, resolve_options, scenario_from_ring_page};
+pub use crate::figure::block::log::LogBlock;
+pub use crate::figure::block::quiz::{Quiz, QuizChoice};
+pub use crate::figure::block::{
+    BlockError, FigureBlock, resolve_options, scenario_from_ring_page, schedule_actions,
+};
 pub use crate::figure::explainer::drawing::Drawing;
 pub use crate::figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
 pub use crate::figure::spec::FigureSpec;
-pub use crate::figure::views::{View, find_view, paint_still};
+pub use crate::figure::still::paint_still;
+pub use crate::figure::views::{View, find_view};
 pub use crate::plan::context::{MissingOld, PlanContext};
 pub use crate::plan::kubernetes::launch::{Launch, read_launches};
 use crate::simulator::playback::SimulatorError;
 pub use crate::simulator::share::outage_picture::{Picture, paint_lanes};
 pub use crate::simulator::share::run_link::RunLink;
 #[cfg(feature = "web")]
-pub use crate::web::figure::setup::{apply_action, start_figure};
+pub use crate::web::figure::setup::{apply_actions, draw_for_print, read_figure, start_figure};
 pub use crate::whatif::compare::comparison_as_markdown;
 
 impl FigureSpec {

@@ -20,7 +20,7 @@ pub mod svg;
 pub mod table;
 #[cfg(test)]
 mod tests;
-mod text_width;
+pub(crate) mod text_width;
 pub mod timeline;
 pub(crate) mod wave;
 

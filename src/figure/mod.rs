@@ -9,8 +9,11 @@ pub mod explainer;
 mod goal;
 mod options;
 mod probe;
+#[cfg(any(test, feature = "web"))]
+pub(crate) mod rest;
 pub(crate) mod spec;
 mod status;
+pub(crate) mod still;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -23,7 +26,7 @@ pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
-use ringside_engine::internal::RunAction;
+use ringside_engine::internal::RunStep;
 use spec::FigureSpec;
 pub use status::StatusBadge;
 
@@ -35,7 +38,7 @@ use crate::draw::snapshot::{Milestone, ProcessState};
 use crate::draw::{Hover, Interaction};
 use crate::loki::Labels;
 use crate::loki::service::Availability;
-use crate::sim::{Command, Pod, Simulation};
+use crate::sim::{Command, GoDuration, Pod, Simulation};
 use crate::simulator::narration::{describe_activity, narrate};
 use crate::simulator::playback::run_until::StopCondition;
 use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
@@ -204,20 +207,32 @@ impl Figure {
         self.apply_all(vec![command])
     }
 
-    /// Applies commands and shows their effect immediately, even while paused.
-    pub(crate) fn apply_all(&mut self, commands: Vec<impl Into<RunAction>>) -> Result<(), SimulatorError> {
-        let was_playing = std::mem::replace(&mut self.simulator.clock.playing, false);
-        let result = self.simulator.apply_actions(commands.into_iter().map(Into::into).collect());
-        if let Some(progress) = self.goal_progress.as_mut().filter(|_| result.is_ok()) {
-            progress.steps += 1;
+    pub(crate) fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+        let at = self.now() + Duration::from_nanos(1);
+        let added =
+            commands.into_iter().map(|command| RunStep::new(GoDuration(at.since(Instant::START)), command));
+        self.continue_with(self.branch().run_steps().iter().cloned().chain(added).collect(), 1, at)
+    }
+
+    /// Replaces the run's steps, and shows their effect up to `until` immediately, even while paused.
+    /// `action_count` counts towards the goal.
+    fn continue_with(
+        &mut self,
+        steps: Vec<RunStep>,
+        action_count: u32,
+        until: Instant,
+    ) -> Result<(), SimulatorError> {
+        self.simulator.replace_run_steps(steps)?;
+        if let Some(progress) = &mut self.goal_progress {
+            progress.steps += action_count;
         }
         // While searching for an event, no extra frame is needed: the search's next frame shows the effect.
         if !self.is_searching() {
+            self.simulator.seek(until);
             self.simulator.advance_frame(Duration::ZERO, || true);
         }
-        self.simulator.clock.playing = was_playing;
         self.update_diagram();
-        result
+        Ok(())
     }
 
     /// Kills the ingester if it is running, and otherwise starts it.

@@ -15,7 +15,7 @@ use crate::draw::scene::Scene;
 use crate::draw::snapshot::Snapshot;
 use crate::draw::wave::{self, Wave};
 use crate::simulator::messages::{MessageReplay, MessageStory};
-use crate::simulator::share::outage_picture::{OutagePainter, Picture, paint_lanes};
+use crate::simulator::share::outage_picture::paint_lanes;
 use crate::simulator::view::heartbeat_spread::{arrivals, is_spread_over};
 use crate::simulator::view::ring_view::next_heartbeat;
 use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
@@ -43,22 +43,6 @@ pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
     }))
 }
 
-/// Paints a view at once, however long that takes.
-pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Picture, BlockError> {
-    if name == "outage" {
-        let mut painter = OutagePainter::new(figure.branch());
-        while !painter.advance(|| true) {}
-        return Ok(painter.picture);
-    }
-    let mut scene = Scene::default();
-    let Some(mut view) = find_view(name)? else {
-        figure.paint(size, &mut scene);
-        return Ok(Picture { scene, size, title: figure.narration() });
-    };
-    let title = view.update(figure, &mut || true).unwrap_or_default();
-    Ok(Picture { size: view.paint(figure, size, &mut scene), scene, title })
-}
-
 #[derive(Default)]
 struct Messages {
     replay: Option<MessageReplay>,
@@ -67,9 +51,11 @@ struct Messages {
 
 impl View for Messages {
     fn update(&mut self, figure: &mut Figure, has_budget: &mut dyn FnMut() -> bool) -> Option<String> {
-        let moment = (figure.now(), None);
-        let story =
-            MessageReplay::story(&mut self.replay, figure.simulator.current_mut(), moment, has_budget)?;
+        let story = MessageReplay::story_of_latest_fault(
+            &mut self.replay,
+            figure.simulator.current_mut(),
+            has_budget,
+        )?;
         Some(self.story.insert(story).caption.clone())
     }
 
@@ -110,7 +96,7 @@ struct Heartbeat {
 
 impl View for Heartbeat {
     fn update(&mut self, figure: &mut Figure, _: &mut dyn FnMut() -> bool) -> Option<String> {
-        let steps = figure.branch().steps().iter();
+        let steps = figure.branch().run_steps().iter();
         let step_count = steps.filter(|step| Instant::START + step.at.0 <= figure.now()).count();
         if self.step_count.replace(step_count) != Some(step_count) || self.sender.is_empty() {
             let mut copy = figure.simulation().clone();

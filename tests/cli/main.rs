@@ -10,6 +10,7 @@ mod check;
 mod command;
 mod config;
 mod credentials;
+mod figure;
 mod gate;
 mod helm;
 #[cfg(unix)]
@@ -635,12 +636,4 @@ fn each_line_of_a_log_is_printed_with_its_verdict_and_the_summary_last() {
     );
     assert_eq!(summary["incidents"][0]["id"], "A01");
     assert!(!text.contains('\u{1b}'), "control characters never reach a terminal");
-}
-
-#[test]
-fn figure_draws_a_block_for_both_themes() {
-    let block = "```ringside\ningesters: 6\nzones: north, south, west\ndo: lose zone south\n```\n";
-    let output = command::run(".".as_ref(), &["figure", "-"], block);
-    let svg = String::from_utf8(output.stdout).unwrap();
-    assert!(svg.contains("north") && svg.contains("prefers-color-scheme"), "{svg}");
 }

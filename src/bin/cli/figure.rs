@@ -1,18 +1,17 @@
 //! The `figure` command: renders a simulated cluster at a given time as SVG.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
+use ringside::base::go::strconv;
 use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
 use ringside::figure::Figure;
 use ringside::internal::{
-    FigureSpec, RunLink, RunSpec, paint_still, parse_block, render_adaptive_svg, resolve_options,
-    scenario_from_ring_page,
+    FigureBlock, FigureSpec, RunLink, RunSpec, paint_still, render_adaptive_svg, scenario_from_ring_page,
 };
 use ringside::loki::Labels;
 use ringside::simulator::share::MAX_FILE_BYTES;
@@ -47,12 +46,12 @@ pub(crate) struct FigureCommand {
     /// How many ingesters must have the heartbeat.
     #[arg(long)]
     heard: Option<usize>,
-    /// Width in pixels.
-    #[arg(long, default_value_t = 560)]
-    width: u32,
-    /// Height in pixels.
-    #[arg(long, default_value_t = 520)]
-    height: u32,
+    /// Width in pixels. By default 560, and 800 for messages.
+    #[arg(long)]
+    width: Option<u32>,
+    /// Height in pixels, without a block's verdict and caption. By default 520, and 110 for lanes.
+    #[arg(long)]
+    height: Option<u32>,
     /// Use the colours of the dark theme. Without it, the picture of a block follows the reader's theme.
     #[arg(long)]
     dark: bool,
@@ -62,13 +61,13 @@ pub(crate) struct FigureCommand {
 }
 
 impl FigureCommand {
-    /// Also returns the attributes, if the input is a block.
-    fn read(&self) -> Result<(FigureSpec, BTreeMap<String, String>), InputError> {
+    /// Also returns the block, if the input is one.
+    fn read(&self) -> Result<(FigureSpec, Option<FigureBlock>), InputError> {
         let path = Path::new(&self.scenario);
         let mut permalink =
             if RunSpec::built_in(&self.scenario).is_none() && (self.scenario == "-" || path.exists()) {
                 let text = input::read(path, MAX_FILE_BYTES)?;
-                if !text.trim_start().starts_with('{') && text.contains(':') {
+                if !text.trim_start().starts_with('{') {
                     return read_block(path, &text);
                 }
                 parse_permalink(path, &text)?
@@ -81,7 +80,7 @@ impl FigureCommand {
         let RunLink { scenario, at, picture, .. } = permalink;
         let permalink =
             RunLink { at, picture, stream: Some(DEFAULT_STREAM.into()), ..RunLink::new(scenario) };
-        Ok((FigureSpec::from_permalink(permalink, |_| None).map_err(InputError::scenario)?, BTreeMap::new()))
+        Ok((FigureSpec::from_permalink(permalink, |_| None).map_err(InputError::scenario)?, None))
     }
 
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
@@ -106,32 +105,66 @@ impl FigureCommand {
                 figure.advance_frame(Duration::from_millis(10), || true);
             }
         }
-        let size = Size { width: f64::from(self.width), height: f64::from(self.height) };
-        let view = self.view.as_ref().or(block.get("view")).map_or("ring", String::as_str);
-        let picture = paint_still(view, &mut figure, size).map_err(InputError::scenario)?;
-        let theme = if self.dark { Some("dark") } else { block.get("theme").map(String::as_str) };
-        let svg = if theme.is_none() && !self.inline && !block.is_empty() {
+        let from_block = |key| block.as_ref()?.get(key);
+        let view = self.view.clone().or_else(|| from_block("view")).unwrap_or_else(|| "ring".into());
+        let size = Size {
+            width: self.width.unwrap_or(if view == "messages" { 800 } else { 560 }).into(),
+            height: self.height.unwrap_or(if view == "lanes" { 110 } else { 520 }).into(),
+        };
+        let mut picture = paint_still(&view, &mut figure, size).map_err(|error| match &block {
+            Some(block) if self.view.is_none() => InputError::scenario(block.locate(error)),
+            _ => InputError::scenario(error),
+        })?;
+        if block.is_some() {
+            picture.add_footer(&figure, &from_block("caption").unwrap_or_default());
+        }
+        let theme = if self.dark { Some("dark".into()) } else { from_block("theme") };
+        let svg = if theme.is_none() && !self.inline && block.is_some() {
             render_adaptive_svg(&picture.scene, picture.size, &picture.title)
         } else {
-            let theme_colours = palette::theme_colours(theme == Some("dark"));
+            let theme_colours = palette::theme_colours(theme.as_deref() == Some("dark"));
             let colours = if self.inline { SvgColours::OfPage } else { SvgColours::Table(&theme_colours) };
             svg::render_svg(&picture.scene, picture.size, &picture.title, colours)
         };
-        Ok((svg + "\n", CommandOutcome::Healthy))
+        Ok((escape_invisible(&svg) + "\n", CommandOutcome::Healthy))
     }
 }
 
-fn read_block(path: &Path, text: &str) -> Result<(FigureSpec, BTreeMap<String, String>), InputError> {
-    let block = BTreeMap::from_iter(parse_block(text).map_err(|error| InputError::in_file(path, error))?);
-    let read_beside = |name| input::read(&path.with_file_name(name), MAX_FILE_BYTES);
-    let file = match (block.get("ring"), block.get("scenario")) {
+fn read_block(path: &Path, text: &str) -> Result<(FigureSpec, Option<FigureBlock>), InputError> {
+    let block = FigureBlock::find_in(text).map_err(|error| InputError::in_file(path, error))?;
+    let read_beside = |name: &str| {
+        // MkDocs publishes a page as a folder, so a file beside its source is one level up in the page's address.
+        let as_written = path.with_file_name(name);
+        let in_mkdocs = path.with_file_name(name.strip_prefix("../").unwrap_or(name));
+        input::read(
+            if !as_written.exists() && in_mkdocs.exists() { &in_mkdocs } else { &as_written },
+            MAX_FILE_BYTES,
+        )
+    };
+    let file = match (block.get("ring"), block.scenario_file()) {
         (Some(ring), _) => Some(
-            scenario_from_ring_page(&read_beside(ring)?)
+            scenario_from_ring_page(&read_beside(&ring)?)
                 .map_err(|error| InputError::scenario(format!("{ring}: {error}")))?,
         ),
-        (_, Some(name)) if name.contains(['.', '/']) => Some(read_beside(name)?),
+        (_, Some(name)) => Some(read_beside(&name)?),
         _ => None,
     };
-    let options = resolve_options(&|key| block.get(key).cloned(), file.as_deref());
-    Ok((options.map_err(|error| InputError::in_file(path, error))?, block))
+    let options = block.resolve(file.as_deref());
+    Ok((options.map_err(|error| InputError::in_file(path, error))?, Some(block)))
+}
+
+/// Writes invisible characters as XML does, because the terminal's escapes for them would show in the picture.
+fn escape_invisible(svg: &str) -> String {
+    let mut escaped = String::with_capacity(svg.len());
+    for letter in svg.chars() {
+        match letter {
+            // Text in an SVG doesn't wrap anyway.
+            '\u{a0}' | '\t' => escaped.push(' '),
+            '\u{a1}'..='\u{fffd}' if !strconv::is_print(letter) => {
+                escaped += &format!("&#{};", u32::from(letter))
+            }
+            _ => escaped.push(letter),
+        }
+    }
+    escaped
 }

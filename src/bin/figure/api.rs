@@ -2,9 +2,13 @@
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 
-use ringside::internal::{apply_action, find_view, start_figure};
+use ringside::internal::{
+    BlockError, FigureBlock, LogBlock, Quiz, apply_actions, draw_for_print, find_view, read_figure,
+    start_figure,
+};
 use ringside::loki::Labels;
 use ringside::web::figure;
+use serde_json::json;
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, Node};
 
@@ -17,6 +21,16 @@ pub(crate) fn main() {
 #[wasm_bindgen]
 pub fn stylesheet() -> String {
     figure::stylesheet()
+}
+
+/// The attributes that a block of this kind stands for, as a JSON list of pairs.
+#[wasm_bindgen(js_name = readBlock)]
+pub fn read_block(kind: &str, text: &str) -> Result<String, JsError> {
+    Ok(json!(parse_block(kind, text)?.attributes()).to_string())
+}
+
+fn parse_block(kind: &str, text: &str) -> Result<FigureBlock, BlockError> {
+    if kind == "ringside-log" { Ok(LogBlock::parse(text)?.figure) } else { FigureBlock::parse(text) }
 }
 
 /// The figure in one `<ringside-figure>` element.
@@ -33,12 +47,15 @@ impl Figure {
         file: Option<String>,
         loaded: Option<String>,
         site: &str,
+        kind: Option<String>,
+        block: Option<String>,
     ) -> Result<Self, JsError> {
         let view = match host.get_attribute("view") {
-            Some(name) if crate::HAS_VIEWS => find_view(&name)?,
-            _ => None,
+            Some(name) if crate::HAS_VIEWS => find_view(&name),
+            _ => Ok(None),
         };
-        start_figure(host, root, [file, loaded], site, view).map(Self)
+        let block = kind.zip(block).map(|(kind, text)| parse_block(&kind, &text)).transpose()?;
+        start_figure(host, root, [file, loaded], site, view, block).map(Self)
     }
 
     /// Renders the element's caption, hint and goal.
@@ -66,9 +83,27 @@ impl Figure {
         self.0.seek(seconds);
     }
 
-    /// Applies a command, given in words or as JSON.
-    pub fn apply(&self, command: &str) -> Result<(), JsError> {
-        apply_action(&self.0, command)
+    /// Applies actions, given in words or as JSON. Returns the second at which their last wait ends.
+    pub fn apply(&self, actions: &str) -> Result<f64, JsError> {
+        Ok(apply_actions(&self.0, actions)?)
+    }
+
+    /// A `ringside-predict` block about this figure, as JSON.
+    pub fn quiz(&self, text: &str) -> Result<String, JsError> {
+        let quiz = Quiz::parse(text)?;
+        read_figure(&self.0, |figure| quiz.check(figure))?;
+        Ok(quiz.to_json().to_string())
+    }
+
+    /// The lines that a `ringside-log` block asks for, as a JSON list of seconds and texts.
+    pub fn log(&self, text: &str) -> Result<String, JsError> {
+        let lines = read_figure(&self.0, |figure| LogBlock::parse(text)?.select(figure))?;
+        let lines = lines.iter().map(|(at, text)| json!([at.as_secs_f64(), text]));
+        Ok(lines.collect::<serde_json::Value>().to_string())
+    }
+
+    pub fn print(&self) {
+        draw_for_print(&self.0);
     }
 
     /// Runs until a stop condition such as `push-fails` is met, then calls `done`.

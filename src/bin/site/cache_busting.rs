@@ -1,7 +1,7 @@
 //! Adds a content hash to the names of the WASM modules that Trunk doesn't hash, and of their scripts.
 //!
-//! Other sites load `ringside.js` and `embed.html`, whose names never change and which refer to the hashed
-//! files. A cached copy of either therefore always loads files from its own release.
+//! Other sites load `ringside.js`, whose name never changes and which refers to the hashed files. A cached copy
+//! therefore loads files from its own release, for as long as the host has them.
 
 use std::fs;
 use std::path::Path;
@@ -13,7 +13,7 @@ use crate::pack::{self, SiteError};
 
 /// The files to rename. The order matters: a file may only refer to the files before it, so that its content
 /// is final when it is hashed.
-const HASHED_FILES: [&str; 13] = [
+const HASHED_FILES: [&str; 12] = [
     "ringside-simulator_bg.wasm",
     "ringside-simulator.js",
     "ringside-whatif_bg.wasm",
@@ -22,14 +22,13 @@ const HASHED_FILES: [&str; 13] = [
     "ringside-figure.js",
     "ringside-views_bg.wasm",
     "ringside-views.js",
-    "embed.js",
     "ringside-explainer_bg.wasm",
     "ringside-explainer.js",
     "ringside-gossip_bg.wasm",
     "ringside-gossip.js",
 ];
 /// The entry points, which refer to the hashed files and keep their own names.
-const STABLE_FILES: [&str; 5] = ["ringside.js", "embed.html", "explainer.js", "start.js", "workers.js"];
+const STABLE_FILES: [&str; 4] = ["ringside.js", "explainer.js", "start.js", "workers.js"];
 
 /// Renames the files, and updates the references to them. Running it again changes nothing.
 pub(crate) fn hash_file_names(dist: &Path) -> Result<(), SiteError> {

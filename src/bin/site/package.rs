@@ -96,7 +96,8 @@ mod tests {
         }
         for line in element_script.lines().filter_map(|line| line.strip_prefix("  async ")) {
             let method = line.split_once('(').unwrap().0;
-            let is_private = method.starts_with('#');
+            // Only blocks.js calls `readBlock`.
+            let is_private = method.starts_with('#') || method == "readBlock";
             assert!(is_private || typings.contains(&format!("\n  {method}(")), "no type for {method}()");
         }
         for event in ["ready", "milestone", "verdict", "goal", "error"] {

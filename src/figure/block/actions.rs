@@ -1,66 +1,216 @@
-//! Faults in words, such as `kill ingester-1`.
+//! Actions in words, such as `kill ingester-1; wait 1m`.
+//!
+//! What an action means only depends on the steps before it, and not on the state of a run. So it is the same
+//! whether it is scheduled before a figure starts or while it runs.
 
 use std::time::Duration;
 
-use ringside_engine::internal::{RunAction, RunStep, schedule_step};
+use ringside_engine::internal::{Change, RunAction, RunStep, run_steps, schedule_step};
 
-use super::BlockError;
+use super::error::BlockError;
+use super::syntax::{numbered_lines, top_level};
 use crate::base::go::duration;
 use crate::base::time::Instant;
-use crate::sim::{Command, GoDuration};
+use crate::figure::Figure;
+use crate::sim::{Command, GoDuration, Pod, Simulation};
+use crate::simulator::SimulatorError;
 use crate::simulator::share::RunLink;
 
-const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, lose zone ZONE, cut POD, \
-cut POD from POD, heal, or a command as JSON; in place of a POD, “zone ZONE” works too";
+const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, forget POD, lose zone ZONE, \
+lose the disk of POD, cut POD, cut POD from POD, heal, roll out, scale to NUMBER, stop the store, start the store, or a \
+command as JSON; in place of a POD, “zone ZONE” and “group GROUP” also work";
 const MAX_WAIT: Duration = Duration::from_secs(3600);
 
-/// Parses an action in words, or a command as JSON.
-pub(crate) fn parse_commands(text: &str) -> Result<Vec<RunAction>, String> {
-    if text.starts_with('{') {
-        return RunAction::parse(text).map(|command| vec![command]).map_err(|error| error.to_string());
-    }
-    let text = text.split_ascii_whitespace().collect::<Vec<_>>().join(" ").replace(" zone ", " zone:");
-    let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() }.into();
-    let command = match text.split(' ').collect::<Vec<_>>()[..] {
-        [verb @ ("kill" | "lose"), pod] => Command::Kill { pod: pod.into(), dark: verb == "lose" },
-        ["stop", pod] => Command::Terminate { pod: pod.into() },
-        ["start", pod] => Command::Start { pod: pod.into(), rename: None, address: None },
-        ["pause", pod] => Command::Pause { pod: pod.into() },
-        ["resume", pod] => Command::Resume { pod: pod.into() },
-        ["cut", pod] => Command::Partition { parts: vec![Vec::new(), vec![pod.into()]] },
-        ["cut", one, "from" | "and", other] | ["cut", one, other] => {
-            return Ok(vec![cut(one, other), cut(other, one)]);
-        }
-        ["heal"] => Command::Heal {},
-        _ => return Err(CHOICES.to_owned()),
-    };
-    Ok(vec![command.into()])
+/// Adds actions to a running figure, and carries out those before the first wait. Returns when the last one ends.
+pub fn schedule_actions(figure: &mut Figure, text: &str) -> Result<Instant, BlockError> {
+    let mut link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
+    let Schedule { action_count, first_wait } = schedule(text, &mut link)?;
+    figure.continue_with(link.scenario.steps, action_count, first_wait.unwrap_or(link.at))?;
+    Ok(link.at)
 }
 
-/// Adds the actions to the scenario, and moves the permalink to their end.
-pub(super) fn schedule(lines: &str, permalink: &mut RunLink) -> Result<(), BlockError> {
-    if lines.trim().is_empty() {
-        return Ok(());
+#[derive(Default)]
+pub(super) struct Schedule {
+    action_count: u32,
+    first_wait: Option<Instant>,
+}
+
+/// Adds the actions to the scenario, and moves the link to their end.
+pub(super) fn schedule(text: &str, link: &mut RunLink) -> Result<Schedule, BlockError> {
+    let mut schedule = Schedule::default();
+    if text.trim().is_empty() {
+        return Ok(schedule);
     }
-    // An invalid scenario is reported when the figure starts.
-    let Ok(mut simulation) = permalink.scenario.start() else { return Ok(()) };
-    for (index, line) in lines.lines().map(str::trim).enumerate() {
-        let actions = line.split(|letter| letter == ';' && !line.starts_with('{'));
-        for text in actions.map(str::trim).filter(|text| !text.is_empty()) {
-            let error = |reason| BlockError::Line { number: index + 1, text: text.to_owned(), reason };
-            if let Some(time) = text.strip_prefix("wait ") {
-                let time = duration::parse(time.trim()).ok().filter(|time| *time <= MAX_WAIT);
-                permalink.at = permalink.at
-                    + time.ok_or_else(|| error("expected a time such as 1m30s, up to 1h".into()))?;
-                continue;
-            }
-            permalink.at = permalink.at + Duration::from_nanos(1);
-            for command in parse_commands(text).map_err(error)? {
-                let step = RunStep::new(GoDuration(permalink.at.since(Instant::START)), command);
-                schedule_step(&mut simulation, step.clone()).map_err(|reason| error(reason.to_string()))?;
-                permalink.scenario.steps.push(step);
-            }
+    let mut simulation = link.scenario.start().map_err(SimulatorError::from)?;
+    for line @ (_, text) in split_actions(text) {
+        let error = |reason: String| BlockError::in_line(line, reason);
+        if let Some(time) = text.strip_prefix("wait") {
+            let time =
+                duration::parse(&time.trim_start_matches(':').split_whitespace().collect::<String>()).ok();
+            let time = time.filter(|time| *time <= MAX_WAIT);
+            schedule.first_wait.get_or_insert(link.at);
+            link.at =
+                link.at + time.ok_or_else(|| error("expected a time such as 1m30s, up to 1h".into()))?;
+            continue;
+        }
+        link.at = link.at + Duration::from_nanos(1);
+        schedule.action_count += 1;
+        for action in (Context { simulation: &simulation, at: link.at }).parse(text).map_err(error)? {
+            let step = RunStep::new(GoDuration(link.at.since(Instant::START)), action);
+            schedule_step(&mut simulation, step.clone()).map_err(|reason| error(reason.to_string()))?;
+            link.scenario.steps.push(step);
         }
     }
-    Ok(())
+    Ok(schedule)
+}
+
+/// Each action with the number of its line.
+fn split_actions(text: &str) -> Vec<(usize, &str)> {
+    // One command as JSON may have several lines.
+    if text.starts_with('{') && top_level(text.trim()).next().is_none() {
+        return vec![(1, text)];
+    }
+    let mut actions = Vec::new();
+    for (number, line) in numbered_lines(text) {
+        let mut start = 0;
+        for (end, _) in top_level(line).filter(|(_, letter)| *letter == ';').chain([(line.len(), ';')]) {
+            actions.push((number, line[start..end].trim()));
+            start = end + 1;
+        }
+    }
+    actions.retain(|(_, action)| !action.is_empty());
+    actions
+}
+
+struct Context<'a> {
+    /// The cluster at the start of the run, with all steps so far.
+    simulation: &'a Simulation,
+    at: Instant,
+}
+
+impl Context<'_> {
+    fn parse(&self, text: &str) -> Result<Vec<RunAction>, String> {
+        if text.starts_with('{') {
+            return RunAction::parse(text).map(|action| vec![action]).map_err(|error| error.to_string());
+        }
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let text = text.replace(" zone ", " zone:").replace(" group ", " group:");
+        let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() }.into();
+        let command = match text.split(' ').collect::<Vec<_>>()[..] {
+            [verb @ ("kill" | "lose"), pod] => Command::Kill { pod: pod.into(), dark: verb == "lose" },
+            ["stop", pod] => Command::Terminate { pod: pod.into() },
+            ["start", pod] => Command::Start { pod: pod.into(), rename: None, address: None },
+            ["pause", pod] => Command::Pause { pod: pod.into() },
+            ["resume", pod] => Command::Resume { pod: pod.into() },
+            ["forget", pod] => return self.forget(pod),
+            ["lose", "the", "disk" | "disks", "of", pod]
+            | ["lose", "disk", "of", pod]
+            | ["lose", "disk", pod] => {
+                return Ok(vec![Change::LoseDisk { pod: pod.into() }.into()]);
+            }
+            ["cut", pod] => Command::Partition { parts: [self.partition(), vec![vec![pod.into()]]].concat() },
+            ["cut", one, "from" | "and", other] | ["cut", one, other] => {
+                return Ok(vec![cut(one, other), cut(other, one)]);
+            }
+            ["heal"] => Command::Heal {},
+            ["roll", "out", ref group @ ..] | ["rollout", ref group @ ..] => {
+                Command::Rollout { group: self.group(group)? }
+            }
+            ["scale", ref group @ .., "to", count] => {
+                let count = count.parse().map_err(|_| "expected a whole number of pods")?;
+                Command::Scale { group: self.group(group)?, count }
+            }
+            [verb @ ("stop" | "start"), "the", "store"] => Command::Store { down: verb == "stop" },
+            _ => return Err(CHOICES.to_owned()),
+        };
+        Ok(vec![command.into()])
+    }
+
+    /// The steps up to now, in the order in which they run.
+    fn past_actions(&self) -> impl DoubleEndedIterator<Item = &RunAction> {
+        let steps = run_steps(self.simulation);
+        let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
+        ordered.filter(|step| step.instant() <= self.at).map(|step| &step.action)
+    }
+
+    /// The parts of the network. The first also has the pods that none names.
+    fn partition(&self) -> Vec<Vec<String>> {
+        let whole = || vec![Vec::new()];
+        let latest = self.past_actions().rev().find_map(|action| match action {
+            RunAction::Command(Command::Partition { parts }) if !parts.is_empty() => Some(parts.clone()),
+            RunAction::Command(Command::Partition { .. } | Command::Heal {}) => Some(whole()),
+            _ => None,
+        });
+        latest.unwrap_or_else(whole)
+    }
+
+    /// The named group, or else the only one with ingesters.
+    fn group(&self, words: &[&str]) -> Result<String, String> {
+        let groups = self.simulation.world.options.groups.iter();
+        let with_ingesters = groups.filter(|group| !group.foreign && group.target.has_ingester());
+        let names: Vec<_> = with_ingesters.map(|group| group.name.as_str()).collect();
+        match (words, &names[..]) {
+            ([name], _) | ([], [name]) => Ok(name.trim_start_matches("group:").to_owned()),
+            _ => Err(format!("expected the name of one group: {}", names.join(", "))),
+        }
+    }
+
+    fn forget(&self, selector: &str) -> Result<Vec<RunAction>, String> {
+        let pods = &self.simulation.pods;
+        self.simulation
+            .check(&Command::Resume { pod: selector.into() })
+            .map_err(|error| error.to_string())?;
+        let ids: Vec<_> = match self.simulation.select_pods(selector) {
+            Ok(selected) => selected
+                .iter()
+                .map(|pod| &pods[*pod as usize])
+                .filter(|pod| pod.is_ingester())
+                .map(|pod| &*pod.name)
+                .collect(),
+            // A later step adds this pod.
+            Err(_) => vec![selector],
+        };
+        let is_down = self.stopped_pods();
+        let cut_off: Vec<_> =
+            self.partition()[1..].iter().flatten().flat_map(|part| self.select(part)).collect();
+        let shows_ring =
+            |pod: &Pod| pod.target.has_ingester() || pod.target.has_distributor() || pod.target.has_querier();
+        let candidates =
+            pods.iter().filter(|pod| !pod.foreign && shows_ring(pod) && !is_down[pod.index as usize]);
+        let via = candidates
+            .min_by_key(|pod| (cut_off.contains(&pod.index), ids.contains(&&*pod.name), pod.is_ingester()));
+        let via = via.ok_or("no pod is running on whose /ring page you could click Forget")?;
+        let forget = |id: &&str| {
+            Command::Forget { via: via.name.to_string(), ring: "ingester".into(), id: (*id).into() }.into()
+        };
+        Ok(ids.iter().map(forget).collect())
+    }
+
+    /// For each pod, whether a step has stopped or paused it.
+    fn stopped_pods(&self) -> Vec<bool> {
+        let pods = &self.simulation.pods;
+        let mut is_down: Vec<_> =
+            pods.iter().map(|pod| pod.ordinal >= self.simulation.desired_count(pod.group as usize)).collect();
+        for action in self.past_actions() {
+            let (selector, running_count) = match action {
+                RunAction::Command(
+                    Command::Kill { pod, .. } | Command::Terminate { pod } | Command::Pause { pod },
+                )
+                | RunAction::Change(Change::LoseDisk { pod }) => (pod.clone(), 0),
+                RunAction::Command(Command::Start { pod, .. } | Command::Resume { pod }) => {
+                    (pod.clone(), usize::MAX)
+                }
+                RunAction::Command(Command::Scale { group, count }) => (format!("group:{group}"), *count),
+                _ => continue,
+            };
+            for pod in self.select(&selector) {
+                is_down[pod as usize] = pods[pod as usize].ordinal >= running_count;
+            }
+        }
+        is_down
+    }
+
+    fn select(&self, selector: &str) -> Vec<u32> {
+        self.simulation.select_pods(selector).unwrap_or_default()
+    }
 }

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::RunSpec;
+
 use super::{Attributes, BlockError};
 use crate::base::time::Instant;
 use crate::cluster::endpoints::ring;
 use crate::dskit::ring::{DisplayedState, Ring, RingConfig};
-use crate::sim::Options;
 use crate::simulator::setup::from_ring::{list_ingesters, scenario_from_ingesters};
 use crate::simulator::setup::own_cluster::ClusterShape;
 use crate::simulator::share::{LinkError, RunLink};
@@ -24,7 +25,14 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLi
         return Err(attributes.error(key, "This has its own cluster. Give either it or “ingesters”."));
     }
     let zones = attributes.get("zones").unwrap_or_else(|| "1".to_owned());
-    let names: Vec<_> = zones.split([',', ' ', '[', ']']).filter(|name| !name.is_empty()).collect();
+    let names: Vec<_> = zones
+        .split(|letter: char| letter.is_whitespace() || ",[]\"'".contains(letter))
+        .filter(|name| !name.is_empty())
+        .collect();
+    if names.iter().any(|name| name.contains('#') || name.starts_with(['(', '/'])) {
+        return Err(attributes
+            .error("zones", "Only list the zones’ names. In a block, a comment begins with a space and #."));
+    }
     let is_count = zones.parse::<i64>().is_ok();
     let zone_count = if is_count { zones.clone() } else { names.len().to_string() };
     let shape =
@@ -58,15 +66,25 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLi
     Ok(Some(RunLink { at: Instant::START + START, ..RunLink::new(scenario.into()) }))
 }
 
-pub(super) fn set_replication(attributes: Attributes<'_>, options: &mut Options) -> Result<(), BlockError> {
+pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut RunSpec) -> Result<(), BlockError> {
     let factor = attributes.parse("replication-factor", "Enter a whole number from 1 to 100.", |text| {
         text.parse().ok().filter(|factor| (1..=100).contains(factor))
     })?;
-    let is_zone_aware =
-        attributes.parse("zone-awareness", "Enter true or false.", |text| text.parse().ok())?;
+    let is_zone_aware = attributes.parse("zone-awareness", "Enter true or false.", parse_switch)?;
+    let has_volumes = attributes.parse("volumes", "Enter true or false.", parse_switch)?;
+    spec.settings.volumes = has_volumes.unwrap_or(spec.settings.volumes);
+    let options = &mut spec.options;
     options.replication_factor = factor.unwrap_or(options.replication_factor);
     options.zone_awareness_enabled = is_zone_aware.unwrap_or(options.zone_awareness_enabled);
     Ok(())
+}
+
+fn parse_switch(text: &str) -> Option<bool> {
+    match text.to_ascii_lowercase().as_str() {
+        "true" | "yes" | "on" => Some(true),
+        "false" | "no" | "off" => Some(false),
+        _ => None,
+    }
 }
 
 /// A scenario file with the names, zones and tokens of a ring page. Ingesters that aren't ACTIVE are down.

@@ -2,14 +2,12 @@ use super::*;
 use crate::draw::adaptive_svg::render_adaptive_svg;
 use crate::draw::geometry::Size;
 use crate::figure::Figure;
-use crate::figure::views::paint_still;
+use crate::figure::still::paint_still;
 
 const OURS: &str = "ingesters: 9\nzones: eu-1a, eu-1b, eu-1c\nnames: logs-{zone}-{n}\n";
 
 fn open(text: &str, file: Option<&str>) -> Result<Figure, BlockError> {
-    let attributes = parse_block(text)?;
-    let attribute = |name: &str| Some(attributes.iter().find(|(key, _)| key == name)?.1.clone());
-    let mut figure = Figure::from_spec(resolve_options(&attribute, file)?).unwrap();
+    let mut figure = Figure::from_spec(FigureBlock::find_in(text)?.resolve(file)?).unwrap();
     figure.finish_pending_work();
     Ok(figure)
 }
@@ -45,6 +43,18 @@ fn a_mistake_gives_its_line_and_the_choices() {
         ("ingesters: 2\nzones: 3", "zones: 3", "2 zones"),
         ("ingesters: 3\nnames: loki", "names: loki", "{n}"),
         ("zones: 3", "zones: 3", "ingesters"),
+        ("ingesters: 3\nzones: [a, b", "Line 2", "]"),
+        ("ingesters: 6\nzones: a, b# ours", "Line 2", "comment"),
+        ("ingesters: 3\nvolumes: some", "Line 2", "true or false"),
+        ("ingesters: 3\n- kill ingester-1", "Line 2", "do:"),
+        ("ingesters: 3\ndo: forget ingester-7", "Line 2", "ingester-0"),
+        ("ingesters: 3\nobserver: loki-0", "Line 2", "ingester-0"),
+        ("t: 1m\nscenario: nope", "Line 2", "healthy-3"),
+        ("t: 1m\nspeed: fast", "Line 2", "1000"),
+        ("t: 1m\ntheme: drak", "Line 2", "dark"),
+        ("# Runbook\n\nThe figure comes here.", "no ringside block", "```ringside"),
+        ("```yaml\ningesters: 3\n```", "no ringside block", "```ringside"),
+        ("", "no ringside block", "```ringside"),
     ] {
         let error = open(text, None).map(drop).unwrap_err().to_string();
         assert!(error.contains(place) && error.contains(choice), "{error}");
@@ -71,4 +81,84 @@ fn every_view_has_its_own_picture_in_which_names_stay_text() {
         svg
     });
     assert_eq!(std::collections::BTreeSet::from(pictures).len(), 6);
+}
+
+#[test]
+fn a_block_means_the_same_however_its_yaml_and_its_fence_are_typed() {
+    let spec_of = |text: &str| FigureBlock::find_in(text).unwrap().resolve(None).unwrap();
+    let plain = spec_of("ingesters: 6\nzones: a, b\nvolumes: false\ndo: kill ingester-1\nwait: 5s");
+    for text in [
+        "# ours\ningesters: 6 # six\nzones: a, b  # as in production\nvolumes: no\ndo: kill ingester-1 # it's gone\nwait: 5 s",
+        "\u{feff}---\r\n'ingesters': \"6\"\r\nzones: [\"a\", 'b']\r\nvolumes: False\r\ndo: [kill ingester-1, wait 5s]\r\n",
+        "ingesters:\t6\nzones:\n- a\n- b\nvolumes:\u{a0}off\ndo: # then\n  - \"kill ingester-1\"\n\n  - wait: 5s",
+        "```ringside title=\"Ours\"\ningesters: 6\nzones: a b\nvolumes: false\ndo: |\n  kill ingester-1\n  wait 5s\n```",
+        "  ~~~ {.ringside}\n  ingesters: 6\n  zones: a,b\n  volumes: false\n  do: kill ingester-1; wait 5s\n  ~~~\nt: 1h",
+    ] {
+        assert_eq!(spec_of(text), plain, "{text}");
+    }
+}
+
+#[test]
+fn a_caption_keeps_its_hashes_colons_and_inner_quotes() {
+    for (written, expected) in [
+        ("Incident #42: the # of [pods]", "Incident #42: the # of [pods]"),
+        ("\"a\" isn't \"b\"  # note", "\"a\" isn't \"b\""),
+        ("'it''s # 1' # note", "it's # 1"),
+        (">\n  Two\n  lines", "Two lines"),
+    ] {
+        assert_eq!(
+            FigureBlock::parse(&format!("caption: {written}")).unwrap().get("caption").unwrap(),
+            expected
+        );
+    }
+}
+
+#[test]
+fn a_second_cut_adds_to_the_first_until_the_network_heals() {
+    let cuts = "ingesters: 6\ndo: cut ingester-1\ndo: cut ingester-2\n";
+    assert_eq!(ask(&open(cuts, None).unwrap(), "rings"), "3");
+    assert_eq!(ask(&open(&format!("{cuts}do: heal; cut ingester-3"), None).unwrap(), "rings"), "2");
+}
+
+#[test]
+fn forget_goes_through_a_pod_that_still_runs() {
+    let text =
+        "ingesters: 6\ndo: kill ingester-0; kill ingester-1\nwait: 70s\ndo: forget ingester-1\nwait: 5s";
+    let figure = open(text, None).unwrap();
+    assert_eq!([ask(&figure, "state ingester-1"), ask(&figure, "queries")], ["no entry", "works, no spare"]);
+}
+
+#[test]
+fn a_rollout_without_volumes_and_lost_disks_lose_lines() {
+    for (lines, is_lost) in [
+        ("do: roll out", false),
+        ("volumes: false\ndo: roll out", true),
+        ("do: lose the disks of group ingester", true),
+    ] {
+        let figure = open(&format!("ingesters: 3\n{lines}\nwait: 3m"), None).unwrap();
+        assert_eq!(figure.simulation().world.ledger.tally.lines_lost > 0, is_lost, "{lines}");
+    }
+}
+
+#[test]
+fn a_mistake_in_a_quiz_or_a_log_block_has_its_line() {
+    let figure = open("ingesters: 3", None).unwrap();
+    for lines in ["ask: rigs", "do: kill loki-0\nask: rings", "- 3 in nowhere: Three"] {
+        let result = quiz::Quiz::parse(&format!("Why?\n{lines}\n- 1: One\n- 2: Two"))
+            .and_then(|quiz| quiz.check(&figure));
+        assert!(matches!(result, Err(BlockError::Line { number: 2, .. })), "{lines}: {result:?}");
+    }
+    let result = log::LogBlock::parse("ingesters: 3\npod: loki-9").unwrap().select(&figure);
+    assert!(matches!(result, Err(BlockError::Line { number: 2, .. })), "{result:?}");
+}
+
+#[test]
+fn the_messages_view_stays_on_one_pod_of_the_lost_zone() {
+    let mut subjects = vec!["logs-eu-1b-0", "logs-eu-1b-1", "logs-eu-1b-2"];
+    for wait in [10, 20, 45, 70, 200] {
+        let mut figure = open(&format!("{OURS}do: lose zone eu-1b\nwait: {wait}s"), None).unwrap();
+        let title = paint_still("messages", &mut figure, Size { width: 800.0, height: 400.0 }).unwrap().title;
+        subjects.retain(|pod| title.contains(pod));
+        assert!(!subjects.is_empty(), "after {wait} s: {title}");
+    }
 }

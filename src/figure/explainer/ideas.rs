@@ -4,9 +4,26 @@
 use super::drawing::Drawing;
 use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
 use super::query::Query;
-use super::{SettingsError, explain, states};
+use super::settings::Settings;
+use super::{Explanation, SettingsError, bend, lines, piles, rings, states};
 
 type Draw = fn(&Query, f64) -> Result<Drawing, SettingsError>;
+
+const STATIC_IDEAS: [(&str, Draw); 13] = [
+    ("walk", |query, width| about_ring(query, width, rings::walk)),
+    ("capacity", |query, width| about_ring(query, width, piles::capacity)),
+    ("hash", |query, width| about_ring(query, width, piles::hash)),
+    ("modulo", |query, width| about_ring(query, width, piles::modulo)),
+    ("bend", |query, width| about_ring(query, width, bend::draw)),
+    ("growth", |query, width| about_ring(query, width, rings::growth)),
+    ("shares", |query, width| about_ring(query, width, rings::shares)),
+    ("zones", |query, width| about_ring(query, width, rings::zones)),
+    ("pushes", |query, width| about_ring(query, width, rings::pushes)),
+    ("queries", |query, width| about_ring(query, width, rings::queries)),
+    ("lines", |query, width| about_ring(query, width, lines::draw)),
+    ("lists", |query, width| lists::draw(query, clamp_width(width))),
+    ("forget", |query, width| forget::draw(query, clamp_width(width))),
+];
 
 const SIMULATED_IDEAS: [(&str, Draw); 6] = [
     ("wave", wave::draw),
@@ -26,11 +43,15 @@ pub fn is_simulated(query: &str) -> bool {
 /// Draws an explainer without a simulation, at a width in CSS pixels.
 pub fn draw_static(query_string: &str, width: f64) -> Result<Drawing, SettingsError> {
     let query = Query::parse(query_string);
-    match query.text("idea") {
-        Some("lists") => lists::draw(&query, clamp_width(width)),
-        Some("forget") => forget::draw(&query, clamp_width(width)),
-        _ => explain(query_string, width).map(Drawing::from),
-    }
+    query.choice("idea", &STATIC_IDEAS)?(&query, width)
+}
+
+fn about_ring(
+    query: &Query,
+    width: f64,
+    draw: fn(&Settings, f64) -> Explanation,
+) -> Result<Drawing, SettingsError> {
+    Ok(draw(&Settings::read(query)?, width.clamp(240.0, 960.0).floor()).into())
 }
 
 /// Draws an explainer that runs a simulation, at a width in CSS pixels.

@@ -16,8 +16,7 @@ mod states;
 #[cfg(test)]
 mod tests;
 
-pub use settings::SettingsError;
-use settings::{Idea, Settings};
+pub use query::SettingsError;
 
 use crate::draw::geometry::Point;
 
@@ -50,21 +49,7 @@ pub struct RingTargets {
 /// Draws the explainer that a query string describes, such as `idea=modulo&ingesters=4&from=3`, at a width in
 /// CSS pixels.
 pub fn explain(query: &str, width: f64) -> Result<Explanation, SettingsError> {
-    let settings = Settings::parse(query)?;
-    let width = width.clamp(240.0, 960.0).floor();
-    Ok(match settings.idea {
-        Idea::Capacity => piles::capacity(&settings, width),
-        Idea::Hash => piles::hash(&settings, width),
-        Idea::Modulo => piles::modulo(&settings, width),
-        Idea::Bend => bend::draw(&settings, width),
-        Idea::Growth => rings::growth(&settings, width),
-        Idea::Shares => rings::shares(&settings, width),
-        Idea::Walk => rings::walk(&settings, width),
-        Idea::Zones => rings::zones(&settings, width),
-        Idea::Pushes => rings::pushes(&settings, width),
-        Idea::Queries => rings::queries(&settings, width),
-        Idea::Lines => lines::draw(&settings, width),
-    })
+    Ok(ideas::draw_static(query, width)?.explanation)
 }
 
 fn ingester_name(index: usize) -> String {

@@ -1,10 +1,21 @@
-//! The settings of an explainer about gossip, read by name from a query string.
+//! The settings of an explainer, read by name from a query string.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use super::SettingsError;
 use crate::base::query;
+use crate::loki::LabelsError;
+
+/// Why an explainer’s settings are invalid.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum SettingsError {
+    #[error("there is no setting `{0}`")]
+    Unknown(String),
+    #[error("{name}: {value:?} is not allowed")]
+    Value { name: String, value: String },
+    #[error(transparent)]
+    Labels(#[from] LabelsError),
+}
 
 #[derive(Debug, Clone)]
 pub(super) struct Query(Vec<(String, String)>);
@@ -17,8 +28,16 @@ impl Query {
 
     /// The last value of a setting. An empty one counts as missing.
     pub(super) fn text(&self, name: &str) -> Option<&str> {
-        let (_, value) = self.0.iter().rfind(|(key, _)| key == name)?;
-        (!value.is_empty()).then_some(value)
+        self.values(name).next_back().filter(|value| !value.is_empty())
+    }
+
+    pub(super) fn values<'q>(&'q self, name: &str) -> impl DoubleEndedIterator<Item = &'q str> {
+        self.0.iter().filter(move |(key, _)| key == name).map(|(_, value)| value.as_str())
+    }
+
+    pub(super) fn allow_only(&self, names: &[&str]) -> Result<(), SettingsError> {
+        let unknown = self.0.iter().find(|(key, _)| !key.is_empty() && !names.contains(&key.as_str()));
+        unknown.map_or(Ok(()), |(key, _)| Err(SettingsError::Unknown(key.clone())))
     }
 
     pub(super) fn number(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use xxhash_rust::xxh64::xxh64;
 
-use super::settings::{Idea, Settings};
+use super::settings::Settings;
 use super::{Explanation, RingTargets, describe_moves, ingester_name};
 use crate::base::text::{format_count, format_list, plural};
 use crate::base::time::WallTime;
@@ -44,7 +44,7 @@ pub(super) fn now() -> WallTime {
 }
 
 fn zone_of(ingester: usize, settings: &Settings) -> usize {
-    if settings.idea == Idea::Zones { 1 + ingester * (ZONES.len() - 1) / settings.ingester_count } else { 0 }
+    if settings.has_zones { 1 + ingester * (ZONES.len() - 1) / settings.ingester_count } else { 0 }
 }
 
 /// A ring of `ingester_count` ingesters. Each keeps its tokens when there are more ingesters or more tokens.

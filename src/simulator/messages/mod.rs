@@ -5,20 +5,24 @@ mod story;
 #[cfg(test)]
 mod tests;
 
+use std::ops::Range;
 use std::time::Duration;
 
-use ringside_engine::internal::{RunSpec, Trace, checkpoint_before};
+use ringside_engine::internal::{Change, RunAction, RunSpec, Trace, checkpoint_before};
 pub(crate) use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
 
 use crate::base::time::Instant;
-use crate::sim::{AdvanceResult, Simulation, StoreKind};
+use crate::sim::{AdvanceResult, Command, Simulation, StoreKind};
 use crate::simulator::run::branch::{Branch, WORK_SLICE};
 use crate::simulator::run::log_store::{LogStore, StoredLogLine};
+use crate::simulator::story::phrases::affected_pods;
 use crate::simulator::view::ring_view::next_heartbeat;
 
 /// The longest story: ten attempts to join take five minutes.
 const MAX_WINDOW: Duration = Duration::from_secs(330);
+/// Enough for a probe and the fault before it, and for a routine heartbeat.
+const LEAD: Duration = Duration::from_secs(30);
 /// Above this many pods, the trace leaves out repeated gossip.
 const MAX_DETAILED_PODS: usize = 30;
 /// A trace starts over at this size, which is about 30 MB.
@@ -40,24 +44,57 @@ impl MessageReplay {
         replay: &mut Option<Self>,
         branch: &mut Branch,
         (at, line): (Instant, Option<&StoredLogLine>),
+        has_budget: impl FnMut() -> bool,
+    ) -> Option<MessageStory> {
+        let window = window_start(&branch.record().log, at)..at;
+        Self::tell(replay, branch, window, has_budget, &|trace| MessageStory::new(trace, at, line))
+    }
+
+    /// Like [`Self::story`] at the cursor, but it stays on the pods that the latest fault named.
+    pub(crate) fn story_of_latest_fault(
+        replay: &mut Option<Self>,
+        branch: &mut Branch,
+        has_budget: impl FnMut() -> bool,
+    ) -> Option<MessageStory> {
+        /// By then, even a large cluster has declared a pod dead.
+        const MAX_LENGTH: Duration = Duration::from_secs(90);
+
+        let now = branch.now();
+        let past = branch.run_steps().iter().filter(|step| step.instant() <= now);
+        let faults = past.map(|step| (step.instant(), struck_pods(&step.action, branch.simulation())));
+        let Some((struck_at, pods)) = faults.filter(|(_, pods)| !pods.is_empty()).max_by_key(|(at, _)| *at)
+        else {
+            return Self::story(replay, branch, (now, None), has_budget);
+        };
+        let at = now.min(struck_at + MAX_LENGTH);
+        let window = struck_at.saturating_sub(LEAD)..at;
+        Self::tell(replay, branch, window, has_budget, &|trace| {
+            MessageStory::of_pods(trace, &pods, struck_at, at)
+        })
+    }
+
+    fn tell(
+        replay: &mut Option<Self>,
+        branch: &mut Branch,
+        Range { start: window_start, end: at }: Range<Instant>,
         mut has_budget: impl FnMut() -> bool,
+        tell: &dyn Fn(&Trace) -> MessageStory,
     ) -> Option<MessageStory> {
         if branch.simulation().world.options.store != StoreKind::Memberlist {
             return Some(MessageStory::without_gossip(branch.simulation().world.options.store));
         }
-        replay.take_if(|replay| !replay.can_reach(branch, at));
-        let replay = replay.get_or_insert_with(|| Self::new(branch, at));
+        replay.take_if(|replay| !replay.can_reach(branch, window_start, at));
+        let replay = replay.get_or_insert_with(|| Self::new(branch, window_start, at));
         replay.at = at;
         while !replay.advance(whole_second(at) + LOOKAHEAD) {
             if !has_budget() {
                 return None;
             }
         }
-        Some(MessageStory::new(&replay.trace, at, line))
+        Some(tell(&replay.trace))
     }
 
-    fn new(branch: &mut Branch, at: Instant) -> Self {
-        let window_start = window_start(&branch.record().log, at);
+    fn new(branch: &mut Branch, window_start: Instant, at: Instant) -> Self {
         let mut simulation = checkpoint_before(branch.timeline_mut(), window_start);
         (simulation.world.watch_packets, simulation.world.followed) = (false, None);
         follow_heartbeats(&mut simulation);
@@ -66,11 +103,11 @@ impl MessageReplay {
     }
 
     /// Whether to continue this replay, and not to start from a checkpoint again.
-    fn can_reach(&self, branch: &Branch, at: Instant) -> bool {
+    fn can_reach(&self, branch: &Branch, window_start: Instant, at: Instant) -> bool {
         let has_window = || {
             let useful =
                 self.window_start..=self.trace.end.clamp(self.window_start, self.window_start + MAX_WINDOW);
-            useful.contains(&window_start(&branch.record().log, at)) && at >= self.at.min(self.trace.start)
+            useful.contains(&window_start) && at >= self.at.min(self.trace.start)
         };
         self.scenario == branch.spec() && (at == self.at || has_window())
     }
@@ -94,6 +131,21 @@ impl MessageReplay {
     }
 }
 
+/// The pods whose gossip an action changes.
+fn struck_pods(action: &RunAction, simulation: &Simulation) -> Vec<u32> {
+    let select = |selector: &String| simulation.select_pods(selector).unwrap_or_default();
+    match action {
+        RunAction::Command(Command::Partition { parts }) => {
+            parts.last().into_iter().flatten().flat_map(select).collect()
+        }
+        RunAction::Change(Change::LoseDisk { pod }) => select(pod),
+        RunAction::Command(Command::Forget { .. } | Command::Disk { .. }) | RunAction::Change(_) => {
+            Vec::new()
+        }
+        RunAction::Command(command) => affected_pods(command, simulation),
+    }
+}
+
 fn begin_trace(simulation: &mut Simulation) -> Trace {
     let is_lean = simulation.pods.len() > MAX_DETAILED_PODS;
     Trace::begin(simulation, is_lean)
@@ -104,8 +156,6 @@ fn begin_trace(simulation: &mut Simulation) -> Trace {
 fn window_start(log: &LogStore, at: Instant) -> Instant {
     /// The longest wait between two attempts to join.
     const MAX_GAP: Duration = Duration::from_secs(65);
-    /// Enough for a probe and the fault before it, and for a routine heartbeat.
-    const LEAD: Duration = Duration::from_secs(30);
 
     let mut first = at;
     for line in log.lines_before(at) {

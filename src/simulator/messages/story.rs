@@ -51,6 +51,34 @@ impl MessageStory {
             })
     }
 
+    /// What has become of the first of `pods` that was in the news after `since`.
+    pub(super) fn of_pods(trace: &Trace, pods: &[u32], since: Instant, at: Instant) -> Self {
+        let subject_of = |line: usize| {
+            let event = &trace.events[line];
+            let subject = match event.log_line()?.1 {
+                _ if event.at < since => return None,
+                LogTopic::ProbeFailed { about }
+                    if event.at <= at + LOOKAHEAD && starts_suspicion(trace, line) =>
+                {
+                    about
+                }
+                LogTopic::MarkedDead { about } if event.at <= at => about,
+                LogTopic::Refuted | LogTopic::JoinResult { .. } if event.at <= at => event.pod,
+                _ => return None,
+            };
+            pods.contains(&subject).then_some(subject)
+        };
+        let mut lines = 0..trace.events.len();
+        if let Some(subject) = lines.clone().find_map(subject_of)
+            && let Some(line) = lines.rfind(|line| subject_of(*line) == Some(subject))
+        {
+            return Self::of_line(trace, line, at);
+        }
+        Self::of_unnoticed_exit(trace, at)
+            .or_else(|| Self::of_routine(trace, at))
+            .unwrap_or_else(|| Self::new(trace, at, None))
+    }
+
     pub(super) fn without_gossip(store: StoreKind) -> Self {
         let reason = match store {
             StoreKind::Consul => "the pods share the ring through Consul",
@@ -103,9 +131,7 @@ impl MessageStory {
 
     /// The latest suspicion, death, refutation or join.
     fn of_news(trace: &Trace, at: Instant) -> Option<Self> {
-        const STEP_SECONDS: u64 = 10;
-
-        let (line, event) = trace.events.iter().enumerate().rfind(|(index, event)| {
+        let (line, _) = trace.events.iter().enumerate().rfind(|(index, event)| {
             let is_within = |age: Duration| (at.saturating_sub(age)..=at).contains(&event.at);
             match event.log_line().map(|(_, topic)| topic) {
                 // Later probes of a pod that is already suspect only repeat the story.
@@ -118,6 +144,13 @@ impl MessageStory {
                 _ => false,
             }
         })?;
+        Some(Self::of_line(trace, line, at))
+    }
+
+    fn of_line(trace: &Trace, line: usize, at: Instant) -> Self {
+        const STEP_SECONDS: u64 = 10;
+
+        let event = &trace.events[line];
         let mut focus =
             Focus { chosen: None, ..Focus::on_line(trace, line, whole_second(event.at) + SPREAD_TIME) };
         let mut caption = explain_line(trace, line);
@@ -139,7 +172,7 @@ impl MessageStory {
                 caption = format!("{pod} has pinged {subject}, and is waiting for an ack.");
             }
         }
-        Some(Self::of(trace, focus, at, caption))
+        Self::of(trace, focus, at, caption)
     }
 
     /// The spread of the last followed heartbeat, and its ingester's ping before it.

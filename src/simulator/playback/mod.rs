@@ -3,7 +3,7 @@
 
 pub mod compare;
 mod following;
-mod pace;
+pub(crate) mod pace;
 pub mod run_until;
 mod undo;
 

@@ -50,7 +50,7 @@ impl AutoSpeed {
 
 /// Whether the run has scheduled commands left, or its health is still going to change. If not, there is no
 /// reason to speed up.
-fn has_pending_changes(run: &Branch) -> bool {
+pub(crate) fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
     let has_scheduled_event = main_step_times(run.run_steps()).any(|at| at > now);
     let is_health_changing = run.record().course.transitions(now).last().is_none_or(|(_, health)| {

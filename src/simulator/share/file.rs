@@ -58,6 +58,16 @@ impl RunLink {
     /// Parses a file. A file with only a scenario opens at the scenario's start.
     pub fn from_file(text: &str) -> Result<Self, LinkError> {
         check_length("the file", text.len(), MAX_FILE_BYTES)?;
+        match text.trim_start().chars().next() {
+            None => return Err(shape_error("file", "it is empty".into())),
+            Some('{' | '[') => {}
+            Some(_) => {
+                return Err(shape_error(
+                    "file",
+                    "it isn't JSON; a scenario begins with {, without a fence or a comment".into(),
+                ));
+            }
+        }
         let value: Value =
             serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
         let version = value.get("ringside");

@@ -65,13 +65,21 @@ impl EmbedFormat {
                 element_snippet(site, title, &element_attributes()?, &permalink.to_query_string()?)
             }
             Self::Block => {
-                let lines =
-                    element_attributes()?.into_iter().map(|(name, value)| format!("{name}: {value}\n"));
+                let lines = element_attributes()?.into_iter().map(|(name, value)| block_line(&name, &value));
                 code_block(&lines.collect::<String>(), "ringside")
             }
             Self::Picture => image_snippet(site, title, &permalink.to_query_string()?, options, image_name),
             Self::File => String::new(),
         })
+    }
+}
+
+/// A value gets quotes if a block would take a part of it for a quote or a comment.
+fn block_line(name: &str, value: &str) -> String {
+    if value.starts_with(['"', '\'', '|', '>']) || value.contains('#') {
+        format!("{name}: {}\n", serde_json::Value::from(value))
+    } else {
+        format!("{name}: {value}\n")
     }
 }
 
@@ -204,9 +212,9 @@ mod tests {
                             _ => param?.1,
                         }
                     }
-                    EmbedFormat::Block => snippet
-                        .lines()
-                        .find_map(|line| Some(line.strip_prefix(name)?.strip_prefix(": ")?.into())),
+                    EmbedFormat::Block => {
+                        crate::figure::block::FigureBlock::find_in(&snippet).unwrap().get(name)
+                    }
                     EmbedFormat::File => preview_attribute(name),
                     _ => html_attribute(snippet.split_once("<ringside-figure")?.1, name),
                 };

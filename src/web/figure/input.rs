@@ -17,6 +17,7 @@ use crate::draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE};
 use crate::draw::ring::Rect;
 use crate::draw::{Hover, step_around};
 use crate::figure::Figure as FigureModel;
+use crate::figure::rest::Rest;
 use crate::loki::Labels;
 use crate::sim::Pod;
 use crate::simulator::StopCondition;
@@ -68,6 +69,7 @@ pub(super) fn attach_listeners(state: &Rc<RefCell<FigureState>>) {
         if state.model.look.reduced_motion {
             state.model.run_until(StopCondition::NextMilestone)
         } else {
+            state.rest = Rest::Overruled;
             state.model.set_playing(!state.model.is_playing())
         }
     });
@@ -79,6 +81,7 @@ pub(super) fn attach_listeners(state: &Rc<RefCell<FigureState>>) {
     }
     listen(&buttons.time_slider, &["input"], |state, _| {
         let seconds = state.elements.buttons.time_slider.value_as_number();
+        state.rest.wake(&mut state.model);
         state.model.seek(Instant::START + Duration::try_from_secs_f64(seconds).unwrap_or_default());
     });
     if let Some(link) = &elements.simulator_link {

@@ -26,6 +26,7 @@ use super::surface::Surface;
 use crate::base::time::Instant;
 use crate::draw::palette;
 use crate::draw::pointer::PointerState;
+use crate::figure::rest::Rest;
 use crate::figure::spec::FigureSpec;
 use crate::figure::views::View;
 use crate::figure::{
@@ -80,6 +81,7 @@ struct FigureState {
     /// Whether the figure has been drawn on screen, which sends the walk’s arrow off.
     has_been_seen: bool,
     pointer: PointerState,
+    rest: Rest,
     /// Whether the run has reached the time at which the figure starts. Until then, the placeholder stays
     /// visible.
     is_ready: bool,
@@ -145,6 +147,7 @@ impl Figure {
             is_visible: true,
             has_been_seen: false,
             pointer: PointerState::default(),
+            rest: Rest::default(),
             is_ready: false,
             frame_request_id: None,
             frame_callback: None,
@@ -186,8 +189,7 @@ impl Figure {
             Some("light") => false,
             _ => is_host_dark,
         };
-        let _ = state.elements.container.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
-        state.surface.colours = palette::theme_colours(is_dark);
+        state.set_theme(is_dark);
         state.request_frame();
     }
 
@@ -204,17 +206,20 @@ impl Figure {
 
     /// Starts or pauses playback.
     pub fn set_playing(&self, playing: bool) {
+        self.state.borrow_mut().rest = Rest::Overruled;
         self.update_model(|model| model.set_playing(playing));
     }
 
     /// Seeks to a time, given in seconds since the start.
     pub fn seek(&self, seconds: f64) {
         let offset = Duration::try_from_secs_f64(seconds).unwrap_or_default();
+        self.wake();
         self.update_model(|model| model.seek(Instant::START + offset));
     }
 
     /// Applies a command to the cluster at the current time.
     pub fn apply(&self, command: Command) -> Result<(), SimulatorError> {
+        self.wake();
         self.update_model(|model| model.apply(command))
     }
 
@@ -259,6 +264,11 @@ impl Figure {
             "state": model.permalink_query(),
             "rings": rings_json(model),
         })
+    }
+
+    fn wake(&self) {
+        let state = &mut *self.state.borrow_mut();
+        state.rest.wake(&mut state.model);
     }
 
     /// Applies a change to the model, and requests a frame to show it.
@@ -333,6 +343,11 @@ fn observe_visibility(state: &Rc<RefCell<FigureState>>) -> Option<IntersectionOb
 }
 
 impl FigureState {
+    fn set_theme(&mut self, is_dark: bool) {
+        let _ = self.elements.container.set_attribute("data-theme", if is_dark { "dark" } else { "light" });
+        self.surface.colours = palette::theme_colours(is_dark);
+    }
+
     /// Requests an animation frame, unless one is pending.
     fn request_frame(&mut self) {
         // An off-screen figure still needs frames while it starts up, so that it is ready when it scrolls
@@ -377,6 +392,7 @@ impl FigureState {
         if !self.model.is_searching() {
             self.finish_search(&Value::Null);
         }
+        self.rest.after_frame(&mut self.model, elapsed);
         let is_walking = self.paint(elapsed);
         let branch = self.model.branch();
         self.recovery_point.update(branch.run_steps().len() as u64, branch);
@@ -496,6 +512,7 @@ impl FigureState {
 
     /// Resumes playback after an action, so that the user sees its effect.
     fn resume_playback(&mut self) {
+        self.rest = Rest::default();
         self.model.set_playing(!self.model.look.reduced_motion);
         self.text_cache_key.clear();
     }

@@ -32,7 +32,7 @@ const POST_TO_IFRAME_SCRIPT: &str = "const frame = document.querySelector('ifram
 
 /// Serves `html` from another origin, with `policy` as its content security policy. In both strings,
 /// `RINGSIDE/` is replaced by the site's address.
-fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
+pub(super) fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
     let html = html.replace("RINGSIDE/", &site.address);
     let policy = policy.replace("RINGSIDE/", &site.address);
     let headers = [(CONTENT_TYPE, "text/html; charset=utf-8".to_owned()), (CONTENT_SECURITY_POLICY, policy)];
@@ -161,7 +161,8 @@ fn the_first_release_and_this_build_run_side_by_side_and_agree() {
     let html = format!(
         "<!doctype html><title>x</title><script type=module src={}/ringside.js></script>
         <script type=module src=RINGSIDE/ringside.js></script><iframe width=600 height=300></iframe>
-        <ringside-figure scenario=six-ingesters seed=5 t=1m play=click></ringside-figure>",
+        <ringside-figure scenario=six-ingesters seed=5 t=1m play=click></ringside-figure>
+        <script type=module src=RINGSIDE/blocks.js></script><pre class=ringside>ingesters: 4</pre>",
         serve_first_release()
     );
     let policy = "default-src * 'unsafe-inline' 'wasm-unsafe-eval'";
@@ -174,6 +175,9 @@ fn the_first_release_and_this_build_run_side_by_side_and_agree() {
             document.querySelector('iframe').src = `${arguments[0]}embed.html?${state}&play=click`;
             return { at, knowsGoals: old.constructor.observedAttributes.includes('goal') };
         })()";
+    page.eval("scrollTo(0, 9999)", &[]);
+    page.wait_for_text(".ringside-made >> .figure-sentence", "4 ingesters");
+    page.eval("scrollTo(0, 0)", &[]);
     let old_result = page.eval(script, &[json!(site.address)]);
     assert_eq!(old_result["knowsGoals"], false, "the element is not that of the first release");
     let new_reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "snapshot" })]);
@@ -204,7 +208,7 @@ fn fenced_blocks_become_figures_and_report_their_goals() {
         Screen::DESKTOP,
     );
     page.wait_for_text("ringside-figure >> .figure-hint", "Kill <b>2</b>.");
-    page.wait_for_text("p[role=alert]", "There is no key \"scenari\"");
+    page.wait_for_text("ringside-figure:last-of-type >> [role=alert]", "Line 1, “scenari: healthy-3”");
     page.eval("document.querySelector('ol').scrollIntoView()", &[]);
     page.wait_for_text("ol.ringside-made", "The fast-join reached no other pod");
     page.click("form label");

@@ -1,5 +1,6 @@
 //! Tests the `<ringside-figure>` element, which runs a cluster in any page.
 
+mod docs;
 mod embedding;
 mod stream;
 

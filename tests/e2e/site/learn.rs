@@ -21,7 +21,7 @@ fn scroll_to_step(page: &Page, step: &str) {
 }
 
 #[test]
-fn a_figure_starts_only_near_the_screen_and_waits_at_its_moment() {
+fn a_figure_waits_at_its_moment() {
     let site = Site::start();
     let page = open_lesson(&site.address, "what-can-i-lose", Screen::PHONE);
     let time_of = |step: &str| {
@@ -32,7 +32,6 @@ fn a_figure_starts_only_near_the_screen_and_waits_at_its_moment() {
     };
     page.wait_for_text(&caption_of("one-is-gone"), "loki-4 was killed 5");
     let first_time = time_of("one-is-gone");
-    assert_eq!(time_of("a-whole-zone"), 0);
     scroll_to_step(&page, "a-whole-zone");
     page.wait_for_text(&caption_of("a-whole-zone"), "zone-b");
     assert_eq!(time_of("one-is-gone"), first_time);

@@ -8,6 +8,7 @@ mod home;
 mod hosting;
 mod keyboard;
 mod learn;
+mod redeploy;
 pub(crate) mod screens;
 mod search;
 mod smoke;

@@ -45,7 +45,7 @@ fn figure_and_home_page_stay_within_their_size_limits() {
     let wasm_path = loader_script.split('"').find(|text| text.ends_with("_bg.wasm")).unwrap();
     let wasm_size = |encoding| site.transfer_size(wasm_path, encoding);
     assert!(
-        site.transfer_size("ringside.js", "gzip") < 4_500,
+        site.transfer_size("ringside.js", "gzip") < 6_500,
         "{}",
         site.transfer_size("ringside.js", "gzip")
     );

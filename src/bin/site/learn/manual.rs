@@ -39,6 +39,7 @@ pub(super) struct ManualPage {
     /// The first section is the page's title and introduction.
     pub(super) sections: Vec<ManualSection>,
     html: String,
+    has_figures: bool,
 }
 
 #[derive(Default)]
@@ -105,11 +106,11 @@ impl ManualPage {
             _ => true,
         });
         let mut html = String::new();
-        pulldown_cmark::html::push_html(&mut html, events.into_iter());
+        pulldown_cmark::html::push_html(&mut html, with_live_examples(events).into_iter());
         // Wide tables and texts scroll by themselves, also from the keyboard.
         let html = html.replace("<table>", "<table tabindex=\"0\">");
         let html = html.replace("class=\"language-text\"", "class=\"language-text\" tabindex=\"0\"");
-        Self { file_name: file_name(page), sections, html }
+        Self { file_name: file_name(page), sections, html, has_figures: markdown.contains(FIGURE_FENCE) }
     }
 
     pub(super) fn title(&self) -> &str {
@@ -129,9 +130,30 @@ impl ManualPage {
             }
         };
         let description = self.sections[0].text.split_inclusive(". ").next().unwrap_or_default().trim();
-        let head = PageHead { file: &self.file_name, title: self.title(), description, assets: &["copy.js"] };
+        let assets: &[&str] = if self.has_figures { &["copy.js", "blocks.js"] } else { &["copy.js"] };
+        let head = PageHead { file: &self.file_name, title: self.title(), description, assets };
         layout.render_page(&head, &main_html)
     }
+}
+
+const FIGURE_FENCE: &str = "```ringside";
+
+/// After each example of a fenced block, adds that block itself, which `blocks.js` turns into a figure.
+fn with_live_examples(events: Vec<Event<'_>>) -> Vec<Event<'_>> {
+    let mut result = Vec::new();
+    for event in events {
+        let mut live = String::new();
+        if let (Event::End(TagEnd::CodeBlock), Some(Event::Text(code))) = (&event, result.last())
+            && code.starts_with(FIGURE_FENCE)
+        {
+            pulldown_cmark::html::push_html(&mut live, Parser::new(code));
+        }
+        result.push(event);
+        if !live.is_empty() {
+            result.push(Event::Html(format!("<div class=\"live-example\">{live}</div>").into()));
+        }
+    }
+    result
 }
 
 /// The manual's commands use local files, because it can't know the address of its repository.
@@ -185,6 +207,9 @@ fn anchor(heading: &str) -> String {
 
 /// Where a link of the manual leads on the site. Other files of the repository have no address until that is known.
 fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
+    if let Some(file) = link.strip_prefix("http://localhost:8080/") {
+        return Some(format!("../{file}"));
+    }
     if link.starts_with('#') || link.contains("://") {
         return Some(link.to_owned());
     }

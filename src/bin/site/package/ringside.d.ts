@@ -8,6 +8,8 @@ export interface RingsideAttributes {
   zones?: string;
   "zone-awareness"?: "true" | "false";
   "replication-factor"?: string;
+  /** Whether a pod keeps its disk when it is replaced. */
+  volumes?: "true" | "false";
   /** A pattern such as `loki-{zone}-{n}`. */
   names?: string;
   /** The address of a saved ring page. */

@@ -99,7 +99,7 @@ impl ErrorPage {
                 }
                 None => render_inline(&field("note")?),
             };
-            let figure = figure_element(&scene.to_attributes()?);
+            let figure = figure_element(&scene.to_attributes());
             Ok::<_, String>(html! { (figure) p class="quote" { (note) } (legend_popover()) })
         };
         let explainer = step.block(BlockKind::Explainer);

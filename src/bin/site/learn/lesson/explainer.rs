@@ -68,13 +68,10 @@ impl Explainer {
     }
 
     /// The explainer’s answer after changes such as `{"ingesters": 4}`.
-    pub(super) fn answer_after<'c>(
-        &self,
-        changes: impl Iterator<Item = &'c String>,
-    ) -> Result<String, String> {
+    pub(super) fn answer_after(&self, change: &str) -> Result<String, String> {
         let mut query =
             self.value_of("ingesters").map_or_else(|_| String::new(), |count| format!("from={count}"));
-        for change in changes {
+        if !change.is_empty() {
             let change: Map<String, Value> =
                 serde_json::from_str(change).map_err(|error| error.to_string())?;
             for (name, value) in change {

@@ -8,6 +8,7 @@ use ringside::doctor::logs::LogAnalyzer;
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::dskit::ring::DisplayedState;
 use ringside::figure::Figure;
+use ringside::internal::LogBlock;
 
 use super::scene::LessonScene;
 use crate::learn::source::split_key_value;
@@ -69,22 +70,9 @@ pub(super) fn render_command_output(figure: &Figure) -> Markup {
 
 /// Renders a `log` block: the lines that a simulated pod logs, each with its explanation from the catalogue.
 pub(super) fn render_log(lines: &[String]) -> Result<Markup, String> {
-    let mut scene_lines = Vec::new();
-    let (mut pod, mut filters) = ("", Vec::new());
-    for line in lines {
-        match split_key_value(line)? {
-            ("pod", name) => pod = name,
-            ("only", list) => filters = list.split(", ").collect(),
-            _ => scene_lines.push(line.clone()),
-        }
-    }
-    let scene = LessonScene::from_lines(&scene_lines)?;
-    let log_lines = scene.figure().log_lines(pod).ok_or_else(|| format!("there is no pod `{pod}`"))?;
-    let matching: Vec<_> =
-        log_lines.filter(|(_, text)| filters.iter().any(|filter| text.contains(filter))).collect();
-    if matching.is_empty() {
-        return Err(format!("{pod} logs nothing with {filters:?}"));
-    }
+    let block = LogBlock::parse(&lines.join("\n")).map_err(|error| error.to_string())?;
+    let scene = LessonScene::from_block(block.figure.clone())?;
+    let matching = block.select(scene.figure()).map_err(|error| error.to_string())?;
     let mut catalogue_indices = vec![None; matching.len()];
     let mut analyzer = LogAnalyzer::with_observer(|line_match| {
         catalogue_indices[line_match.line as usize - 1] = line_match.entry

@@ -4,17 +4,8 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::base::go::duration;
-use ringside::figure::{Figure, FigureOptions, FigureProbe};
-use ringside::sim::Command;
-
-use crate::learn::source::split_key_value;
-
-/// The attributes of `<ringside-figure>` that a permalink in the `state` attribute replaces.
-const LINK_ATTRIBUTES: [&str; 6] = ["state", "scenario", "seed", "t", "observer", "tokens"];
-/// The default `tokens` attribute: the number of tokens per ingester, low enough that individual tokens are
-/// visible.
-const DEFAULT_TOKENS_ATTRIBUTE: (&str, &str) = ("tokens", "8");
+use ringside::figure::{Figure, FigureProbe};
+use ringside::internal::{FigureBlock, schedule_actions};
 
 /// The attributes of a `<ringside-figure>` element, by name.
 pub(in crate::learn) type FigureAttributes = BTreeMap<String, String>;
@@ -23,57 +14,43 @@ pub(in crate::learn) type FigureAttributes = BTreeMap<String, String>;
 #[derive(Debug)]
 pub(in crate::learn) struct LessonScene {
     figure: Figure,
-    /// The attributes of the `<ringside-figure>` element, from the lines of the Markdown block.
-    attributes: Vec<(String, String)>,
-    /// Whether the block has `do` or `wait` actions, which change the simulation after it starts.
-    has_actions: bool,
+    block: FigureBlock,
+}
+
+/// Adds what differs between a lesson's figure and one in other pages.
+pub(super) fn set_lesson_defaults(block: &mut FigureBlock) {
+    // With few tokens, each of them is visible.
+    block.set_default("tokens", "8");
+    // A figure stays at the moment that the text describes, until the reader starts it.
+    let is_about_motion = block.get("follow").is_some();
+    block.set_default("play", if is_about_motion { "visible" } else { "click" });
 }
 
 impl LessonScene {
-    /// Builds the scene from the `key: value` lines of a `figure` block. `do` (a command) and `wait` (a
-    /// duration) are actions, which run in order; all other keys are attributes of the element.
+    /// Builds the scene from the lines of a `figure` block.
     pub(in crate::learn) fn from_lines(lines: &[String]) -> Result<Self, String> {
-        let pairs = lines.iter().map(|line| split_key_value(line)).collect::<Result<Vec<_>, _>>()?;
-        let is_action = |(key, _): &&(&str, &str)| ["do", "wait"].contains(key);
-        let attributes =
-            [DEFAULT_TOKENS_ATTRIBUTE].iter().chain(pairs.iter().filter(|pair| !is_action(pair)));
-        let attributes: Vec<_> =
-            attributes.map(|(key, value)| ((*key).to_owned(), (*value).to_owned())).collect();
-        let attribute =
-            |name: &str| attributes.iter().rfind(|(key, _)| key == name).map(|(_, value)| value.clone());
-        let options = FigureOptions::from_attributes(attribute).map_err(|error| error.to_string())?;
-        let figure = Figure::new(options).map_err(|error| error.to_string())?;
-        let mut scene = Self { figure, attributes, has_actions: pairs.iter().any(|pair| is_action(&pair)) };
-        scene.figure.finish_pending_work();
-        pairs.iter().filter(is_action).try_for_each(|(key, value)| scene.apply_action(key, value))?;
-        Ok(scene)
+        Self::from_block(FigureBlock::parse(&lines.join("\n")).map_err(|error| error.to_string())?)
     }
 
-    pub(super) fn apply_action(&mut self, key: &str, value: &str) -> Result<(), String> {
-        if key == "do" {
-            let command = Command::parse(value).map_err(|error| error.to_string())?;
-            return self.figure.apply(command).map_err(|error| error.to_string());
-        }
-        let wait = duration::parse(value).map_err(|error| error.to_string())?;
-        self.figure.seek(self.figure.now() + wait);
+    pub(super) fn from_block(mut block: FigureBlock) -> Result<Self, String> {
+        set_lesson_defaults(&mut block);
+        let spec = block.resolve(None).map_err(|error| error.to_string())?;
+        let mut figure = spec.start().map_err(|error| error.to_string())?;
+        figure.finish_pending_work();
+        Ok(Self { figure, block })
+    }
+
+    /// Carries out what the attribute `do` takes.
+    pub(super) fn apply(&mut self, actions: &str) -> Result<(), String> {
+        let end = schedule_actions(&mut self.figure, actions).map_err(|error| error.to_string())?;
+        self.figure.seek(end);
         self.figure.finish_pending_work();
         Ok(())
     }
 
-    /// Returns the attributes that reproduce this scene in a `<ringside-figure>` element. If the scene has
-    /// actions, it is encoded as a permalink in the `state` attribute.
-    pub(in crate::learn) fn to_attributes(&self) -> Result<FigureAttributes, String> {
-        // A figure stays at the moment that the text describes, until the reader starts it.
-        let is_about_motion = self.attributes.iter().any(|(name, _)| name == "follow");
-        let play = if is_about_motion { "visible" } else { "click" };
-        let mut attributes = FigureAttributes::from([("play".into(), play.into())]);
-        if self.has_actions {
-            let link = self.figure.permalink_query().ok_or("this state has too many commands for a link")?;
-            attributes.insert("state".into(), link);
-        }
-        let is_needed = |name: &str| !self.has_actions || !LINK_ATTRIBUTES.contains(&name);
-        attributes.extend(self.attributes.iter().filter(|(name, _)| is_needed(name)).cloned());
-        Ok(attributes)
+    /// Returns the attributes that reproduce this scene in a `<ringside-figure>` element.
+    pub(in crate::learn) fn to_attributes(&self) -> FigureAttributes {
+        self.block.attributes().into_iter().collect()
     }
 
     pub(in crate::learn) fn figure(&self) -> &Figure {
@@ -115,10 +92,80 @@ pub(in crate::learn) fn figure_element(attributes: &FigureAttributes) -> Markup 
 
 #[cfg(test)]
 mod tests {
+    use ringside::base::prng::Prng;
+    use ringside::internal::{FigureSpec, Quiz, RunLink, resolve_options};
+
     use super::*;
 
     fn lines(text: &str) -> Vec<String> {
         text.lines().map(str::to_owned).collect()
+    }
+
+    /// The lines of a cluster, and the actions for it.
+    fn random_block(prng: &mut Prng) -> (String, Vec<String>) {
+        const ACTIONS: [&str; 14] = [
+            "kill POD",
+            "stop POD",
+            "start POD",
+            "pause POD",
+            "cut POD",
+            "forget POD",
+            "lose the disk of POD",
+            "heal",
+            "roll out",
+            "scale to 5",
+            r#"{"kill": {"pod": "POD"}}"#,
+            "wait 3s",
+            "wait 20s",
+            "wait 1m1s",
+        ];
+
+        let cluster = format!("ingesters: {}\ntokens: 4\nvolumes: {}", 4 + prng.below(3), prng.below(2) == 0);
+        let action =
+            |_| ACTIONS[prng.index(ACTIONS.len())].replace("POD", &format!("ingester-{}", prng.below(3)));
+        (cluster, (0..6).map(action).collect())
+    }
+
+    #[test]
+    fn a_random_block_gives_the_same_run_as_an_element_as_a_quiz_in_a_lesson_and_in_the_cli() {
+        let run_of = |figure: &Figure| RunLink::from_branch(figure.branch());
+        let start = |spec: FigureSpec| {
+            let mut figure = spec.start().unwrap();
+            figure.finish_pending_work();
+            run_of(&figure)
+        };
+        for seed in 0..25 {
+            let mut prng = Prng::stream(seed, "blocks", 0);
+            let (cluster, actions) = random_block(&mut prng);
+            let action_lines = match seed % 3 {
+                0 => format!("do: [{}]", actions.join(", ")),
+                1 => format!("do:\n  - {}", actions.join(" # why\n  - ")),
+                _ => format!("do: {}", actions.join("\ndo: ")).replace("do: wait", "wait:"),
+            };
+            let text = format!("{cluster}\n{action_lines}");
+            let lesson = LessonScene::from_lines(&lines(&text)).unwrap();
+            let expected = run_of(&lesson.figure);
+
+            let mut attributes = lesson.to_attributes();
+            attributes.insert("do".into(), actions.join("; "));
+            assert_eq!(
+                start(resolve_options(&|key| attributes.get(key).cloned(), None).unwrap()),
+                expected,
+                "{text}"
+            );
+
+            let page = format!("# Runbook\n```ringside title=\"Ours\"\n{text}\n```\n").replace('\n', "\r\n");
+            assert_eq!(
+                start(FigureBlock::find_in(&page).unwrap().resolve(None).unwrap()),
+                expected,
+                "{text}"
+            );
+
+            let quiz = Quiz::parse(&format!("Why?\nask: rings\n{action_lines}\n- 1: One\n- 2: Two")).unwrap();
+            let mut asked = LessonScene::from_lines(&lines(&cluster)).unwrap();
+            asked.apply(quiz.actions()).unwrap();
+            assert_eq!(run_of(&asked.figure), expected, "{text}");
+        }
     }
 
     #[test]
@@ -127,8 +174,8 @@ mod tests {
             "scenario: six-ingesters\nt: 61s\ndo: {\"kill\": {\"pod\": \"ingester-4\"}}\nwait: 70s\nspeed: 2";
         let scene = LessonScene::from_lines(&lines(text)).unwrap();
         assert_eq!(scene.fill_placeholders("It is {=state ingester-4}.").unwrap(), "It is UNHEALTHY.");
-        assert_eq!(scene.to_attributes().unwrap()["speed"], "2");
-        assert_eq!(scene.to_attributes().unwrap()["play"], "click");
+        assert_eq!(scene.to_attributes()["speed"], "2");
+        assert_eq!(scene.to_attributes()["play"], "click");
         assert!(scene.fill_placeholders("{=state loki-9}").unwrap_err().contains("loki-9"));
         assert!(scene.fill_placeholders("{=what}").unwrap_err().contains("ask for"));
     }

@@ -105,14 +105,14 @@ impl<'l> StepRenderer<'l> {
         let prediction = Prediction::parse(lines)?;
         let right_index = prediction.correct_choice(subject)?;
         self.right_choices.push((right_index, prediction.choice_count()));
-        prediction.to_html(right_index, self.right_choices.len())
+        Ok(prediction.to_html(right_index, self.right_choices.len()))
     }
 }
 
 fn render_block(kind: BlockKind, lines: &[String], scene: Option<&LessonScene>) -> Result<Markup, String> {
     match kind {
         BlockKind::Figure => {
-            let attributes = scene.ok_or("a figure belongs in a step")?.to_attributes()?;
+            let attributes = scene.ok_or("a figure belongs in a step")?.to_attributes();
             if !attributes.contains_key("idle") {
                 return Err("its figure needs a line `idle: …`, which says what it shows".into());
             }

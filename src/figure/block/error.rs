@@ -1,0 +1,41 @@
+//! Why a block or an element's attributes give no figure.
+
+use crate::base::text::ellipsize;
+use crate::figure::FigureOptionsError;
+use crate::simulator::SimulatorError;
+use crate::simulator::share::LinkError;
+
+#[derive(Debug, thiserror::Error)]
+pub enum BlockError {
+    #[error(transparent)]
+    Options(#[from] FigureOptionsError),
+    #[error(transparent)]
+    File(#[from] LinkError),
+    #[error(transparent)]
+    Simulator(#[from] SimulatorError),
+    #[error("“{key}: {value}”: {reason}")]
+    Value { key: &'static str, value: String, reason: String },
+    #[error("Line {number}, “{text}”: {reason}")]
+    Line { number: usize, text: String, reason: String },
+    #[error("This block needs {0}.")]
+    Missing(&'static str),
+    #[error("there is no ringside block. Begin one with the line ```ringside")]
+    NoBlock,
+}
+
+impl BlockError {
+    pub(super) fn in_line((number, text): (usize, &str), reason: impl Into<String>) -> Self {
+        Self::Line { number, text: ellipsize(text.trim(), 120), reason: reason.into() }
+    }
+
+    /// The keys whose values may have caused the error, the likeliest first.
+    pub(super) fn suspected_keys(&self) -> Vec<&'static str> {
+        match self {
+            Self::Value { key, .. } | Self::Options(FigureOptionsError::Value { name: key, .. }) => vec![key],
+            Self::Options(FigureOptionsError::Stream(_)) => vec!["stream"],
+            Self::Options(FigureOptionsError::Link(LinkError::Value { name, .. })) => vec![name, "state"],
+            Self::Options(_) | Self::File(_) => vec!["scenario", "state", "ring", "ingesters"],
+            Self::Simulator(_) | Self::Line { .. } | Self::Missing(_) | Self::NoBlock => Vec::new(),
+        }
+    }
+}

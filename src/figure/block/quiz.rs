@@ -1,0 +1,137 @@
+//! The block `ringside-predict`: a question that readers answer before the run does.
+
+use ringside_engine::internal::parse_number;
+use serde_json::{Value, json};
+
+use super::syntax::{self, Line};
+use super::{BlockError, FigureBlock, actions};
+use crate::figure::{Figure, FigureProbe};
+use crate::simulator::share::RunLink;
+
+#[derive(Debug, Clone)]
+pub struct Quiz {
+    pub question: String,
+    /// The lines between the question and the choices.
+    head: FigureBlock,
+    pub choices: Vec<QuizChoice>,
+}
+
+#[derive(Debug, Clone)]
+pub struct QuizChoice {
+    /// The answer that makes this choice right: a word, or a range of numbers such as `5..25`.
+    expected: String,
+    /// The cluster that this choice is about, in place of the figure and the quiz's actions.
+    pub scene: Option<FigureBlock>,
+    pub text: String,
+    pub explanation: String,
+}
+
+impl Quiz {
+    /// Parses the question, then `button`, `ask`, `do` and `wait` lines, then the choices. A choice is
+    /// `- ANSWER: TEXT` or `- ANSWER in SCENARIO at TIME: TEXT`, with its explanation in the lines below.
+    pub fn parse(text: &str) -> Result<Self, BlockError> {
+        let lines = syntax::numbered_lines(text);
+        let first = lines
+            .iter()
+            .position(|(_, line)| !syntax::is_blank(line))
+            .ok_or(BlockError::Missing("a question"))?;
+        let (entries, choice_lines) = syntax::read_entries(&lines[first + 1..])?;
+        let mut choices: Vec<QuizChoice> = Vec::new();
+        for line @ (_, text) in choice_lines {
+            let is_indented = syntax::indent(text) > syntax::indent(choice_lines[0].1);
+            match (syntax::list_item(text), choices.last_mut()) {
+                (Some(item), _) if !is_indented => choices.push(QuizChoice::parse(*line, item)?),
+                _ if !is_indented && syntax::is_blank(text) => {}
+                _ if !is_indented
+                    && ["do:", "wait:", "ask:", "button:"]
+                        .iter()
+                        .any(|key| text.trim_start().starts_with(key)) =>
+                {
+                    return Err(BlockError::in_line(*line, "Put this line before the choices."));
+                }
+                (_, Some(choice)) => choice.explanation.extend([text.trim(), " "]),
+                (_, None) => {}
+            }
+        }
+        let head = FigureBlock::from_entries(entries, "button, ask, do, wait")?;
+        if choices.len() < 2 {
+            return Err(BlockError::Missing("two choices such as “- ACTIVE: It stays ACTIVE”"));
+        }
+        Ok(Self { question: lines[first].1.trim().to_owned(), head, choices })
+    }
+
+    pub fn button(&self) -> String {
+        self.head.get("button").unwrap_or_else(|| "See".into())
+    }
+
+    /// The question to the run.
+    pub fn ask(&self) -> String {
+        self.head.get("ask").unwrap_or_default()
+    }
+
+    /// What happens before that, as in the attribute `do`.
+    pub fn actions(&self) -> &str {
+        &self.head.actions
+    }
+
+    /// Finds what would keep this figure from answering, without changing it.
+    pub fn check(&self, figure: &Figure) -> Result<(), BlockError> {
+        let ask = self.head.entry("ask").ok_or(BlockError::Missing("a line “ask: …”"))?;
+        ask.value().parse::<FigureProbe>().map_err(|error| ask.error(error.to_string()))?;
+        for scene in self.choices.iter().filter_map(|choice| choice.scene.as_ref()) {
+            if scene.scenario_file().is_none() {
+                scene.resolve(None)?;
+            }
+        }
+        let mut link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
+        actions::schedule(self.actions(), &mut link).map(drop)
+    }
+
+    /// The form in which `public/predict.js` reads it.
+    pub fn to_json(&self) -> Value {
+        let choices = self.choices.iter().map(|QuizChoice { expected, scene, text, explanation }| {
+            json!({ "is": expected, "scene": scene.as_ref().map(FigureBlock::attributes), "text": text, "explanation": explanation })
+        });
+        json!({
+            "question": self.question,
+            "button": self.button(),
+            "ask": self.ask(),
+            "actions": self.actions(),
+            "choices": choices.collect::<Value>(),
+        })
+    }
+}
+
+impl QuizChoice {
+    fn parse(line: Line<'_>, item: &str) -> Result<Self, BlockError> {
+        let invalid =
+            || BlockError::in_line(line, "Write “- ANSWER: TEXT”, or “- ANSWER in SCENARIO at TIME: TEXT”.");
+        let (claim, text) = item.split_once(':').ok_or_else(invalid)?;
+        let claim = syntax::unquote(claim.trim());
+        let mut choice = Self {
+            expected: claim.clone(),
+            scene: None,
+            text: syntax::unquote(syntax::strip_comment(text, true)),
+            explanation: String::new(),
+        };
+        if let Some((expected, place)) = claim.split_once(" in ") {
+            let (scenario, at) = place.split_once(" at ").ok_or_else(invalid)?;
+            let lines = [(line.0, &*format!("scenario: {scenario}")), (line.0, &*format!("t: {at}"))];
+            choice.scene = Some(FigureBlock::from_lines(&lines, "scenario, t")?);
+            expected.clone_into(&mut choice.expected);
+        }
+        Ok(choice)
+    }
+
+    /// Whether the run's answer makes this choice right.
+    pub fn holds(&self, answer: &str) -> bool {
+        let range = self
+            .expected
+            .split_once("..")
+            .and_then(|(from, to)| Some(parse_number(from)?..=parse_number(to)?));
+        match (range, parse_number(answer)) {
+            (Some(range), Some(answer)) => range.contains(&answer),
+            _ => self.expected == answer,
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! A figure as an image, which has no page around it for its words.
+
+use super::Figure;
+use super::block::BlockError;
+use super::views::find_view;
+use crate::draw::geometry::{Point, Size};
+use crate::draw::palette::Role;
+use crate::draw::scene::{Anchor, Scene};
+use crate::draw::text_width::text_width;
+use crate::loki::service::Availability;
+use crate::simulator::share::outage_picture::{OutagePainter, Picture};
+
+const FONT_SIZE: f64 = 15.0;
+const LINE_HEIGHT: f64 = 22.0;
+const MARGIN: f64 = 16.0;
+
+/// Paints a view at once, however long that takes.
+pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Picture, BlockError> {
+    if name == "outage" {
+        let mut painter = OutagePainter::new(figure.branch());
+        while !painter.advance(|| true) {}
+        return Ok(painter.picture);
+    }
+    let mut scene = Scene::default();
+    let Some(mut view) = find_view(name)? else {
+        figure.paint(size, &mut scene);
+        return Ok(Picture { scene, size, title: figure.narration() });
+    };
+    let title = view.update(figure, &mut || true).unwrap_or_default();
+    Ok(Picture { size: view.paint(figure, size, &mut scene), scene, title })
+}
+
+impl Picture {
+    /// Adds below the picture what a page shows beside it: whether requests work, and the author's caption.
+    pub fn add_footer(&mut self, figure: &Figure, caption: &str) {
+        self.size.height += MARGIN / 2.0;
+        for badge in figure.badges() {
+            let role = match badge.service {
+                Availability::Works => Role::Good,
+                Availability::NoSpare => Role::Warn,
+                Availability::Fails => Role::Bad,
+            };
+            self.add_paragraph(&badge.text, role, true);
+        }
+        self.add_paragraph(caption, Role::Ink, false);
+        self.size.height += MARGIN;
+    }
+
+    fn add_paragraph(&mut self, text: &str, role: Role, is_bold: bool) {
+        let max_width = self.size.width - 2.0 * MARGIN;
+        let mut lines: Vec<String> = Vec::new();
+        for word in text.split_ascii_whitespace() {
+            match lines.last_mut() {
+                Some(line) if text_width(&format!("{line} {word}"), FONT_SIZE, is_bold) <= max_width => {
+                    line.extend([" ", word])
+                }
+                _ => lines.push(word.to_owned()),
+            }
+        }
+        for line in lines {
+            let at = Point::new(self.size.width / 2.0, self.size.height + LINE_HEIGHT / 2.0);
+            let label = self.scene.add_text(at, role, Anchor::Middle, &line);
+            label.size = FONT_SIZE;
+            label.strong = is_bold;
+            self.size.height += LINE_HEIGHT;
+        }
+    }
+}
