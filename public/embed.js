@@ -4,10 +4,10 @@
 const VERSION = 1;
 const ATTRIBUTES = [
   "tokens", "stream", "show", "follow", "speed", "play", "controls", "caption", "hint", "goal", "idle",
-  "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "names", "do",
+  "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "flush-on-shutdown", "names", "do",
 ];
 // Shared links also have names of pictures that no longer exist, and get the ring for those.
-const VIEWS = ["messages", "beliefs", "wave", "lanes", "outage"];
+const VIEWS = ["copies", "messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } @media print { html { color-scheme: light !important } }");
@@ -43,7 +43,7 @@ for (const name of ["ready", "milestone", "verdict", "goal", "error"]) {
 }
 // The height at which the ring is as wide as the frame, for pages that adapt theirs.
 const lines = ["caption", "hint", "goal"].filter((name) => figure.hasAttribute(name)).length;
-const fit = () => tell({ height: Math.round(Math.min(innerWidth, 560) + 150 + 32 * lines) });
+const fit = () => tell({ height: Math.round((figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines) });
 new ResizeObserver(fit).observe(document.documentElement);
 
 const VERBS = ["play", "pause", "seek", "apply", "until", "load", "snapshot", "ask", "theme"];

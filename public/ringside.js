@@ -21,7 +21,8 @@ const FILES = {
 
 /** The attributes that choose a run. */
 export const RUN_ATTRIBUTES = [
-  "scenario", "state", "seed", "t", "observer", "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "names", "ring", "do",
+  "scenario", "state", "seed", "t", "observer", "ingesters", "zones", "zone-awareness", "replication-factor", "volumes",
+  "flush-on-shutdown", "names", "ring", "do",
 ];
 
 async function instantiate(program, glue) {
@@ -69,6 +70,7 @@ place.replaceSync(`
   :host([goal]) { --goal: 0.1; }
   :host([caption]) { --caption: 0.1; }
   :host(:is([controls="time"], [controls="none"])) { --shape: 1.125; }
+  :host([view="copies"]) { height: calc(660px + 300px * var(--lines)); max-height: none; }
   :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
   :host(:is([view="lanes"], [view="outage"])) { height: calc(330px + 300px * var(--lines)); }
   :host([height]) { max-height: none; }

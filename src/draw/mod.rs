@@ -5,6 +5,7 @@ pub(crate) mod adaptive_svg;
 pub mod beliefs;
 pub mod camera;
 mod cluster;
+pub(crate) mod copies;
 pub mod geometry;
 mod interaction;
 pub mod palette;

@@ -1,6 +1,8 @@
 //! A diagram as plain shapes in painting order, grouped by colour and style so that each group takes one draw
 //! call. A scene is refilled for every animation frame and reuses its allocations.
 
+use std::f64::consts::FRAC_PI_2;
+
 use super::geometry::{Point, Size};
 use super::palette::{Role, Tint};
 
@@ -196,7 +198,6 @@ impl Scene {
     }
 
     /// Adds the background, layers and labels of another scene of this size, moved to `corner`.
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
     pub(crate) fn insert(&mut self, other: &Self, corner: Point, size: Size) {
         let moved = |point: Point| Point::new(point.x + corner.x, point.y + corner.y);
         self.add_layer(other.ground, Style::Fill).rect(corner, size.width, size.height);
@@ -292,6 +293,21 @@ impl Layer {
         let Point { x, y } = top_left;
         let (right, bottom) = (x + width, y + height);
         self.outline([top_left, Point::new(right, y), Point::new(right, bottom), Point::new(x, bottom)]);
+    }
+
+    pub(crate) fn rounded_rect(&mut self, top_left: Point, width: f64, height: f64) {
+        self.rect_with_radius(top_left, width, height, 4.0);
+    }
+
+    pub(crate) fn rect_with_radius(&mut self, top_left: Point, width: f64, height: f64, radius: f64) {
+        let radius = (width.min(height) / 2.0).min(radius);
+        let first = top_left.offset(radius, radius);
+        let last = Point::new(top_left.x + width - radius, top_left.y + height - radius);
+        let centers = [last, Point::new(first.x, last.y), first, Point::new(last.x, first.y)];
+        self.outline::<16>(std::array::from_fn(|index| {
+            let angle = ((index / 4) as f64 + (index % 4) as f64 / 3.0) * FRAC_PI_2;
+            centers[index / 4].offset(radius * angle.cos(), radius * angle.sin())
+        }));
     }
 
     pub fn disc(&mut self, center: Point, radius: f64) {

@@ -15,6 +15,8 @@ use crate::simulator::story::stream_to_trace;
 pub struct FigureSpec {
     pub shared: RunLink,
     pub stream: Labels,
+    /// Whether the author named the stream. Otherwise Copies shows the worst one.
+    pub is_stream_chosen: bool,
     pub follow: Option<String>,
     pub speed: Speed,
     pub play: Autoplay,
@@ -23,7 +25,7 @@ pub struct FigureSpec {
 
 impl From<FigureOptions> for FigureSpec {
     fn from(FigureOptions { shared, stream, follow, speed, play, controls }: FigureOptions) -> Self {
-        Self { shared: shared.into(), stream, follow, speed, play, controls }
+        Self { shared: shared.into(), stream, is_stream_chosen: false, follow, speed, play, controls }
     }
 }
 
@@ -43,7 +45,7 @@ impl FigureOptions {
     }
 
     fn from_spec(spec: FigureSpec) -> Result<Self, FigureOptionsError> {
-        let FigureSpec { shared, stream, follow, speed, play, controls } = spec;
+        let FigureSpec { shared, stream, follow, speed, play, controls, .. } = spec;
         Ok(Self { shared: shared.try_into()?, stream, follow, speed, play, controls })
     }
 }
@@ -108,6 +110,7 @@ impl FigureSpec {
         Ok(Self {
             shared: permalink,
             stream: Labels::parse(stream.as_deref().unwrap_or(default_stream))?,
+            is_stream_chosen: attribute("stream").is_some(),
             follow,
             speed: parse_attribute("speed", &attribute, "a number from 0.01 to 1000", parse_speed)?
                 .unwrap_or(Speed::REAL_TIME),

@@ -26,7 +26,8 @@ pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Pictur
         figure.paint(size, &mut scene);
         return Ok(Picture { scene, size, title: figure.narration() });
     };
-    let title = view.update(figure, &mut || true).unwrap_or_default();
+    let caption = view.update(figure, &mut || true).unwrap_or_default();
+    let title = view.describe().unwrap_or(caption);
     Ok(Picture { size: view.paint(figure, size, &mut scene), scene, title })
 }
 

@@ -3,17 +3,20 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::Arrival;
+use ringside_engine::internal::{Arrival, LineAccount};
 
 use super::Figure;
 use super::block::BlockError;
 use crate::base::time::Instant;
 use crate::draw::Interaction;
 use crate::draw::beliefs::{BeliefMatrix, describe_matrix};
-use crate::draw::geometry::Size;
+use crate::draw::copies::streams::Stream;
+use crate::draw::copies::view::{CopiesPicture, StreamChoice};
+use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::Snapshot;
 use crate::draw::wave::{self, Wave};
+use crate::loki::Labels;
 use crate::simulator::messages::{MessageReplay, MessageStory};
 use crate::simulator::share::outage_picture::paint_lanes;
 use crate::simulator::view::heartbeat_spread::{arrivals, is_spread_over};
@@ -26,21 +29,78 @@ pub trait View {
 
     /// Returns the size that it took.
     fn paint(&mut self, figure: &Figure, size: Size, scene: &mut Scene) -> Size;
+
+    /// A text alternative, if the caption doesn't say enough.
+    fn describe(&self) -> Option<String> {
+        None
+    }
 }
 
 /// `None` for the ring.
 pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
     Ok(Some(match name {
         "ring" | "streams" | "modulo" => return Ok(None),
+        "copies" => Box::<Copies>::default(),
         "messages" => Box::<Messages>::default(),
         "beliefs" => Box::<Beliefs>::default(),
         "wave" => Box::<Heartbeat>::default(),
         "lanes" | "outage" => Box::new(Lanes),
         _ => {
-            let reason = "Enter ring, messages, beliefs, wave, lanes or outage.".to_owned();
+            let reason = "Enter ring, copies, messages, beliefs, wave, lanes or outage.".to_owned();
             return Err(BlockError::Value { key: "view", value: name.to_owned(), reason });
         }
     }))
+}
+
+#[derive(Default)]
+struct Copies {
+    /// The second, the number of steps and the stream for which the picture was made.
+    made_for: Option<(u64, usize, Labels)>,
+    picture: Option<CopiesPicture>,
+}
+
+impl View for Copies {
+    fn update(&mut self, figure: &mut Figure, _: &mut dyn FnMut() -> bool) -> Option<String> {
+        let labels = figure.stream_labels();
+        let wanted = Some((
+            figure.now().since(Instant::START).as_secs(),
+            figure.branch().run_steps().len(),
+            labels.clone(),
+        ));
+        if self.made_for != wanted {
+            self.made_for = wanted;
+            let account = LineAccount::new(figure.simulation());
+            let stream = Stream::new(&account, labels);
+            let is_chosen = figure.options.is_stream_chosen || *labels != figure.options.stream;
+            let choice = if is_chosen { StreamChoice::Fixed(&stream) } else { StreamChoice::Worst(labels) };
+            self.picture =
+                Some(CopiesPicture::new(figure.simulation(), &account.shares(), choice, figure.ring_view()));
+        }
+        self.picture.as_ref().map(|picture| {
+            format!("Each column is a log line of {}. {}", picture.stream.name, picture.caption)
+        })
+    }
+
+    fn paint(&mut self, _: &Figure, size: Size, scene: &mut Scene) -> Size {
+        const MARGIN: f64 = 8.0;
+
+        let Some(picture) = &self.picture else { return size };
+        let mut inner = Scene::default();
+        let room = Size { width: size.width - 2.0 * MARGIN, ..size };
+        let (mut taken, _) = picture.paint(room, &mut inner);
+        if taken.height > size.height + MARGIN {
+            // A canvas doesn't scroll, so it does without the dots.
+            inner.clear();
+            (taken, _) = CopiesPicture { groups: Vec::new(), ..picture.clone() }.paint(room, &mut inner);
+        }
+        scene.ground = inner.ground;
+        scene.insert(&inner, Point::new((size.width - taken.width) / 2.0, 0.0), taken);
+        Size { height: taken.height, ..size }
+    }
+
+    fn describe(&self) -> Option<String> {
+        self.picture.as_ref().map(CopiesPicture::describe)
+    }
 }
 
 #[derive(Default)]

@@ -1,6 +1,5 @@
 //! Draws the lanes of pushes and queries. They are quiet while all is well.
 
-use std::f64::consts::FRAC_PI_2;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -8,7 +7,7 @@ use super::{TimelineDiagram, label_width};
 use crate::base::time::{DurationStyle, Instant};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
+use crate::draw::scene::{Anchor, Scene, Style};
 use crate::loki::service::ServiceLevel;
 
 /// Even the shortest failure can be seen.
@@ -69,7 +68,7 @@ impl TimelineDiagram {
         let width = (right - left - 1.0).max(MIN_BAR_WIDTH);
         let height = (self.area.lane_height - 3.0).max(1.0);
         let layer = scene.add_layer(look.fill, Style::Fill).with_opacity(look.opacity);
-        rounded_rect(layer, Point::new(left, y - height / 2.0), width, height);
+        layer.rounded_rect(Point::new(left, y - height / 2.0), width, height);
         let fits = |text: &&str| label_width(text) + BAR_PADDING * 1.5 <= width && height >= 12.0;
         if let Some(text) = texts.into_iter().find(fits) {
             scene.add_text(Point::new(left + BAR_PADDING, y), look.text, Anchor::Start, text);
@@ -90,15 +89,4 @@ pub(crate) fn format_length(length: Duration) -> String {
         seconds @ 120..600 if seconds % 60 > 0 => format!("{} min {} s", seconds / 60, seconds % 60),
         _ => DurationStyle::Short.format(length).replace('\u{202f}', " "),
     }
-}
-
-fn rounded_rect(layer: &mut Layer, Point { x, y }: Point, width: f64, height: f64) {
-    let radius = (width.min(height) / 2.0).min(4.0);
-    let (left, right, top, bottom) = (x + radius, x + width - radius, y + radius, y + height - radius);
-    let centres = [(right, bottom), (left, bottom), (left, top), (right, top)];
-    layer.outline::<16>(std::array::from_fn(|index| {
-        let ((x, y), angle) =
-            (centres[index / 4], ((index / 4) as f64 + (index % 4) as f64 / 3.0) * FRAC_PI_2);
-        Point::new(x + radius * angle.cos(), y + radius * angle.sin())
-    }));
 }

@@ -74,6 +74,8 @@ pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut RunSpec) -> 
     let has_volumes = attributes.parse("volumes", "Enter true or false.", parse_switch)?;
     spec.settings.volumes = has_volumes.unwrap_or(spec.settings.volumes);
     let options = &mut spec.options;
+    let flushes = attributes.parse("flush-on-shutdown", "Enter true or false.", parse_switch)?;
+    options.ingester.flush_on_shutdown = flushes.unwrap_or(options.ingester.flush_on_shutdown);
     options.replication_factor = factor.unwrap_or(options.replication_factor);
     options.zone_awareness_enabled = is_zone_aware.unwrap_or(options.zone_awareness_enabled);
     Ok(())

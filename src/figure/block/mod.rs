@@ -22,9 +22,9 @@ use crate::base::time::Instant;
 use crate::sim::Command;
 use crate::simulator::share::RunLink;
 
-const KEYS: &str = "ingesters, zones, zone-awareness, replication-factor, volumes, names, ring, view, do, wait, scenario, \
-state, seed, t, tokens, stream, observer, follow, speed, play, controls, caption, hint, show, goal, idle, \
-theme, height";
+const KEYS: &str = "ingesters, zones, zone-awareness, replication-factor, volumes, flush-on-shutdown, \
+names, ring, view, do, wait, scenario, state, seed, t, tokens, stream, observer, follow, speed, \
+play, controls, caption, hint, show, goal, idle, theme, height";
 
 /// The lines of a block that describes a figure.
 #[derive(Debug, Clone)]

@@ -474,6 +474,9 @@ impl FigureState {
         }
         self.text_cache_key = key;
         self.elements.update(model, &narration, &badges);
+        if let Some(description) = self.view.as_ref().and_then(|view| view.describe()) {
+            let _ = self.elements.canvas.set_attribute("aria-label", &description);
+        }
         if badges != self.badges {
             self.badges = badges;
             self.queue_event("verdict", &badges_json(&self.model));

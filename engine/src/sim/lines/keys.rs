@@ -18,7 +18,13 @@ impl KeySet {
     }
 
     pub(crate) fn contains(&self, key: u32) -> bool {
-        self.0.iter().any(|range| range.contains(&key.into()))
+        let index = self.0.partition_point(|range| range.end <= key.into());
+        self.0.get(index).is_some_and(|range| range.contains(&key.into()))
+    }
+
+    /// One key of each range.
+    pub(super) fn examples(&self) -> impl Iterator<Item = u32> + Clone {
+        self.0.iter().map(|range| range.start.midpoint(range.end) as u32)
     }
 
     /// From 0 to 1. The division is exact.

@@ -44,6 +44,16 @@ impl LineShares {
     pub fn of(&self, state: LineState) -> f64 {
         self.streams[state as usize].share()
     }
+
+    /// Like [`LineAccount::stream_state`].
+    pub fn state_of(&self, key: u32) -> Option<LineState> {
+        LineState::ALL.into_iter().find(|state| self.streams[*state as usize].contains(key))
+    }
+
+    /// The keys of some streams in this state, however small their share is.
+    pub fn examples(&self, state: LineState) -> impl Iterator<Item = u32> + Clone {
+        self.streams[state as usize].examples()
+    }
 }
 
 struct GapBuilder {

@@ -10,13 +10,15 @@ export interface RingsideAttributes {
   "replication-factor"?: string;
   /** Whether a pod keeps its disk when it is replaced. */
   volumes?: "true" | "false";
+  /** Whether ingesters flush their log lines when they stop. */
+  "flush-on-shutdown"?: "true" | "false";
   /** A pattern such as `loki-{zone}-{n}`. */
   names?: string;
   /** The address of a saved ring page. */
   ring?: string;
   /** What happens before readers see it, such as `kill ingester-1; wait 1m`. */
   do?: string;
-  view?: "ring" | "messages" | "beliefs" | "wave" | "lanes" | "outage";
+  view?: "ring" | "copies" | "messages" | "beliefs" | "wave" | "lanes" | "outage";
   /** A built-in scenario, or the address of a file saved by the simulator. */
   scenario?: string;
   /** A link shared from the simulator. */
@@ -88,7 +90,7 @@ export interface RingsideFigure extends HTMLElement {
   play(): Promise<void>;
   pause(): Promise<void>;
   seek(seconds: number): Promise<void>;
-  /** Runs a command of a scenario: `{ kill: { pod: "ingester-1" } }`. */
+  /** Runs what `do` takes, or a command of a scenario: `{ kill: { pod: "ingester-1" } }`. */
   apply(command: string | Record<string, unknown>): Promise<void>;
   /** Runs until a condition holds, such as `push-fails`; `null` if it doesn't within an hour of virtual time. */
   until(condition: string): Promise<Happened | null>;

@@ -1,0 +1,102 @@
+//! Chooses the lines and the events of a run that the picture has room for.
+
+use std::ops::Range;
+
+use ringside_engine::internal::{Change, LineSpan, LineState, Outcome, RunAction, RunStep, run_steps};
+
+use super::grid::{COLUMN_COUNT, Mark};
+use crate::base::time::Instant;
+use crate::sim::{Command, Simulation};
+
+/// A settled cluster's long past would otherwise take nearly all columns.
+const SHOWN_PAST_SECS: i64 = 60;
+
+struct Stretch {
+    seconds: Range<i64>,
+    /// Of too many stretches, the least important ones are left out.
+    importance: u8,
+    column_count: i64,
+}
+
+impl Stretch {
+    fn length(&self) -> i64 {
+        self.seconds.end - self.seconds.start
+    }
+}
+
+/// The seconds of the lines to show. They are spread evenly, except that even the shortest gap gets a column.
+pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
+    let mut stretches = Vec::new();
+    for alike in spans.chunk_by(|a, b| look_alike(&a.outcome, &b.outcome)) {
+        let end = alike[alike.len() - 1].seconds.end;
+        let importance = match &alike[0].outcome {
+            Outcome::Accepted(fate) if fate.state == LineState::Safe => 0,
+            Outcome::Refused(_) => 1,
+            Outcome::Accepted(fate) => 1 + fate.state as u8,
+        };
+        let start = alike[0].seconds.start.max(-SHOWN_PAST_SECS).min(end - 1);
+        stretches.push(Stretch { seconds: start..end, importance, column_count: 0 });
+    }
+    let is_recent = |stretch: &Stretch| stretch.seconds.end > -SHOWN_PAST_SECS;
+    let worst_recent =
+        stretches.iter().filter(|stretch| is_recent(stretch)).map(|stretch| stretch.importance).max();
+    stretches.retain(|stretch| is_recent(stretch) || Some(stretch.importance) > worst_recent);
+    for _ in 0..COLUMN_COUNT {
+        let open = stretches.iter_mut().filter(|stretch| stretch.column_count < stretch.length());
+        let neediest = open.max_by_key(|stretch| {
+            let first_claim = (stretch.column_count == 0).then_some(stretch.importance);
+            (first_claim, 1_000 * stretch.length() / (2 * stretch.column_count + 1))
+        });
+        if let Some(stretch) = neediest {
+            stretch.column_count += 1;
+        }
+    }
+    let second_of =
+        |stretch: &Stretch, column| stretch.seconds.start + stretch.length() * column / stretch.column_count;
+    stretches
+        .iter()
+        .flat_map(|stretch| (0..stretch.column_count).map(move |column| second_of(stretch, column)))
+        .collect()
+}
+
+fn look_alike(a: &Outcome, b: &Outcome) -> bool {
+    match (a, b) {
+        (Outcome::Accepted(a), Outcome::Accepted(b)) => a.state == b.state && a.copies == b.copies,
+        _ => a == b,
+    }
+}
+
+/// The steps so far that can affect log lines. Of several alike in a row, the first stands for all.
+pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
+    let steps = run_steps(simulation);
+    let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
+    let past = ordered.filter(|step| step.instant() <= simulation.now());
+    let named: Vec<_> = past.filter_map(|step| Some((step.instant(), name_of(&step.action)?))).collect();
+    let to_mark = |alike: &[(Instant, &'static str)]| {
+        let (at, name) = alike[0];
+        let time = at.format_stopwatch(0);
+        let is_at_once = alike[alike.len() - 1].0.since(at).as_secs() == 0;
+        Mark { at, name, full_text: format!("{name} {} {time}", if is_at_once { "at" } else { "from" }) }
+    };
+    named.chunk_by(|a, b| a.1 == b.1).map(to_mark).collect()
+}
+
+fn name_of(action: &RunAction) -> Option<&'static str> {
+    Some(match action {
+        RunAction::Command(Command::Kill { .. }) => "killed",
+        RunAction::Command(Command::Terminate { .. }) | RunAction::Change(Change::Shutdown { .. }) => {
+            "stopped"
+        }
+        RunAction::Command(Command::Start { .. }) => "started",
+        RunAction::Command(Command::Pause { .. }) => "paused",
+        RunAction::Command(Command::Resume { .. }) => "resumed",
+        RunAction::Command(Command::Forget { .. }) => "forgotten",
+        RunAction::Command(Command::Partition { .. } | Command::Cut { .. }) => "cut",
+        RunAction::Command(Command::Heal {}) => "healed",
+        RunAction::Command(Command::Rollout { .. } | Command::OperatorRollout { .. }) => "rollout",
+        RunAction::Command(Command::Scale { .. }) => "scaled",
+        RunAction::Change(Change::LoseDisk { .. }) => "disk lost",
+        RunAction::Change(Change::Flush { .. }) => "flush",
+        _ => return None,
+    })
+}
