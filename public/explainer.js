@@ -97,7 +97,7 @@ class Explainer {
    * @type {Explainer | undefined}
    */
   static #current;
-  /** The settings that no control holds: where the pin was dragged to, the previous number of ingesters, and the reader's labels. */
+  /** The settings that no control holds: where the pin was dragged to, the previous number of ingesters, the buttons pressed earlier, and the reader's labels. */
   #extra = new URLSearchParams();
   /** @type {Explanation | undefined} */
   #shown;
@@ -136,7 +136,7 @@ class Explainer {
       (changes) => {
         if (!changes.some((change) => change.isIntersecting)) return;
         this.#firstSight.disconnect();
-        if (swept) this.#sweep(swept);
+        if (swept) this.#sweep(swept, 0, Number(swept.defaultValue), SWEEP_DELAY_MILLIS);
         else this.#animate();
       },
       { rootMargin: "-20% 0px -40%" },
@@ -180,10 +180,20 @@ class Explainer {
       const input = one(group, "input", HTMLInputElement);
       for (const button of all(group, "button", HTMLButtonElement)) {
         button.addEventListener("click", () => {
+          if (button.value === input.dataset.initial) this.#extra.delete("earlier");
+          else this.#extra.append("earlier", input.value);
           input.value = button.value;
           this.#onInput(input);
         });
       }
+    }
+    for (const button of all(this.#form, "[data-play]", HTMLButtonElement)) {
+      const slider = one(this.#form, `[name=${button.dataset.play}]`, HTMLInputElement);
+      button.addEventListener("click", () => {
+        slider.value = slider.defaultValue;
+        this.#onInput(slider);
+        this.#sweep(slider, Number(slider.defaultValue), (slider.dataset.values ?? "").split(" ").indexOf(button.value));
+      });
     }
     // A slider would change its length under the pointer if the value beside it changed its own.
     for (const slider of all(this.#form, "[data-values]", HTMLInputElement)) {
@@ -307,10 +317,11 @@ class Explainer {
    * @param {(elapsed: number) => boolean} drawFrame
    */
   #play(drawFrame) {
+    cancelAnimationFrame(this.#animationFrame);
     const startedAt = performance.now();
     const step = () => {
       const elapsed = Math.min(MAX_ELAPSED_MILLIS, Math.round(performance.now() - startedAt));
-      if (drawFrame(elapsed) && elapsed < MAX_ELAPSED_MILLIS) this.#animationFrame = requestAnimationFrame(step);
+      this.#animationFrame = drawFrame(elapsed) && elapsed < MAX_ELAPSED_MILLIS ? requestAnimationFrame(step) : 0;
     };
     step();
   }
@@ -322,14 +333,18 @@ class Explainer {
   }
 
   /**
-   * Moves a slider from its start to its initial value.
+   * Moves a slider from one step to another.
    * @param {HTMLInputElement} slider
+   * @param {number} from
+   * @param {number} to
    */
-  #sweep(slider) {
+  #sweep(slider, from, to, delay = 0) {
     this.#play((elapsed) => {
-      const progress = Math.min(1, Math.max(0, (elapsed - SWEEP_DELAY_MILLIS) / SWEEP_MILLIS));
-      slider.value = String(Math.round(progress * Number(slider.defaultValue)));
-      return Boolean(this.#draw()) && progress < 1;
+      const progress = prefersStillness.matches ? 1 : Math.min(1, Math.max(0, (elapsed - delay) / SWEEP_MILLIS));
+      const step = String(Math.ceil(from + progress * (to - from)));
+      if (step === slider.value) return progress < 1;
+      slider.value = step;
+      return Boolean(this.#draw());
     });
   }
 

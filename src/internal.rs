@@ -1,7 +1,9 @@
 //! What Ringside's own programs need of the library besides its released items. Nothing here is released, so it
 //! may change at any time.
 
-pub use ringside_engine::internal::{LineAccount, RunSpec, Trace, generate_run, run_with_line_checks};
+pub use ringside_engine::internal::{
+    LineAccount, LineState, RunSpec, Trace, generate_run, run_with_line_checks,
+};
 
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};

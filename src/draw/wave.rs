@@ -9,12 +9,14 @@ use super::geometry::{Point, Size};
 use super::palette::Role;
 use super::scene::{Anchor, Layer, Scene, Style};
 use crate::base::text::format_count;
+use crate::dskit::memberlist::Config;
 
 /// The colour of the pods that have heard the update. It turns into `FAR` with every hop.
 const NEAR: Role = Role::owner(0);
 const FAR: Role = Role::owner(5);
 /// Half of the gap that each circle has at its top, for its number.
 const LABEL_GAP: f64 = 12.0;
+const ROUND_ROW_HEIGHT: f64 = 22.0;
 
 /// The spread of an update through a cluster.
 #[derive(Debug, Clone, Copy)]
@@ -30,6 +32,10 @@ impl Wave<'_> {
     /// The time from the first message until all pods have heard it.
     pub(crate) fn duration(self) -> Duration {
         self.arrivals.last().map_or(Duration::ZERO, |arrival| arrival.after)
+    }
+
+    pub(crate) fn heard_by(self, time: Duration) -> usize {
+        self.arrivals.partition_point(|arrival| arrival.after <= time)
     }
 
     pub(crate) fn mean_hops(self) -> f64 {
@@ -52,7 +58,7 @@ pub(crate) fn paint(
     scene: &mut Scene,
 ) -> Size {
     scene.ground = Role::Ground;
-    let heard_count = wave.arrivals.partition_point(|arrival| arrival.after <= now);
+    let heard_count = wave.heard_by(now);
     let is_wide = width >= 700.0;
     let side = if is_wide { (width * 0.53).floor() } else { width.min(440.0) };
     let center = Point::new(if is_wide { side } else { width } / 2.0, side / 2.0 + 16.0);
@@ -64,11 +70,42 @@ pub(crate) fn paint(
     let (top_left, chart_height) = if is_wide {
         (Point::new(side + 24.0, (side * 0.1).floor()), side * 0.8)
     } else {
-        (Point::new(0.0, side + 28.0), 220.0)
+        (Point::new(0.0, side + 28.0), 280.0)
     };
     let chart_end = Point::new(width, top_left.y + chart_height);
-    paint_chart(wave, Some(other), heard_count, top_left, chart_end, scene);
+    let rounds_top = chart_end.y - 3.0 * ROUND_ROW_HEIGHT;
+    paint_chart(wave, Some((other, now)), heard_count, top_left, Point::new(width, rounds_top - 8.0), scene);
+    paint_rounds([wave, other], now, Point::new(top_left.x, rounds_top), width, scene);
     Size { width, height: if is_wide { side + 20.0 } else { chart_end.y } }
+}
+
+/// Paints a table of how many pods have heard the update after each round of gossip.
+fn paint_rounds(waves: [Wave; 2], now: Duration, top_left: Point, right: f64, scene: &mut Scene) {
+    const NAME_WIDTH: f64 = 84.0;
+    const MIN_COLUMN_WIDTH: f64 = 42.0;
+
+    let interval = Config::dskit().gossip_interval;
+    let room = right - top_left.x - NAME_WIDTH;
+    let round_count = waves[0].duration().max(waves[1].duration()).div_duration_f64(interval).ceil() as u32;
+    let step = round_count.div_ceil((room / MIN_COLUMN_WIDTH) as u32).max(1);
+    let column_count = round_count.div_ceil(step);
+    let rows = [(None, Role::InkSoft), (Some(waves[0]), NEAR), (Some(waves[1]), Role::InkSoft)];
+    for (index, (wave, role)) in rows.into_iter().enumerate() {
+        let start = top_left.offset(0.0, ROUND_ROW_HEIGHT * (index as f64 + 0.5));
+        scene.add_text(start, role, Anchor::Start, wave.map_or("after round", |wave| wave.name));
+        for column in 1..=column_count {
+            let end = interval * column * step;
+            let text = match wave {
+                None => (column * step).to_string(),
+                Some(wave) if end <= now => format_count(wave.heard_by(end) as u64),
+                Some(_) => "·".to_owned(),
+            };
+            let at = start.offset(NAME_WIDTH + room * f64::from(column) / f64::from(column_count) - 2.0, 0.0);
+            scene.add_text(at, role, Anchor::End, &text).strong = wave.is_some();
+        }
+    }
+    let rule = top_left.offset(0.0, ROUND_ROW_HEIGHT);
+    scene.add_layer(Role::Line, Style::Stroke(1.0)).line(rule, Point::new(right, rule.y));
 }
 
 /// Fills a canvas with `wave`, which is named after its origin, once its first `heard_count` pods have heard it.
@@ -202,7 +239,7 @@ fn paint_link(from: Polar, to: Polar, center: Point, layer: &mut Layer) {
 
 fn paint_chart(
     wave: Wave,
-    other: Option<Wave>,
+    other: Option<(Wave, Duration)>,
     heard_count: usize,
     top_left: Point,
     end: Point,
@@ -217,7 +254,11 @@ fn paint_chart(
     // Two curves need room for their names, and the slower one ends early enough for its label.
     let (top, right) = if other.is_some() { (68.0, 76.0) } else { (36.0, 12.0) };
     let (left, top, right, bottom) = (top_left.x + 44.0, top_left.y + top, end.x - right, end.y - 26.0);
-    let longest = wave.duration().max(other.map_or(Duration::ZERO, Wave::duration)).as_secs_f64().max(0.001);
+    let longest = wave
+        .duration()
+        .max(other.map_or(Duration::ZERO, |(other, _)| other.duration()))
+        .as_secs_f64()
+        .max(0.001);
     let at = |seconds: f64, share: f64| {
         Point::new(left + (right - left) * seconds / longest, bottom + (top - bottom) * share)
     };
@@ -244,12 +285,17 @@ fn paint_chart(
         let point = |(index, arrival): (usize, &Arrival)| at(arrival.after.as_secs_f64(), share(index));
         wave.arrivals[..count].iter().enumerate().map(point).collect()
     };
-    let Some(other) = other else { return paint_curve(&curve_of(wave, heard_count), bottom, NEAR, scene) };
+    let Some((other, now)) = other else {
+        return paint_curve(&curve_of(wave, heard_count), bottom, NEAR, scene);
+    };
     let is_slower = wave.duration() > other.duration();
     for (wave, count, role, is_slower) in
-        [(other, other.arrivals.len(), Role::InkSoft, !is_slower), (wave, heard_count, NEAR, is_slower)]
+        [(other, other.heard_by(now), Role::InkSoft, !is_slower), (wave, heard_count, NEAR, is_slower)]
     {
         paint_curve(&curve_of(wave, count), bottom, role, scene);
+        if count < wave.arrivals.len() {
+            continue;
+        }
         let (anchor, offset) = if is_slower { (Anchor::Start, -6.0) } else { (Anchor::End, -12.0) };
         let seconds = wave.duration().as_secs_f64();
         let x = at(seconds, 1.0).x + offset;
@@ -279,7 +325,6 @@ mod tests {
     use ringside_engine::internal::trace_update;
 
     use super::*;
-    use crate::dskit::memberlist::Config;
 
     #[test]
     fn no_two_pods_overlap() {

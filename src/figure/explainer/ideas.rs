@@ -3,6 +3,7 @@
 
 use super::drawing::Drawing;
 use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
+use super::loss::{crashes, replicas, rollouts};
 use super::query::Query;
 use super::settings::Settings;
 use super::{Explanation, SettingsError, bend, lines, piles, rings, states};
@@ -25,13 +26,19 @@ const STATIC_IDEAS: [(&str, Draw); 13] = [
     ("forget", |query, width| forget::draw(query, clamp_width(width))),
 ];
 
-const SIMULATED_IDEAS: [(&str, Draw); 6] = [
+const SIMULATED_IDEAS: [(&str, Draw); 12] = [
     ("wave", wave::draw),
     ("probe", probe::draw),
     ("clocks", clocks::draw),
     ("first-pod", first_pod::draw),
     ("messages", messages::draw),
     ("states", states::draw),
+    ("memory", crashes::memory),
+    ("wal", crashes::wal),
+    ("hole", replicas::hole),
+    ("quorum", replicas::quorum),
+    ("rollout", rollouts::rollout),
+    ("index", rollouts::index),
 ];
 
 /// Whether the explainer runs a simulation, and so needs [`draw_simulated`].

@@ -1,4 +1,4 @@
-//! Explainers: diagrams that each show one idea of the ring or of gossip, for the lessons.
+//! Explainers: diagrams that each show one idea of the ring, of gossip or of log lines, for the lessons.
 //!
 //! An explainer is a function from a few settings to an SVG and a caption, so
 //! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
@@ -8,6 +8,8 @@ pub(crate) mod drawing;
 mod gossip;
 pub(crate) mod ideas;
 mod lines;
+mod loss;
+mod memo;
 mod piles;
 mod query;
 mod rings;

@@ -2,7 +2,7 @@
 
 use super::SettingsError;
 use super::drawing::Drawing;
-use super::gossip::memoized;
+use super::memo::memoized;
 use super::query::Query;
 use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};

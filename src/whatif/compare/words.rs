@@ -424,7 +424,9 @@ fn describe_new_zones(now: Design, after: Design) -> String {
             describe_size(after)
         ),
     };
-    format!("In the runtime overrides, double the stream limits that are half used. {how}")
+    format!(
+        "In the runtime overrides, double the stream limit of each tenant that uses more than half of it. {how}"
+    )
 }
 
 const fn describe_zone_switch(now: Design, after: Design) -> &'static str {

@@ -39,7 +39,12 @@ pub(crate) static RESTART: Question = Question {
             AllowedValues::OneOf(Strategy::NAMES),
             "one-in-each-zone",
         ),
-        Parameter::new("pace", "the next when Ready, or after seconds", AllowedValues::OneOf(PACES), "ready"),
+        Parameter::new(
+            "pace",
+            "seconds between restarts, or wait until Ready",
+            AllowedValues::OneOf(PACES),
+            "ready",
+        ),
         Parameter::new("wal_replay", "seconds to replay the WAL", AllowedValues::Number(0, 600), "30"),
         Parameter::new(
             "unregister_on_shutdown",

@@ -1,4 +1,4 @@
-//! Tests the essay on gossip, and the space-time diagram on other pages.
+//! Tests the essays on gossip and on log lines, and the space-time diagram on other pages.
 
 use serde_json::json;
 
@@ -25,11 +25,15 @@ fn every_figure_of_the_essay_works_by_keyboard() {
     wait_until_figures_run(&page);
     for (step, control, key, caption) in [
         ("#two-lists", "button[value=older]", "Enter", "keeps its own row"),
-        ("#forget", "[value=running][name=state]", "ArrowRight", "stays forgotten"),
+        ("#forget", "[value=running][name=state]", "ArrowRight", "is dead, and has a row"),
+        ("#forget", "button[value=forget]", "Enter", "stays forgotten"),
+        ("[id='100-ingesters']", "[name=time]", "End", "All 1,000 pods"),
+        (PROBE, "[name=time]", "End", "so it is dead"),
         ("[id='100-ingesters']", "[name=pods]", "Home", "All 100 pods"),
         (PROBE, "[value=killed]", "ArrowRight", "is refuted"),
         (PROBE, "[name=time]", "Home", "no other pod knows yet"),
         ("#two-detectors-two-opinions", "[name=timeout]", "Home", "UNHEALTHY"),
+        ("#the-first-pod", "[name=time]", "End", "was harmless"),
         ("#the-first-pod", "[value=right]", "ArrowRight", "the error is real"),
         ("#the-first-pod", "[name=line]", "Space", "got no address"),
     ] {
@@ -41,6 +45,32 @@ fn every_figure_of_the_essay_works_by_keyboard() {
         assert_no_violation(&page, ESSAY);
     }
     page.assert_console_is_clean();
+}
+
+#[test]
+fn the_reader_causes_each_fault_of_the_essay_on_log_lines_by_keyboard_or_reads_it_without_scripts() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/what-can-i-lose.html", site.address), Screen::DESKTOP);
+    wait_until_figures_run(&page);
+    for (step, control, key, caption) in [
+        ("#memory", "[data-play]", "Enter", "took the 11 lines"),
+        ("#the-write-ahead-log", "[name=moment]", "End", "but no line"),
+        ("#one-is-gone", "[name=sent]", "End", "never catches up"),
+        ("#and-a-second-one", "[name=down]", "ArrowLeft", "The query fails"),
+        ("#and-a-second-one", "[value=wait]", "ArrowRight", "Forget ended the error"),
+        ("#and-a-second-one", "[value=forget]", "ArrowRight", "Every line is back"),
+        ("#one-at-a-time", "[name=restarted]", "End", "7 lines have no copy"),
+        ("#the-index", "[data-play]", "Enter", "closes by itself"),
+    ] {
+        press_on(&page, &format!("{step} .explainer {control}"), key);
+        page.wait_for_text(&format!("{step} figcaption"), caption);
+    }
+    assert_no_violation(&page, "the essay on log lines");
+    page.assert_console_is_clean();
+    page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
+    page.reload();
+    page.wait_for_text("#memory noscript svg", "11 lost");
+    page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": false }));
 }
 
 #[test]

@@ -23,34 +23,36 @@ fn scroll_to_step(page: &Page, step: &str) {
 #[test]
 fn a_figure_waits_at_its_moment() {
     let site = Site::start();
-    let page = open_lesson(&site.address, "what-can-i-lose", Screen::PHONE);
+    let page = open_lesson(&site.address, "who-uses-which-ring", Screen::PHONE);
     let time_of = |step: &str| {
         page.eval(
             "return document.querySelector(`#${arguments[0]} ringside-figure`).currentTime",
             &[json!(step)],
         )
     };
-    page.wait_for_text(&caption_of("one-is-gone"), "loki-4 was killed 5");
-    let first_time = time_of("one-is-gone");
+    page.wait_for_text(&caption_of("simple-scalable-write-read-backend"), "Eight pods");
+    let first_time = time_of("simple-scalable-write-read-backend");
     scroll_to_step(&page, "a-whole-zone");
     page.wait_for_text(&caption_of("a-whole-zone"), "zone-b");
-    assert_eq!(time_of("one-is-gone"), first_time);
+    assert_eq!(time_of("simple-scalable-write-read-backend"), first_time);
     page.assert_console_is_clean();
 }
 
 #[test]
 fn a_wrong_prediction_is_explained_whatever_the_reader_did_to_the_figure() {
     let site = Site::start();
-    let page = open_lesson(&site.address, "what-can-i-lose", Screen::DESKTOP);
-    scroll_to_step(&page, "and-a-second-one");
-    page.wait_for_text(&caption_of("and-a-second-one"), "loki-4 was killed");
-    page.eval("document.querySelector('#and-a-second-one ringside-figure').seek(170)", &[]);
-    page.wait_for_text(&caption_of("and-a-second-one"), "All ingesters");
-    page.click(".predict label");
-    page.click(".predict button");
+    let page = open_lesson(&site.address, "when-it-is-real", Screen::DESKTOP);
+    let step = "fewer-ingesters-than-copies";
+    let in_step = |selector: &str| format!("#{step} {selector}");
+    scroll_to_step(&page, step);
+    page.wait_for_text(&caption_of(step), "Two ingesters");
+    page.eval("return document.querySelector(arguments[0]).seek(30)", &[json!(in_step("ringside-figure"))]);
+    page.wait_for_text(&in_step("ringside-figure >> .figure-clock"), "0:30");
+    page.click(&in_step(".predict label"));
+    page.click(&in_step(".predict button"));
     page.wait_for_text(".predict .right", "All of them fail");
-    page.wait_for_text(".predict .chosen + .reason", "Queries are stricter");
-    page.wait_for_text("#and-a-second-one ringside-figure >> .figure-verdicts", "queries fail");
+    page.wait_for_text(".predict .chosen + .reason", "a push needs two");
+    page.wait_for_text(&in_step("ringside-figure >> .figure-verdicts"), "queries fail");
     assert_eq!(page.eval("return document.activeElement.role", &[]), "status");
     assert_no_violation(&page, "an answered question");
     page.assert_console_is_clean();
@@ -97,7 +99,7 @@ fn lessons_accept_custom_labels_and_cluster_sizes() {
     page.wait_until("the mistake is named", |page| {
         page.eval("return document.querySelector('#stream-labels').ariaInvalid", &[]) == "true"
     });
-    let page = open_lesson(&site.address, "what-can-i-lose", Screen::PHONE);
+    let page = open_lesson(&site.address, "who-keeps-my-logs", Screen::PHONE);
     let slide_script = "const slider = document.querySelector('.losses [name=ingesters]'); slider.value = 10;
         slider.dispatchEvent(new Event('input', { bubbles: true }))";
     page.eval(slide_script, &[]);
@@ -149,11 +151,11 @@ fn lesson_shows_its_answers_and_static_diagrams_without_scripts() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::PHONE);
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": true }));
-    page.navigate("learn/what-can-i-lose.html");
+    page.navigate("learn/who-uses-which-ring.html");
     page.wait_for_text(".answer", "Show the answer");
     let visibility_script = "return [...document.querySelectorAll('ringside-figure > svg')].filter(one => one.checkVisibility()).length";
     page.devtools("Emulation.setScriptExecutionDisabled", json!({ "value": false }));
-    assert_eq!(page.eval(visibility_script, &[]), 4);
+    assert_eq!(page.eval(visibility_script, &[]), 3);
 }
 
 #[test]

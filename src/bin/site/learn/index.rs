@@ -11,23 +11,19 @@ use super::page_layout::{PageHead, PageLayout};
 
 pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
     let on_path = |path: Path| lessons.iter().filter(move |lesson| lesson.path == path);
+    let course = || on_path(Path::Course).zip(1..);
     let main_html = html! {
         main class="wide lessons" id="main" tabindex="-1" {
             h1 { "Learn how Loki’s ring works" }
-            @if let Some(first) = on_path(Path::Course).next() {
-                a class="first-lesson" href=(first.file_name()) data-lesson=(first.name) {
-                    span {
-                        span class="note" { "Start here · " (first.reading_minutes) " minutes" }
-                        strong { (first.heading) }
-                        span { (render_inline(&first.description)) }
-                        span class="button primary" { "Build the ring" }
-                    }
-                    (cover(&first.cover))
+            section {
+                h2 { "Start with three essays" }
+                ul class="cards essays" {
+                    @for (lesson, number) in course().filter(|(lesson, _)| lesson.is_essay) { (card(lesson, Some(number))) }
                 }
             }
             section {
                 h2 { "It’s 03:00, and Loki reports errors" }
-                ul class="cards" {
+                ul class="cards urgent" {
                     @for lesson in on_path(Path::Urgent) { (card(lesson, None)) }
                     li {
                         a href=(MESSAGES_FILE) {
@@ -41,7 +37,7 @@ pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
             section {
                 h2 { "The course continues" }
                 ul class="cards" {
-                    @for (lesson, number) in on_path(Path::Course).zip(1..).skip(1) { (card(lesson, Some(number))) }
+                    @for (lesson, number) in course().filter(|(lesson, _)| !lesson.is_essay) { (card(lesson, Some(number))) }
                     li {
                         a href="../#/drill" {
                             (cover(&Cover::Text(["03:12 LokiRequestErrors", "All queries fail."].map(String::from).into())))

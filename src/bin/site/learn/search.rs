@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ringside::base::text::capitalize;
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::drill::{Difficulty, DrillSet};
 use serde_json::{Value, json};
@@ -80,6 +81,13 @@ pub(super) fn build_index(
         for (heading, text) in &lesson.step_texts {
             let address = format!("{}#{}", lesson.file_name(), anchor_id(heading));
             items.push(item("Lesson", [heading_text(heading), &address, &lesson.heading, text]));
+            if lesson.is_essay {
+                // An essay sets a term in bold where it explains it.
+                let terms = text.split("**").skip(1).step_by(2);
+                items.extend(
+                    terms.map(|term| item("Lesson", [&capitalize(term), &address, &lesson.heading, ""])),
+                );
+            }
         }
     }
     for (term, definition) in glossary {

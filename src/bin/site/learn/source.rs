@@ -16,6 +16,7 @@ pub(super) enum BlockKind {
     Output,
     Stream,
     Losses,
+    Fates,
     /// The alert rules, and the table of when they fire.
     Alerts,
     Outages,

@@ -28,6 +28,10 @@ fn values_after<'t>(text: &'t str, from: &str) -> Vec<&'t str> {
     text.split(from).skip(1).filter_map(|rest| Some(rest.split_once('"')?.0)).collect()
 }
 
+fn page(path: &str) -> &'static str {
+    &SITE.1.iter().find(|file| file.path == path).unwrap().content
+}
+
 /// Every file, and every anchor in one.
 fn targets() -> BTreeSet<String> {
     let anchors_of = |file: &'static OutputFile| {
@@ -123,7 +127,7 @@ fn the_right_answer_is_often_first_often_last_and_often_between() {
 
 #[test]
 fn next_and_previous_follow_the_readers_path() {
-    let page = &SITE.1.iter().find(|file| file.path == "learn/is-my-ring-healthy.html").unwrap().content;
+    let page = page("learn/is-my-ring-healthy.html");
     assert_eq!(values_after(page, "rel=\"prev\" href=\""), ["failed-to-fast-join.html"]);
     assert_eq!(values_after(page, "rel=\"next\" href=\""), ["when-it-is-real.html"]);
 }
@@ -152,4 +156,20 @@ fn no_page_has_a_placeholder_for_the_site_or_its_source() {
             assert!(!content.contains(placeholder), "{path}: {placeholder}");
         }
     }
+}
+
+#[test]
+fn the_three_essays_come_first_and_each_leads_to_the_next() {
+    let essays = ["who-keeps-my-logs", "how-gossip-spreads", "what-can-i-lose"];
+    assert_eq!(values_after(page("learn/index.html"), "data-lesson=\"")[..3], essays);
+    for pair in essays.windows(2) {
+        let next = values_after(page(&format!("learn/{}.html", pair[0])), "rel=\"next\" href=\"");
+        assert_eq!(next, [format!("{}.html", pair[1])]);
+    }
+}
+
+#[test]
+fn the_runs_behind_the_table_of_faults_fit_its_advice() {
+    let fates = values_after(page("learn/what-can-i-lose.html"), "<b data-fate=\"");
+    assert_eq!(fates, ["safe", "safe", "hidden", "hidden", "hidden", "lost", "lost", "refused"]);
 }

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::memoized;
 use super::probe::{FAULT_AT, VICTIM, apply, cluster};
 use crate::base::time::{DurationStyle, Instant};
 use crate::draw::geometry::{Point, Size};
@@ -18,6 +17,7 @@ use crate::dskit::memberlist::{MemberState, NodeName};
 use crate::dskit::ring::{DisplayedState, Operation};
 use crate::figure::explainer::SettingsError;
 use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::memo::memoized;
 use crate::figure::explainer::query::Query;
 use crate::loki::trace::trace_key;
 use crate::sim::{Command, GoDuration, Simulation, member_state_label};
@@ -98,10 +98,10 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
     let outcome = if current.gets_pushes {
         "The ring only looks at the age of the last heartbeat, so pushes still go to the dead ingester"
     } else {
-        "The last heartbeat is too old, so pushes skip the dead ingester"
+        "The last heartbeat is too old, so the dead ingester’s copy of a push is left out, and goes to no other"
     };
     let caption = format!(
-        "At {seconds}\u{202f}s, memberlist says {} and the ring says {}. {outcome}. They succeed on the other {} copies.",
+        "At {seconds}\u{202f}s, memberlist says {} and the ring says {}. {outcome}. Pushes succeed on the other {} copies.",
         member_state_label(current.member),
         current.entry.name(),
         current.other_copies

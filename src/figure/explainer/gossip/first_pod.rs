@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use ringside_engine::internal::{LogTopic, ProcessChange, Trace, TraceKind};
 
-use super::memoized;
 use super::messages::draw_diagram;
 use super::probe::apply;
 use crate::base::time::Instant;
@@ -12,11 +11,12 @@ use crate::draw::space_time::{Focus, Subject};
 use crate::dskit::ring::InstanceState;
 use crate::figure::explainer::SettingsError;
 use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::memo::memoized;
 use crate::figure::explainer::query::Query;
 use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
 const SECOND_START: Duration = Duration::from_secs(40);
-const LENGTH: Duration = Duration::from_secs(45);
+const LENGTH: Duration = Duration::from_secs(60);
 
 fn record(has_typo: bool) -> Trace {
     let ingesters = PodGroup { name: "ingester".into(), count: 2, started: Some(1), ..PodGroup::default() };

@@ -20,7 +20,8 @@ const HEARTBEAT_TIMEOUT: Duration = default_duration("ingester.lifecycler.ring.h
 
 pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let is_running = query.choice("state", &[("running", true), ("dead", false)])?;
-    let progress = progress(query.elapsed()?, ANIMATION);
+    let is_pressed = query.choice("action", &[("forget", true), ("none", false)])?;
+    let progress = if is_pressed { progress(query.elapsed()?, ANIMATION) } else { 0.0 };
     let ring_with = |heartbeat| table::ring([12, 11, heartbeat].map(after_noon));
     let next_heartbeat = 10 + HEARTBEAT_PERIOD.as_secs() as i64;
     let before = ring_with(if is_running { 10 } else { -70 });
@@ -52,8 +53,13 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
         "is dead, so only older rows arrive. They lose, and it stays forgotten"
     };
     let forgotten_at = table::format_heartbeat(&merge.ours);
-    let caption = format!("Forget leaves a tombstone: LEFT, stamped {forgotten_at}. The ingester {outcome}.");
-    let mut drawing = Drawing { is_animating: progress < 1.0, ..table::drawing(width, &shapes, caption) };
+    let caption = if is_pressed {
+        format!("Forget leaves a tombstone: LEFT, stamped {forgotten_at}. The ingester {outcome}.")
+    } else {
+        format!("ingester-2 is {}, and has a row in the ring.", if is_running { "running" } else { "dead" })
+    };
+    let mut drawing =
+        Drawing { is_animating: is_pressed && progress < 1.0, ..table::drawing(width, &shapes, caption) };
     drawing.explanation.answer = if merge.is_accepted { "back" } else { "gone" }.to_owned();
     Ok(drawing)
 }
@@ -89,6 +95,11 @@ mod tests {
     #[test]
     fn only_a_running_ingester_comes_back() {
         assert_eq!(["state=running", "state=dead"].map(|query| draw_at(query).answer), ["back", "gone"]);
+    }
+
+    #[test]
+    fn nothing_gives_the_answer_away_before_forget_is_pressed() {
+        assert!(!draw_at("action=none").svg.contains("tombstone"));
     }
 
     #[test]

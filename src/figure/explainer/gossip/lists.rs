@@ -1,5 +1,6 @@
 //! Two copies of the ring differ in one row, and one sends its row to the other.
 
+use std::cmp::Ordering;
 use std::time::Duration;
 
 use maud::html;
@@ -15,12 +16,18 @@ use crate::figure::explainer::{SettingsError, ingester_name};
 const ANIMATION: Duration = Duration::from_millis(1_800);
 
 pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
-    let (sender, receiver) = query.choice("send", &[("newer", (0, 1)), ("older", (1, 0))])?;
-    let progress = progress(query.elapsed()?, ANIMATION);
+    let direction =
+        query.choice("send", &[("nothing", None), ("newer", Some((0, 1))), ("older", Some((1, 0)))])?;
+    let (sender, receiver) = direction.unwrap_or((0, 1));
+    let progress = if direction.is_some() { progress(query.elapsed()?, ANIMATION) } else { 0.0 };
     // The latest heartbeat of ingester-2 has only reached ingester-0.
     let heartbeats = [10, 10 - HEARTBEAT_PERIOD.as_secs() as i64];
-    let copies = heartbeats.map(|heartbeat| table::ring([8, 9, heartbeat].map(after_noon)));
-    let merge = Merge::new(&copies[receiver], &copies[sender], after_noon(10));
+    let sent = heartbeats.map(|heartbeat| table::ring([8, 9, heartbeat].map(after_noon)));
+    let mut copies = sent.clone();
+    if query.values("earlier").any(|button| button == "newer") {
+        copies[1] = Merge::new(&sent[1], &sent[0], after_noon(10)).result;
+    }
+    let merge = Merge::new(&copies[receiver], &sent[sender], after_noon(10));
 
     let (width, flight) = (table::picture_width(width), table::Flight::at(progress));
     let tables = Table::pair(width);
@@ -31,15 +38,30 @@ pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Dr
         (to.copy(receiver, &copies[receiver], if merge.is_accepted { flight.outcome } else { 0.0 }))
         (to.incoming_row(&merge, &flight, Point::new(from.x, SUBJECT_Y), trail_start))
     };
-    let (comparison, effect) =
-        if merge.is_accepted { ("newer", "replaces its whole row") } else { ("older", "keeps its own row") };
-    let caption = format!(
-        "The newer heartbeat wins. {} is {comparison} than {}, so {} {effect}.",
-        format_heartbeat(&merge.theirs),
-        format_heartbeat(&merge.ours),
-        ingester_name(receiver),
-    );
-    Ok(Drawing { is_animating: progress < 1.0, ..table::drawing(width, &shapes, caption) })
+    let theirs = format_heartbeat(&merge.theirs);
+    let ours = format_heartbeat(&merge.ours);
+    let name = ingester_name(receiver);
+    let caption = match merge.theirs.timestamp.cmp(&merge.ours.timestamp) {
+        _ if direction.is_none() => {
+            format!("The copies disagree about ingester-2’s heartbeat: {theirs} or {ours}.")
+        }
+        Ordering::Greater => format!(
+            "The newer heartbeat wins. {theirs} is newer than {ours}, so {name} replaces its whole row."
+        ),
+        Ordering::Equal => format!("{name} already has this row, so nothing changes."),
+        Ordering::Less => {
+            let lead = if copies[sender] == sent[sender] {
+                "The newer heartbeat wins."
+            } else {
+                "A delayed message still has the old row."
+            };
+            format!("{lead} {theirs} is older than {ours}, so {name} keeps its own row.")
+        }
+    };
+    Ok(Drawing {
+        is_animating: direction.is_some() && progress < 1.0,
+        ..table::drawing(width, &shapes, caption)
+    })
 }
 
 #[cfg(test)]
@@ -62,7 +84,14 @@ mod tests {
 
     #[test]
     fn the_animation_ends_in_the_still_picture() {
-        assert!(draw_at("elapsed=500").is_animating);
-        assert_eq!(draw_at("elapsed=5000"), draw_at(""));
+        assert!(draw_at("send=newer&elapsed=500").is_animating);
+        assert_eq!(draw_at("send=newer&elapsed=5000"), draw_at("send=newer"));
+    }
+
+    #[test]
+    fn a_copy_that_got_the_newer_row_never_goes_back() {
+        let old_row_count = |query| draw_at(query).explanation.svg.matches(">12:00:05<").count();
+        assert_eq!(old_row_count("send=older"), 2);
+        assert_eq!(old_row_count("earlier=newer&send=older"), 1, "only the message has it");
     }
 }

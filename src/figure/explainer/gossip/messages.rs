@@ -5,7 +5,6 @@ use std::time::Duration;
 use maud::html;
 use ringside_engine::internal::Trace;
 
-use super::memoized;
 use crate::base::logfmt::LogLine;
 use crate::base::text::ellipsize;
 use crate::base::time::Instant;
@@ -13,6 +12,7 @@ use crate::draw::scene::Scene;
 use crate::draw::space_time::{Focus, SpaceTime, explain_line};
 use crate::figure::explainer::SettingsError;
 use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::memo::memoized;
 use crate::figure::explainer::query::Query;
 use crate::sim::Simulation;
 use crate::sim::experiment::catalog;

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use ringside_engine::internal::{LogTopic, MessageContent, Trace, TraceKind};
 
-use super::memoized;
 use super::messages::draw_diagram;
 use crate::base::text::plural;
 use crate::base::time::Instant;
@@ -12,6 +11,7 @@ use crate::draw::space_time::{Focus, Subject};
 use crate::dskit::memberlist::MemberState;
 use crate::figure::explainer::SettingsError;
 use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::memo::memoized;
 use crate::figure::explainer::query::Query;
 use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 

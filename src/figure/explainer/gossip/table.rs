@@ -177,6 +177,8 @@ impl Table {
         let age = merge.theirs.timestamp - merge.ours.timestamp;
         let (verdict, verdict_y, ink) = if merge.is_accepted {
             (format!("{age} s newer: it wins"), docked_y + 56.0, "var(--good)")
+        } else if age == 0 {
+            ("the same: no change".to_owned(), WAITING_Y - 18.0, "var(--ink-soft)")
         } else {
             (format!("{} s older: it loses", -age), WAITING_Y - 18.0, "var(--ink-soft)")
         };

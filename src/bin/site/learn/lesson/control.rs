@@ -23,10 +23,15 @@ enum ControlKind {
     },
     /// Each button sets a value, and plays the explainer's animation.
     Buttons(Vec<(String, String)>),
+    /// A button that moves the setting's slider from its initial value to `end`.
+    Play {
+        end: String,
+        text: String,
+    },
 }
 
 impl Control {
-    /// Parses the text after `slider:`, `choice:` or `buttons:`.
+    /// Parses the text after `slider:`, `choice:`, `buttons:` or `play:`.
     pub(super) fn parse(kind: &str, text: &str) -> Result<Self, String> {
         let parts: Vec<_> = text.split(" | ").collect();
         let parse_options = |options: &[&str]| {
@@ -40,12 +45,13 @@ impl Control {
             ("slider", [label, values, unit @ ..]) => ControlKind::Slider {
                 label: (*label).to_owned(),
                 values: parse_values(values)?,
-                unit: unit.first().map_or_else(String::new, |unit| format!("\u{202f}{unit}")),
+                unit: unit.first().map_or_else(String::new, |unit| format!("\u{a0}{unit}")),
             },
             ("choice", [label, options @ ..]) => {
                 ControlKind::Choice { label: (*label).to_owned(), options: parse_options(options) }
             }
             ("buttons", options @ [_, ..]) => ControlKind::Buttons(parse_options(options)),
+            ("play", [end, text]) => ControlKind::Play { end: (*end).to_owned(), text: (*text).to_owned() },
             _ => return Err(format!("`{kind}: {text}` lacks parts; they are separated by ` | `")),
         };
         Ok(Self { name: parts[0].to_owned(), kind })
@@ -78,19 +84,26 @@ impl Control {
             ControlKind::Buttons(options) => html! {
                 div class="buttons" {
                     input type="hidden" name=(name) value=(value) data-initial=(value);
-                    @for (option, text) in options { button type="button" class="primary" value=(option) { (text) } }
+                    @for (option, text) in options { button type="button" class=[(option != value).then_some("primary")] value=(option) { (text) } }
                 }
             },
+            ControlKind::Play { end, text } => {
+                html! { button type="button" class="primary" data-play=(name) value=(end) { (text) } }
+            }
         })
     }
 }
 
-/// Parses a range such as `0..30`, which includes its end, or a list such as `1 2 4`.
+/// Parses a range such as `0..30` or `0..30 by 5`, which includes its end, or a list such as `1 2 4`.
 fn parse_values(text: &str) -> Result<Vec<String>, String> {
     let Some((from, to)) = text.split_once("..") else {
         return Ok(text.split(' ').map(str::to_owned).collect());
     };
     let parse =
         |number: &str| number.parse::<u32>().map_err(|_| format!("{text:?} is not a range such as 0..30"));
-    Ok((parse(from)?..=parse(to)?).map(|value| value.to_string()).collect())
+    let (to, step) = to.split_once(" by ").unwrap_or((to, "1"));
+    Ok((parse(from)?..=parse(to)?)
+        .step_by(parse(step)?.max(1) as usize)
+        .map(|value| value.to_string())
+        .collect())
 }

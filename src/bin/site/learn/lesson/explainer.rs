@@ -27,6 +27,8 @@ pub(in crate::learn) struct Explainer {
     pub(super) is_wide: bool,
     /// What the reader can do in the diagram itself.
     hint: Option<String>,
+    /// The settings after the reader has acted, as a query string. They are for the cover, and for readers without scripts.
+    pub(super) outcome: String,
 }
 
 impl Explainer {
@@ -36,10 +38,11 @@ impl Explainer {
         for line in lines {
             match split_key_value(line)? {
                 ("controls", names) => explainer.controls = names.split(", ").map(str::to_owned).collect(),
-                (kind @ ("slider" | "choice" | "buttons"), text) => {
+                (kind @ ("slider" | "choice" | "buttons" | "play"), text) => {
                     explainer.described_controls.push(Control::parse(kind, text)?);
                 }
                 ("sweep", name) => explainer.sweep = Some(name.to_owned()),
+                ("outcome", settings) => explainer.outcome = settings.to_owned(),
                 ("wide", _) => explainer.is_wide = true,
                 ("hint", text) => explainer.hint = Some(text.to_owned()),
                 (name, value) => explainer.settings.push((name.to_owned(), value.to_owned())),
@@ -83,7 +86,8 @@ impl Explainer {
     }
 
     pub(in crate::learn) fn to_html(&self) -> Result<Markup, String> {
-        let drawing = self.draw("", if self.is_wide { WIDE_WIDTH } else { WIDTH })?;
+        let width = if self.is_wide { WIDE_WIDTH } else { WIDTH };
+        let drawing = self.draw("", width)?;
         let Explanation { svg, caption, has_failures, .. } = drawing.explanation;
         let is_fixed = |name: &String| {
             !self.controls.contains(name)
@@ -95,6 +99,13 @@ impl Explainer {
                 data-sweep=[&self.sweep] {
                 div class="explainer-picture" { (PreEscaped(svg)) }
                 figcaption class=[has_failures.then_some("bad")] aria-live="polite" { (caption) }
+                @if !self.outcome.is_empty() {
+                    @let outcome = self.draw(&self.outcome, width)?.explanation;
+                    noscript {
+                        div class="explainer-picture" { (PreEscaped(outcome.svg)) }
+                        p class="note" { (outcome.caption) }
+                    }
+                }
                 form autocomplete="off" {
                     fieldset class="controls" {
                         legend class="unseen" { "Change the figure" }

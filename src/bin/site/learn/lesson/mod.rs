@@ -2,6 +2,7 @@
 
 mod control;
 pub(super) mod explainer;
+mod fates;
 mod losses;
 mod output;
 mod page;
@@ -52,6 +53,7 @@ pub(super) struct Lesson {
     pub(super) description: String,
     pub(super) reading_minutes: String,
     pub(super) path: Path,
+    pub(super) is_essay: bool,
     pub(super) cover: Cover,
     /// The heading and the Markdown text of each step.
     pub(super) step_texts: Vec<(String, String)>,
@@ -96,6 +98,7 @@ impl Lesson {
             description: metadata("description")?,
             reading_minutes: metadata("minutes")?,
             path: if source.front_matter.contains_key("urgent") { Path::Urgent } else { Path::Course },
+            is_essay,
             cover,
             step_texts: source
                 .steps

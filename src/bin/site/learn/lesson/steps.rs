@@ -8,7 +8,7 @@ use ringside::draw::svg::{self, SvgColours};
 use super::explainer::Explainer;
 use super::prediction::{Prediction, Subject};
 use super::scene::{LessonScene, figure_element};
-use super::{losses, output};
+use super::{fates, losses, output};
 use crate::learn::alerts;
 use crate::learn::html::{ExplainedTerms, Glossary, anchor_id, heading_text, render, render_inline};
 use crate::learn::source::{BlockKind, ContentPart, LessonStep, texts};
@@ -123,6 +123,7 @@ fn render_block(kind: BlockKind, lines: &[String], scene: Option<&LessonScene>) 
         BlockKind::Entries => output::render_entries_block(lines, scene),
         BlockKind::Output => output::render_cluster(lines, scene, output::render_command_output),
         BlockKind::Losses => Ok(losses::render()),
+        BlockKind::Fates => fates::render(lines),
         BlockKind::Alerts => Ok(alerts::render_rules()),
         BlockKind::Outages => alerts::render_outages(),
         BlockKind::Stream => render_stream_form(scene.ok_or(NO_FIGURE)?),
@@ -134,7 +135,7 @@ fn draw_cover(subject: Subject<'_>) -> Result<String, String> {
     let mut scene = match subject {
         Subject::Explainer(explainer) => {
             let width = if explainer.is_wide { WIDE_COVER_WIDTH } else { ESSAY_COVER_WIDTH };
-            return Ok(explainer.draw("", width)?.explanation.svg);
+            return Ok(explainer.draw(&explainer.outcome, width)?.explanation.svg);
         }
         Subject::Figure(lines) => LessonScene::from_lines(lines)?,
     };

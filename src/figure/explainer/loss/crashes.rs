@@ -1,0 +1,80 @@
+//! One ingester crashes: without a write-ahead log, and with one.
+
+use ringside_engine::internal::{Change, LineState};
+use serde_json::json;
+
+use super::run::{LINE_COUNT, Run, STORED_COUNT, draw, draw_with_two_answers, kill, start};
+use crate::base::text::plural;
+use crate::draw::copies::grid::{Answer, Cell};
+use crate::figure::explainer::drawing::Drawing;
+use crate::figure::explainer::query::Query;
+use crate::figure::explainer::{SettingsError, ingester_name};
+
+const CRASH_LINE: u64 = 17;
+const REPLAY_LINE: u64 = 22;
+
+pub(in crate::figure::explainer) fn memory(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let line = query.number("sent", STORED_COUNT + 1..=LINE_COUNT)?.unwrap_or(CRASH_LINE);
+    let mut run = Run::new(1, json!({ "wal": false }), true);
+    run.mark(STORED_COUNT, "flush");
+    run.mark(CRASH_LINE, "crash");
+    run.schedule(CRASH_LINE, 1, kill(0));
+    run.schedule(CRASH_LINE, 2, start(0));
+    let copies = run.copies_at(line);
+    let caption = match copies.count(LineState::Lost) {
+        0 => format!(
+            "Each column is a log line. The object store has {}, and the ingester has {} only in its memory.",
+            copies.count_cells(Cell::Findable),
+            plural(copies.count_cells(Cell::Memory) as u64, "newer line")
+        ),
+        lost => format!(
+            "The crash took the {lost} lines that were only in memory. The query still succeeds, and nothing in its \
+             answer mentions the gap."
+        ),
+    };
+    Ok(draw(&copies, width, caption, |_, height, _| height))
+}
+
+pub(in crate::figure::explainer) fn wal(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let moments = [("running", CRASH_LINE), ("crashed", 19), ("starting", REPLAY_LINE), ("back", LINE_COUNT)];
+    let line = query.choice("moment", &moments)?;
+    let keeps_disk = query.choice("disk", &[("kept", true), ("lost", false)])?;
+    let mut run = Run::new(1, json!({ "wal_replay": "20s" }), true);
+    run.mark(CRASH_LINE, "crash");
+    run.schedule(CRASH_LINE, 1, kill(0));
+    if !keeps_disk {
+        run.schedule(CRASH_LINE, 2, Change::LoseDisk { pod: ingester_name(0) });
+    }
+    run.schedule(REPLAY_LINE - 1, 1, start(0));
+    let mut copies = run.copies_with_client_at(line);
+    let is_down = copies.answers[0].result.is_err();
+    if is_down {
+        copies.answers[0].when = "now";
+        copies.answers.push(Answer { when: "a little later", ..run.copies_at(LINE_COUNT).answers.remove(0) });
+    }
+    if keeps_disk && line == REPLAY_LINE {
+        copies.rows[1].note = "replaying".into();
+    } else if !is_down {
+        copies.rows[1].note = "running, with a WAL".into();
+    }
+    let refused = copies.count_cells(Cell::Waiting) + copies.count_cells(Cell::Resent);
+    let caption = match copies.count(LineState::Lost) {
+        0 if refused == 0 => format!(
+            "Each of the {} lines in memory is also in the write-ahead log (WAL) on the ingester’s disk.",
+            copies.count_cells(Cell::Memory)
+        ),
+        0 if is_down => format!(
+            "The WAL still has the {} lines. Until the ingester has replayed it, queries fail, and the client keeps \
+             the {refused} lines refused so far.",
+            copies.count_cells(Cell::Wal)
+        ),
+        0 => format!(
+            "The ingester replayed its WAL, and the client sent the {refused} refused lines again. The crash cost \
+             an outage, but no line."
+        ),
+        lost => format!(
+            "The WAL went with the disk, so {lost} lines are lost. The client only sends the {refused} refused ones again."
+        ),
+    };
+    Ok(draw_with_two_answers(&copies, width, caption))
+}
