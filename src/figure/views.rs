@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Arrival, LineAccount};
+use ringside_engine::internal::{Arrival, LineAccount, LineWatcher};
 
 use super::Figure;
 use super::block::BlockError;
@@ -56,6 +56,7 @@ pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
 struct Copies {
     /// The second, the number of steps and the stream for which the picture was made.
     made_for: Option<(u64, usize, Labels)>,
+    watcher: LineWatcher,
     picture: Option<CopiesPicture>,
 }
 
@@ -72,9 +73,9 @@ impl View for Copies {
             let account = LineAccount::new(figure.simulation());
             let stream = Stream::new(&account, labels);
             let is_chosen = figure.options.is_stream_chosen || *labels != figure.options.stream;
-            let choice = if is_chosen { StreamChoice::Fixed(&stream) } else { StreamChoice::Worst(labels) };
+            let choice = if is_chosen { StreamChoice::Fixed(stream) } else { StreamChoice::Worst(stream) };
             self.picture =
-                Some(CopiesPicture::new(figure.simulation(), &account.shares(), choice, figure.ring_view()));
+                Some(CopiesPicture::new(figure.simulation(), &mut self.watcher, choice, figure.ring_view()));
         }
         self.picture.as_ref().map(|picture| {
             format!("Each column is a log line of {}. {}", picture.stream.name, picture.caption)

@@ -1,6 +1,6 @@
 //! All streams as a hundred dots, each of which stands for a stream that the reader can look at.
 
-use ringside_engine::internal::{LineAccount, LineShares, LineState, format_whole_percent};
+use ringside_engine::internal::{LineAccount, LineShares, LineState};
 
 use super::glyph::{paint_dot, state_role};
 use super::paint::Layout;
@@ -8,6 +8,7 @@ use crate::base::text::format_hex;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
+use crate::draw::timeline::format_share;
 use crate::loki::Labels;
 
 const DOT_COUNT: usize = 100;
@@ -26,7 +27,7 @@ impl Stream {
         Self { name: labels.to_string(), key: account.key_of(labels) }
     }
 
-    pub(super) fn examples(account: &LineAccount<'_>) -> Vec<Self> {
+    fn examples(account: &LineAccount<'_>) -> Vec<Self> {
         let labels = (1..=NAMED_STREAM_COUNT)
             .filter_map(|number| Labels::parse(&format!("{{app=\"app-{number}\"}}")).ok());
         labels.map(|labels| Self::new(account, &labels)).collect()
@@ -37,14 +38,15 @@ impl Stream {
 #[derive(Debug, Clone)]
 pub(crate) struct StreamGroup {
     pub(crate) state: LineState,
-    pub(crate) share: f64,
+    pub(crate) label: String,
     /// One for each dot.
     pub(crate) streams: Vec<Stream>,
 }
 
 impl StreamGroup {
-    /// Worst first. Even the smallest share gets a dot.
-    pub(super) fn all<'s>(shares: &LineShares, named: impl Iterator<Item = &'s Stream> + Clone) -> Vec<Self> {
+    /// Worst first. Even the smallest share gets a dot, and so does `shown`.
+    pub(super) fn all(account: &LineAccount<'_>, shares: &LineShares, shown: &Stream) -> Vec<Self> {
+        let named = Stream::examples(account);
         let states: Vec<_> =
             LineState::ALL.into_iter().rev().filter(|state| shares.of(*state) > 0.0).collect();
         let mut groups = Vec::new();
@@ -55,34 +57,30 @@ impl StreamGroup {
             let later_count = states.len() - index - 1;
             let end = ((share_so_far * DOT_COUNT as f64).round() as usize)
                 .clamp(start + 1, DOT_COUNT - later_count);
-            let named = named.clone().filter(|stream| shares.state_of(stream.key) == Some(state)).cloned();
+            let named = named.iter().filter(|stream| shares.state_of(stream.key) == Some(state)).cloned();
             let unnamed = shares
                 .examples(state)
                 .cycle()
                 .map(|key| Stream { name: format!("hash {}", format_hex(key)), key });
-            groups.push(Self {
-                state,
-                share: shares.of(state),
-                streams: named.chain(unnamed).take(end - start).collect(),
-            });
+            let mut streams: Vec<_> = named.chain(unnamed).take(end - start).collect();
+            if shares.state_of(shown.key) == Some(state) && !streams.contains(shown) {
+                streams[0].clone_from(shown);
+            }
+            let label = format!("{} {}", format_share(shares.of(state)), describe_state(state, account));
+            groups.push(Self { state, label, streams });
             start = end;
         }
         groups
     }
+}
 
-    pub(super) fn describe(&self) -> String {
-        let share = match self.share * 100.0 {
-            ..0.5 => format!("under {}", format_whole_percent(1.0)),
-            99.5..100.0 => format!("over {}", format_whole_percent(99.0)),
-            percent => format_whole_percent(percent),
-        };
-        let state = match self.state {
-            LineState::Safe => "are safe",
-            LineState::SometimesHidden => "sometimes have a gap",
-            LineState::Hidden => "always have a gap",
-            LineState::Lost => "have lost lines",
-        };
-        format!("{share} {state}")
+fn describe_state(state: LineState, account: &LineAccount<'_>) -> &'static str {
+    match state {
+        LineState::Safe => "are safe",
+        LineState::SometimesHidden => "sometimes have a gap",
+        LineState::Hidden if account.query_plans().is_empty() => "have lines out of reach",
+        LineState::Hidden => "always have a gap",
+        LineState::Lost => "have lost lines",
     }
 }
 
@@ -123,7 +121,7 @@ pub(super) fn paint(
         let at = center_of(DOT_COUNT).offset(pitch, line_height * index as f64 - 2.0);
         paint_dot(Some(group.state), at, 4.5, scene);
         let label =
-            scene.add_text(at.offset(12.0, 0.0), state_role(group.state), Anchor::Start, &group.describe());
+            scene.add_text(at.offset(12.0, 0.0), state_role(group.state), Anchor::Start, &group.label);
         label.size = if layout.is_wide() { 13.5 } else { 11.0 };
     }
     (0..DOT_COUNT).map(center_of).collect()

@@ -1,9 +1,10 @@
 use std::time::Duration;
 
-use ringside_engine::internal::{LineAccount, LineState, RunSpec};
+use ringside_engine::internal::{LineAccount, LineState, LineWatcher, RunSpec};
 use serde_json::json;
 
 use super::grid::{COLUMN_COUNT, Cell};
+use super::streams::Stream;
 use super::view::{CopiesPicture, StreamChoice};
 use crate::base::time::Instant;
 use crate::draw::geometry::Size;
@@ -24,8 +25,13 @@ fn picture_at(ingester_count: usize, seconds: u64) -> CopiesPicture {
     let mut simulation = RunSpec::from_value(&spec).unwrap().start().unwrap();
     simulation.run_until(Instant::START + Duration::from_secs(seconds));
     let labels = Labels::parse("{app=\"api\"}").unwrap();
-    let shares = LineAccount::new(&simulation).shares();
-    CopiesPicture::new(&simulation, &shares, StreamChoice::Worst(&labels), &RingView::default())
+    let stream = Stream::new(&LineAccount::new(&simulation), &labels);
+    CopiesPicture::new(
+        &simulation,
+        &mut LineWatcher::default(),
+        StreamChoice::Worst(stream),
+        &RingView::default(),
+    )
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Copies for any run: one stream above all streams.
 
-use ringside_engine::internal::{LineAccount, LineShares};
+use ringside_engine::internal::{LineAccount, LineWatcher};
 
 use super::grid::{Copies, Place};
 use super::paint::Layout;
@@ -11,21 +11,21 @@ use crate::base::text::format_list;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::ring::RingView;
 use crate::draw::scene::Scene;
-use crate::loki::Labels;
 use crate::sim::Simulation;
 
 /// Which stream to show.
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum StreamChoice<'a> {
-    /// One of the worst. These labels have priority.
-    Worst(&'a Labels),
-    Fixed(&'a Stream),
+#[derive(Debug, Clone)]
+pub(crate) enum StreamChoice {
+    /// This one, unless another is worse off.
+    Worst(Stream),
+    Fixed(Stream),
 }
 
 #[derive(Debug, Clone)]
 pub(crate) struct CopiesPicture {
     pub(crate) stream: Stream,
     pub(crate) copies: Copies,
+    /// Empty if no line was accepted, or if there are too many ranges to count.
     pub(crate) groups: Vec<StreamGroup>,
     /// What became of the stream, in a sentence.
     pub(crate) caption: String,
@@ -35,22 +35,20 @@ impl CopiesPicture {
     /// `ring` gives the pods the colours that they have there.
     pub(crate) fn new(
         simulation: &Simulation,
-        shares: &LineShares,
-        choice: StreamChoice<'_>,
+        watcher: &mut LineWatcher,
+        choice: StreamChoice,
         ring: &RingView,
     ) -> Self {
         let account = LineAccount::new(simulation);
-        let mut stream = match choice {
-            StreamChoice::Worst(labels) => Stream::new(&account, labels),
-            StreamChoice::Fixed(stream) => stream.clone(),
-        };
-        let mut named = Stream::examples(&account);
-        if !named.contains(&stream) {
-            named.insert(0, stream.clone());
-        }
-        let groups = StreamGroup::all(shares, named.iter());
-        if let (StreamChoice::Worst(_), Some(worst)) = (choice, groups.first()) {
-            stream.clone_from(&worst.streams[0]);
+        let (StreamChoice::Worst(mut stream) | StreamChoice::Fixed(mut stream)) = choice.clone();
+        let mut groups = Vec::new();
+        if let Some(shares) = watcher.shares(&account) {
+            groups = StreamGroup::all(&account, &shares, &stream);
+            if let (StreamChoice::Worst(_), Some(worst)) = (choice, groups.first())
+                && shares.state_of(stream.key) != Some(worst.state)
+            {
+                stream.clone_from(&worst.streams[0]);
+            }
         }
         let spans = account.stream(stream.key);
         let mut copies = Copies::new(simulation, &account, &spans, &sample_seconds(&spans));
@@ -62,7 +60,7 @@ impl CopiesPicture {
                 row.role = ring.colour(ingester);
             }
         }
-        Self { stream, copies, groups, caption: describe_stream(&spans) }
+        Self { stream, copies, groups, caption: describe_stream(&spans, &account) }
     }
 
     /// Fits the picture into `room` as far as it stays legible. Returns its size, and the centres of its dots.
@@ -80,8 +78,12 @@ impl CopiesPicture {
 
     /// The text alternative.
     pub(crate) fn describe(&self) -> String {
-        let groups: Vec<_> = self.groups.iter().map(StreamGroup::describe).collect();
-        let all = if groups.is_empty() { "none was accepted".to_owned() } else { format_list(&groups) };
-        format!("Some log lines of {}. {} Of all streams, {all}.", self.stream.name, self.copies.describe())
+        let groups: Vec<_> = self.groups.iter().map(|group| &group.label).collect();
+        let all = if groups.is_empty() {
+            String::new()
+        } else {
+            format!(" Of all streams, {}.", format_list(&groups))
+        };
+        format!("Some log lines of {}. {}{all}", self.stream.name, self.copies.describe())
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{LineSpan, LineState, Outcome, Refusal};
+use ringside_engine::internal::{LineAccount, LineSpan, LineState, Outcome, Refusal};
 
 use super::grid::{Answer, Cell, Copies, Place};
 use crate::base::text::format_list;
@@ -68,7 +68,7 @@ impl Copies {
 }
 
 /// How much of a stream isn't safe. The columns are only a sample, so this gives lengths of time.
-pub(super) fn describe_stream(spans: &[LineSpan]) -> String {
+pub(super) fn describe_stream(spans: &[LineSpan], account: &LineAccount<'_>) -> String {
     let mut seconds = [0; LineState::ALL.len()];
     let mut resent = 0;
     let mut refused = 0;
@@ -81,8 +81,12 @@ pub(super) fn describe_stream(spans: &[LineSpan]) -> String {
             Outcome::Refused(_) => refused += length,
         }
     }
+    let label_of = |state| match state {
+        LineState::Hidden if account.query_plans().is_empty() => "out of reach",
+        _ => state.label(),
+    };
     let unsafe_states =
-        LineState::ALL[1..].iter().rev().map(|state| (seconds[*state as usize], state.label()));
+        LineState::ALL[1..].iter().rev().map(|state| (seconds[*state as usize], label_of(*state)));
     let parts = unsafe_states.chain([(refused, "refused")]).filter(|(seconds, _)| *seconds > 0);
     let parts: Vec<_> = parts
         .map(|(seconds, label)| {

@@ -2,10 +2,14 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Change, LineAccount, LineGap, LineState, RunAction, RunSpec};
+use ringside_engine::internal::{Change, LineAccount, LineGap, LineState, LineWatcher, RunAction, RunSpec};
 
 use super::{diagram_of, seek_secs};
 use crate::base::prng::Prng;
+use crate::draw::copies::grid::Line;
+use crate::draw::copies::streams::Stream;
+use crate::draw::copies::view::{CopiesPicture, StreamChoice};
+use crate::draw::ring::RingView;
 use crate::draw::timeline::LineLevel;
 use crate::sim::{Command, GoDuration};
 use crate::simulator::actions::partition::partition_command;
@@ -80,6 +84,23 @@ fn assert_lines_agree(run: &Branch, events: &[Event], context: &str) -> LineLeve
     status.level
 }
 
+fn assert_copies_agree(run: &Branch, context: &str) {
+    let choice = StreamChoice::Worst(Stream { name: String::new(), key: 0 });
+    let picture =
+        CopiesPicture::new(run.simulation(), &mut LineWatcher::default(), choice, &RingView::default());
+    let drawn_level = match picture.copies.lines.iter().filter_map(Line::state).max().unwrap() {
+        LineState::Safe => LineLevel::Safe,
+        LineState::Lost => LineLevel::Lost,
+        _ if picture.copies.answers[0].result.is_ok() => LineLevel::Hidden,
+        _ => LineLevel::Offline,
+    };
+    assert_eq!(drawn_level, run.line_status().unwrap().level, "{context}");
+    let account = LineAccount::new(run.simulation());
+    for group in picture.groups {
+        assert_eq!(account.stream_state(group.streams.last().unwrap().key), Some(group.state), "{context}");
+    }
+}
+
 fn assert_nothing_announced_has_happened(simulator: &Simulator, events: &[Event], context: &str) {
     let now = simulator.now();
     let diagram = diagram_of(simulator);
@@ -103,7 +124,7 @@ fn assert_nothing_announced_has_happened(simulator: &Simulator, events: &[Event]
 }
 
 #[test]
-fn status_lanes_and_events_agree_with_the_engine_after_several_faults() {
+fn status_lanes_events_and_copies_agree_with_the_engine_after_several_faults() {
     let mut levels = Vec::new();
     for seed in sweep::seeds(12, 100) {
         let mut prng = Prng::stream(seed, "faults", 0);
@@ -121,6 +142,9 @@ fn status_lanes_and_events_agree_with_the_engine_after_several_faults() {
             forecast.look_ahead(simulator.current_mut(), || slices.next().is_some());
             forecast.update_events(simulator.current());
             levels.push(assert_lines_agree(simulator.current(), forecast.events(), &context));
+            if second % 5 == 0 {
+                assert_copies_agree(simulator.current(), &context);
+            }
 
             let between_samples = simulator.now() + Duration::from_millis(500);
             go_to(&mut simulator, between_samples);
