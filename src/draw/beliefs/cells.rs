@@ -213,7 +213,7 @@ mod tests {
         let (mut scene, size) = (Scene::default(), Size { width: 1060.0, height: 685.0 });
         let mut matrix = BeliefMatrix::new();
         matrix.paint(&healthy_cluster(100, 1), &Interaction::default(), size, &mut scene);
-        assert!(scene.labels().any(|(_, text)| text == "All 100 running nodes agree"));
+        assert!(scene.labels().any(|(_, text)| text == "All 100 running pods agree"));
         assert!(scene.current_image().is_none() && matrix.hit_test(size.center()).is_none());
     }
 
@@ -223,7 +223,7 @@ mod tests {
             [(6, &["ACTIVE", "UNHEALTHY", "suspect", "not heard of"][..]), (24, &["U", "–"]), (300, &[])]
         {
             let texts = texts(node_count);
-            for word in expected.iter().chain(&["Who believes", "About which node"]) {
+            for word in expected.iter().chain(&["Who believes", "About which pod"]) {
                 assert!(texts.iter().any(|text| text == word), "{word} with {node_count} nodes: {texts:?}");
             }
         }

@@ -124,10 +124,10 @@ impl BeliefMatrix {
         let [wrong, running] =
             [running_count - agreeing_count, running_count].map(|count| format_count(count as u64));
         let headline = match (running_count, running_count - agreeing_count) {
-            (0, _) => "No node is running".to_owned(),
-            (1, 0) => "Only one node is running".to_owned(),
-            (2, 0) => "Both running nodes agree".to_owned(),
-            (_, 0) => format!("All {running} running nodes agree"),
+            (0, _) => "No pod is running".to_owned(),
+            (1, 0) => "Only one pod is running".to_owned(),
+            (2, 0) => "Both running pods agree".to_owned(),
+            (_, 0) => format!("All {running} running pods agree"),
             _ if let Some((node, count)) = unnoticed_death(snapshot) => {
                 format!(
                     "{} of {running} have yet to declare {} dead",
@@ -135,8 +135,8 @@ impl BeliefMatrix {
                     snapshot.node_name(node)
                 )
             }
-            (_, 1) => format!("1 of {running} nodes has a wrong view"),
-            _ => format!("{wrong} of {running} nodes have a wrong view"),
+            (_, 1) => format!("1 of {running} pods has a wrong view"),
+            _ => format!("{wrong} of {running} pods have a wrong view"),
         };
         let is_enough = agreeing_count == running_count && running_count > MAX_NODES_IF_ALL_AGREE;
         let Point { x, y } = size.center();
@@ -158,7 +158,7 @@ impl BeliefMatrix {
         let grid = self.grid;
         let above =
             Point::new(grid.origin.x + grid.total_width() / 2.0, grid.names_origin.y - TITLE_SPACE / 2.0);
-        scene.add_text(above, Role::InkSoft, Anchor::Middle, "About which node");
+        scene.add_text(above, Role::InkSoft, Anchor::Middle, "About which pod");
         let beside =
             Point::new(grid.names_origin.x - TITLE_SPACE / 2.0, grid.origin.y.midpoint(grid.bottom()));
         scene.add_text(beside, Role::InkSoft, Anchor::Middle, "Who believes").upwards = true;

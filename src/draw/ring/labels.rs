@@ -129,8 +129,10 @@ fn place_with_leader(
 ) -> Option<(Rect, Vec<Point>)> {
     let (disc, rim) = (layout.discs[index], layout.rim_radius());
     let angles = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn| angle_at(layout.center, disc) + PI + turn);
+    // Across the centre, a label would seem to belong to a disc on the other side.
     let mut candidates = LEADER_DISTANCES
         .iter()
+        .filter(|distance| **distance <= disc.distance(layout.center))
         .flat_map(|distance| angles.map(|angle| Rect::beside(disc, angle, rim + distance, size)));
     candidates.find_map(|bounds| {
         if !is_away_from_others(&bounds, rim + MAX_ADJACENT_DISTANCE, layout, index)

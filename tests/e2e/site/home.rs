@@ -23,8 +23,8 @@ fn one_button_kills_two_ingesters_and_starts_them_again() {
     for (action, status) in [
         ("Kill an ingester", "queries work, no spare"),
         ("Kill a second one", "queries fail"),
-        ("Start ingester-3", "queries work, no spare"),
-        ("Start ingester-4", "pushes work"),
+        ("Start ingester-2", "queries work, no spare"),
+        ("Start ingester-5", "pushes work"),
     ] {
         page.wait_for_text(NEXT, action);
         page.click(NEXT);
