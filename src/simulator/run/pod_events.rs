@@ -37,7 +37,7 @@ impl PodEvent {
     }
 
     pub(super) fn new(at: Instant, change: PodChange, name: &Arc<str>, simulation: &Simulation) -> Self {
-        let is_across_cut = matches!(change, PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy)
+        let is_across_cut = change == PodChange::Unhealthy
             && simulation.world.network.is_partitioned()
             && simulation.pod(name).is_some_and(Pod::is_responsive);
         Self { at, change, pod: (!is_across_cut).then(|| Arc::clone(name)) }

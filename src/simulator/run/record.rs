@@ -314,15 +314,20 @@ impl RunRecord {
             if !pod.is_up() || pod.epoch <= epoch {
                 let change =
                     if state == MemberState::Suspect { PodChange::Suspected } else { PodChange::Dead };
+                // The simulation is already past the entry, by a time that depends on the frames.
+                let phases = || self.history.lanes.iter().map(|lane| lane.phase_at(entry.at));
+                let was_responsive =
+                    !matches!(phases().nth(pod.index as usize), Some(Phase::Down | Phase::Paused));
+                let is_cut = simulation.world.network.is_partitioned();
                 // Dials to lost hosts hold up memberlist's few writers, so running pods miss pings too. They refute
                 // that at once, and it would bury the events about the lost ones.
-                let phases = || self.history.lanes.iter().map(|lane| lane.phase_at(entry.at));
                 let is_side_effect = change == PodChange::Suspected
-                    && !matches!(phases().nth(pod.index as usize), Some(Phase::Down | Phase::Paused))
-                    && !simulation.world.network.is_partitioned()
+                    && was_responsive
+                    && !is_cut
                     && phases().any(|phase| matches!(phase, Phase::Down | Phase::Waiting));
                 if !is_side_effect {
-                    self.pod_events.push(PodEvent::new(entry.at, change, &pod.name, simulation));
+                    let pod = if is_cut && was_responsive { None } else { Some(Arc::clone(&pod.name)) };
+                    self.pod_events.push(PodEvent { at: entry.at, change, pod });
                 }
             }
         }

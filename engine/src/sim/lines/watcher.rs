@@ -8,6 +8,7 @@ use super::routes::Routing;
 use super::shares::LineShares;
 use super::storage::{CopyState, Index};
 use super::timing::Nanos;
+use crate::base::sort;
 
 #[derive(Debug, Clone, Default)]
 pub struct LineWatcher {
@@ -33,9 +34,8 @@ struct Span {
     pod: u32,
     is_serving: bool,
     copy: CopyState,
-    /// The periods of its last line and of the one after that.
-    last_period: usize,
-    next_period: usize,
+    /// The rank of its end among the bounds of all spans and periods.
+    end: i64,
 }
 
 impl LineWatcher {
@@ -76,7 +76,7 @@ impl Inputs {
         let ledger = account.ledger;
         let periods = ledger.routes.periods(account.seconds());
         let period_starts: Vec<_> = periods.map(|(seconds, _)| seconds.start).collect();
-        let period_of = |second: i64| period_starts.partition_point(|start| *start <= second);
+        let oldest_kept = account.seconds().end - CLIENT_PATIENCE_SECS;
         let mut spans = Vec::new();
         for pod in account.simulation.pods.iter().filter(|pod| pod.target.has_ingester()) {
             let is_serving = pod.process.as_ref().is_some_and(|process| process.serves_ingester_queries());
@@ -91,21 +91,22 @@ impl Inputs {
                     copy.index = Index::Everywhere;
                 }
                 spans.pop_if(|last: &mut Span| last.pod == pod.index && last.copy == copy);
-                spans.push(Span {
-                    pod: pod.index,
-                    is_serving,
-                    copy,
-                    last_period: period_of(seconds.end - 1),
-                    next_period: period_of(seconds.end),
-                });
+                spans.push(Span { pod: pod.index, is_serving, copy, end: seconds.end });
             }
+        }
+        let mut bounds: Vec<_> =
+            spans.iter().map(|span| span.end).chain(period_starts.iter().copied()).collect();
+        sort::by(&mut bounds, Ord::cmp);
+        bounds.dedup();
+        for span in &mut spans {
+            span.end = bounds.partition_point(|bound| *bound < span.end) as i64;
         }
         Self {
             plans: account.plans.clone(),
             do_queries_fail: account.do_queries_fail,
             reader_starts: account.reader_starts.clone(),
             downloads: [account.oldest_download, account.newest_download],
-            old_period_count: period_of(account.seconds().end - 1 - CLIENT_PATIENCE_SECS),
+            old_period_count: period_starts.partition_point(|start| *start < oldest_kept),
             period_starts,
             spans,
         }

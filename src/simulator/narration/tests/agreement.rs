@@ -46,7 +46,11 @@ fn random_actions(simulator: &Simulator, prng: &mut Prng) -> Vec<RunAction> {
     let mut offers = offers(simulator.current(), &diagram_of(simulator));
     vec![match prng.index(14) {
         0..4 if !offers.is_empty() => return offers.swap_remove(prng.index(offers.len())).actions,
-        4 | 5 => Change::LoseDisk { pod }.into(),
+        4 => Change::LoseDisk { pod }.into(),
+        5 => {
+            let neighbours = simulation.pods.iter().skip(target.index as usize).take(3);
+            return neighbours.map(|pod| Change::LoseDisk { pod: pod.name.to_string() }.into()).collect();
+        }
         6 => Change::Flush { pod }.into(),
         7 | 8 => Command::Terminate { pod }.into(),
         9 => Command::Pause { pod }.into(),
@@ -112,7 +116,8 @@ fn assert_nothing_announced_has_happened(simulator: &Simulator, events: &[Event]
             let has_happened = recorded.any(|past| {
                 past.change == change
                     && past.pod.as_ref() == Some(pod)
-                    && (event.at..=event.last_at).contains(&past.began_at())
+                    && past.began_at() <= event.last_at
+                    && (past.began_at() >= event.at || change == PodChange::Ready)
             });
             assert!(has_happened || event.last_at + Duration::from_secs(1) > now, "{event:?}, {context}");
             if change == PodChange::Unhealthy && event.at > now && diagram.ring_count() == 1 {
@@ -152,7 +157,7 @@ fn status_lanes_events_and_copies_agree_with_the_engine_after_several_faults() {
             assert_nothing_announced_has_happened(&simulator, forecast.events(), &context);
         }
     }
-    for level in [LineLevel::Safe, LineLevel::Offline, LineLevel::Hidden] {
+    for level in [LineLevel::Safe, LineLevel::Offline, LineLevel::Hidden, LineLevel::Lost] {
         assert!(levels.contains(&level), "no run was {level:?}");
     }
 }
