@@ -13,7 +13,7 @@ use crate::draw::timeline::{LineLevel, Marker};
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Command, Pod, Simulation, TimedCommand};
 use crate::simulator::run::pod_events::PodChange;
-use crate::simulator::story::ingester_names::list_ingesters;
+use crate::simulator::story::ingester_names::{MAX_NAMES, list_ingesters};
 use crate::simulator::story::is_by_user;
 use crate::simulator::story::phrases::{Tense, clause_in_tense, store_name};
 use crate::simulator::story::sentences::Phrase;
@@ -42,7 +42,10 @@ impl Event {
             }
             EventKind::Change(change) => change.describe(),
             EventKind::Pods(change) => {
-                let is_known = self.pods.len() == 1 && previous.is_some_and(|event| event.pods == self.pods);
+                let is_only_loss = simulation.pods.iter().filter(|pod| !pod.is_responsive()).count() <= 1;
+                let is_known = is_only_loss
+                    && self.pods.len() == 1
+                    && previous.is_some_and(|event| event.pods == self.pods);
                 let pods = if is_known { Phrase::words("it") } else { name_pods(&self.pods, simulation) };
                 let text = describe_change(*change, &pods, self.pods.len(), tense);
                 let [first, last] = [self.at, self.last_at].map(|at| at.format_stopwatch(0));
@@ -210,11 +213,15 @@ fn name_pods(pods: &[Arc<str>], simulation: &Simulation) -> Phrase {
     let is_all = ingesters.len() > 1
         && ingesters.len() == simulation.pods.iter().filter(|pod| pod.is_ingester()).count()
         && ingesters.iter().all(|name| simulation.pod(name).is_some());
+    let numbers: Vec<_> = ingesters.iter().filter_map(|name| name.strip_prefix("ingester-")).collect();
     let phrase = match ingesters.len() {
         0 if others.len() <= 2 => return Phrase::name(format_list(&others)),
         0 => return Phrase::name(plural(others.len() as u64, "pod")),
         2 if is_all => Phrase::words("both ingesters"),
         count if is_all => Phrase::words(format!("all {}", plural(count as u64, "ingester"))),
+        count @ 2..=MAX_NAMES if numbers.len() == count && simulation.world.zones.len() <= 1 => {
+            Phrase::words(format!("ingesters {}", format_list(&numbers)))
+        }
         _ => list_ingesters(&ingesters, simulation),
     };
     if others.is_empty() {

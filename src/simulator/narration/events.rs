@@ -82,6 +82,11 @@ pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Ev
     for event in all {
         merge(&mut events, event, simulation.now());
     }
+    // What matters about a start is when it is complete.
+    for event in events.iter_mut().filter(|event| event.kind == EventKind::Pods(PodChange::Ready)) {
+        event.at = event.last_at;
+    }
+    sort::by_key(&mut events, |event| event.at);
     events
 }
 

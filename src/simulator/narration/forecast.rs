@@ -176,7 +176,7 @@ mod tests {
         assert_eq!(
             lines(&forecast, &simulator),
             [
-                "All 6 ingesters are ready, the last at 0:37",
+                "All 6 ingesters are ready",
                 "You kill ingester-4",
                 "Gossip will suspect it",
                 "Gossip will declare it dead",

@@ -37,7 +37,11 @@ impl LineStatus {
 
     /// How many streams are affected, such as `in 73 % of streams; about 50 % with Loki’s 128 tokens`.
     pub(crate) fn extent(&self) -> Option<String> {
-        let usual = self.usual_share.map(|share| format!("; {}", describe_usual_share(share)));
+        // It comes from one random ring, so a large share is off by a few points.
+        let rounded = self
+            .usual_share
+            .map(|share| if (0.2..0.95).contains(&share) { (share * 20.0).round() / 20.0 } else { share });
+        let usual = rounded.map(|share| format!("; {}", describe_usual_share(share)));
         self.level
             .has_gaps()
             .then(|| format!("in {} of streams{}", format_share(self.share), usual.unwrap_or_default()))
@@ -81,8 +85,8 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
         count => (format_ingester_count(count), "disks", "those run"),
     };
     let reason = match gap.cause {
-        Cause::IngesterStopped => format!("Recent lines are on the {disks} of {who}, where no query looks."),
-        Cause::IngesterUnreached => format!("Recent lines are in {who}, which queries can’t use."),
+        Cause::IngesterStopped => format!("Some lines are on the {disks} of {who}, where no query looks."),
+        Cause::IngesterUnreached => format!("Some lines are in {who}, which queries can’t use."),
         Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
         Cause::TooFewCopies => "Some lines have so few copies that a query can skip them all.".to_owned(),
         Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),

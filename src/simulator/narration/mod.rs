@@ -240,14 +240,16 @@ impl<'r> Narrator<'r> {
         let count = losses.len();
         let headline =
             format!("{count} of {} are {}{consequence}.", format_ingester_count(total), lost_state(losses));
+        // The log lines need the room.
+        if self.run.line_status().is_some_and(|lines| !lines.gaps.is_empty()) && self.status.has_failures() {
+            return Sentences::new(headline);
+        }
         let listed = losses.iter().filter(|loss| loss.ingester.entry.is_some());
         let (unhealthy, unnoticed): (Vec<_>, Vec<_>) =
             listed.copied().partition(|loss| loss.ingester.entry.is_some_and(|entry| entry.is_unhealthy()));
         let names = |lost: &[LostIngester<'_>]| format_lost_names(lost, self.simulation());
         let ring = match (unnoticed.is_empty(), unhealthy.is_empty()) {
             (true, true) => "The ring doesn’t list them.".to_owned(),
-            // The log lines need the room.
-            _ if self.run.line_status().is_some_and(|lines| !lines.gaps.is_empty()) => String::new(),
             (true, false) => format!("The ring marks {} as UNHEALTHY.", names(&unhealthy)),
             (false, _) => format!("The ring still counts on {}.", names(&unnoticed)),
         };

@@ -16,15 +16,21 @@ use super::session::SimulatorSession;
 use super::share::MismatchWarning;
 use super::stage::follow::FollowButton;
 use super::stage::notices::ErrorNotice;
+use crate::simulator::actions::remedy::offers::offers;
 use crate::simulator::narration::MIN_LARGE_CLUSTER_SIZE;
 
 #[component]
 pub(super) fn Story() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
+    let offers = session.tick_memo(|state| {
+        state.diagram().map(|diagram| offers(state.simulator.current(), diagram)).unwrap_or_default()
+    });
+    // Other pictures give way to an outage, unless they are open.
+    let is_calm = move || offers.with(Vec::is_empty);
+    let is_following = session.memo(|state| state.simulator.is_following());
     // In a large cluster, a heartbeat shows more than a fault does.
-    let offers_heartbeat = session.memo(|state| {
-        let ingester_count = state.diagram().map_or(0, |diagram| diagram.view().ingesters.len());
-        state.simulator.is_following() || ingester_count >= MIN_LARGE_CLUSTER_SIZE
+    let is_large = session.memo(|state| {
+        state.diagram().is_some_and(|diagram| diagram.view().ingesters.len() >= MIN_LARGE_CLUSTER_SIZE)
     });
     view! {
         <section class="lab-column" id="lab-story" aria-label="What happens" tabindex="0">
@@ -35,10 +41,10 @@ pub(super) fn Story() -> impl IntoView {
                 <Introduction />
                 <Narration />
                 <div class="lab-offers">
-                    <OfferButtons />
+                    <OfferButtons all=offers />
                     <RemedyButton has_heal_button=true />
-                    <Show when=move || offers_heartbeat.get()><FollowButton /></Show>
-                    <MovedStreamsButton />
+                    <Show when=move || is_following.get() || is_large.get() && is_calm()><FollowButton /></Show>
+                    <Show when=move || is_calm() || session.cloud_mode.get().is_some()><MovedStreamsButton /></Show>
                 </div>
             </div>
             <WalkText />

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::sim::Command;
-use crate::simulator::actions::remedy::offers::{OfferKind, offers};
+use crate::simulator::actions::remedy::offers::{Offer, OfferKind};
 use crate::web::browser;
 use crate::web::simulator::session::SimulatorSession;
 
@@ -28,11 +28,10 @@ pub(crate) fn RemedyButton(has_heal_button: bool) -> impl IntoView {
 
 /// What can be done about the ingesters that are down, and so about their log lines.
 #[component]
-pub(super) fn OfferButtons() -> impl IntoView {
+pub(super) fn OfferButtons(all: Memo<Vec<Offer>>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let all = session.tick_memo(|state| Some(offers(state.simulator.current(), state.diagram()?)));
     let button = move |kind: OfferKind, test_id: &'static str| {
-        let offer = Memo::new(move |_| all.read().iter().flatten().find(|offer| offer.kind == kind).cloned());
+        let offer = Memo::new(move |_| all.read().iter().find(|offer| offer.kind == kind).cloned());
         let apply = move |_| {
             if let Some(offer) = offer.get_untracked() {
                 // The button disappears, so the story takes the focus.

@@ -58,6 +58,7 @@ impl Row {
 
     fn for_lines(run: &Branch) -> Option<Self> {
         let lines = run.line_status()?;
+        let is_retried = lines.has_refused && lines.level != LineLevel::Dropped;
         let short_label = match lines.level {
             LineLevel::Safe => "Log lines safe",
             LineLevel::Offline => "No log lines lost",
@@ -70,7 +71,7 @@ impl Row {
             severity: lines.severity(),
             label: lines.label().to_owned(),
             short_label,
-            note: lines.extent(),
+            note: lines.extent().or_else(|| is_retried.then(|| "clients retry refused ones".to_owned())),
             has_no_spare: false,
             explanation: lines.explanation(run.simulation()),
             next_step: Some(NextStep::ShowCopies),
