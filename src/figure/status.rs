@@ -81,7 +81,6 @@ impl Figure {
     }
 
     /// The third badge. It isn't among [`Self::badges`], whose two entries are released.
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
     pub(crate) fn line_badge(&self) -> Option<StatusBadge> {
         let lines = self.line_status()?;
         Some(StatusBadge {

@@ -32,10 +32,10 @@ pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Pictur
 }
 
 impl Picture {
-    /// Adds below the picture what a page shows beside it: whether requests work, and the author's caption.
+    /// Adds below the picture what a page shows beside it: the verdicts, and the author's caption.
     pub fn add_footer(&mut self, figure: &Figure, caption: &str) {
         self.size.height += MARGIN / 2.0;
-        for badge in figure.badges() {
+        for badge in figure.badges().into_iter().chain(figure.line_badge()) {
             let role = match badge.service {
                 Availability::Works => Role::Good,
                 Availability::NoSpare => Role::Warn,

@@ -259,7 +259,7 @@ fn store_row(lines: &[Line]) -> Row {
     let row = Row::new(Place::Store, "Object store", lines.iter().map(Line::store_cell));
     let note = match row.count(Cell::Unindexed) {
         0 if row.count(Cell::IndexLost) > 0 => "index destroyed".to_owned(),
-        0 if row.count(Cell::Findable) == 0 => "not flushed yet".to_owned(),
+        0 if row.count(Cell::Findable) == 0 => "has none of these".to_owned(),
         0 => String::new(),
         count => format!("{count} await the index"),
     };

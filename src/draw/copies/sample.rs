@@ -38,9 +38,13 @@ pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
         stretches.push(Stretch { seconds: start..end, importance, column_count: 0 });
     }
     let is_recent = |stretch: &Stretch| stretch.seconds.end > -SHOWN_PAST_SECS;
-    let worst_recent =
-        stretches.iter().filter(|stretch| is_recent(stretch)).map(|stretch| stretch.importance).max();
-    stretches.retain(|stretch| is_recent(stretch) || Some(stretch.importance) > worst_recent);
+    let mut shown: Vec<_> =
+        stretches.iter().filter(|stretch| is_recent(stretch)).map(|stretch| stretch.importance).collect();
+    stretches.retain(|stretch| {
+        let is_new = stretch.importance > 0 && !shown.contains(&stretch.importance);
+        shown.extend(is_new.then_some(stretch.importance));
+        is_new || is_recent(stretch)
+    });
     for _ in 0..COLUMN_COUNT {
         let open = stretches.iter_mut().filter(|stretch| stretch.column_count < stretch.length());
         let neediest = open.max_by_key(|stretch| {

@@ -66,7 +66,13 @@ impl StreamGroup {
             if shares.state_of(shown.key) == Some(state) && !streams.contains(shown) {
                 streams[0].clone_from(shown);
             }
-            let label = format!("{} {}", format_share(shares.of(state)), describe_state(state, account));
+            // Rounded as the dots are, the shares add up.
+            let share = if shares.of(state) < 0.01 {
+                shares.of(state)
+            } else {
+                streams.len() as f64 / DOT_COUNT as f64
+            };
+            let label = format!("{} {}", format_share(share), describe_state(state, account));
             groups.push(Self { state, label, streams });
             start = end;
         }

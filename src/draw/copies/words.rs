@@ -82,7 +82,7 @@ pub(super) fn describe_stream(spans: &[LineSpan], account: &LineAccount<'_>) -> 
         }
     }
     let label_of = |state| match state {
-        LineState::Hidden if account.query_plans().is_empty() => "out of reach",
+        LineState::Hidden if account.query_plans().is_empty() => "unreachable",
         _ => state.label(),
     };
     let unsafe_states =
@@ -90,12 +90,12 @@ pub(super) fn describe_stream(spans: &[LineSpan], account: &LineAccount<'_>) -> 
     let parts = unsafe_states.chain([(refused, "refused")]).filter(|(seconds, _)| *seconds > 0);
     let parts: Vec<_> = parts
         .map(|(seconds, label)| {
-            format!("{} are {label}", DurationStyle::Elapsed.format(Duration::from_secs(seconds)))
+            format!("{} of {label}", DurationStyle::Short.format(Duration::from_secs(seconds)))
         })
         .collect();
     match parts[..] {
         _ if spans.is_empty() => "No log line has been sent yet.".to_owned(),
-        [] => "All of this stream’s log lines are safe.".to_owned(),
-        _ => format!("Of this stream’s log lines, {}.", format_list(&parts)),
+        [] => "All of this stream’s lines are safe.".to_owned(),
+        _ => format!("This stream has {} lines.", format_list(&parts)),
     }
 }

@@ -11,10 +11,14 @@ use crate::draw::copies::view::{CopiesPicture, StreamChoice};
 use crate::draw::geometry::{Point, Size};
 use crate::draw::scene::Scene;
 use crate::draw::svg::{SvgColours, render_svg};
+use crate::simulator::story::DEFAULT_STREAM;
+use crate::simulator::view::traced_stream::parse_typed_labels;
 use crate::web::{browser, surface};
 
 /// During playback, the picture changes at most this often, unless the status of the log lines does.
 const REFRESH_MILLIS: f64 = 1_000.0;
+/// A narrower picture scrolls, so its box takes its height from it.
+const MIN_FITTED_WIDTH: i32 = 620;
 /// How far from a dot a click still picks it, in pixels.
 const PICK_RADIUS: f64 = 12.0;
 
@@ -26,8 +30,14 @@ pub(super) fn CopiesView() -> impl IntoView {
     let room = RwSignal::new(Size { width: 0.0, height: 0.0 });
     box_ref.on_load(move |element| {
         let observed = element.clone();
-        let measure =
-            move || Size { width: element.client_width().into(), height: element.client_height().into() };
+        let measure = move || Size {
+            width: element.client_width().into(),
+            height: if element.client_width() < MIN_FITTED_WIDTH {
+                f64::INFINITY
+            } else {
+                element.client_height().into()
+            },
+        };
         surface::watch_size(&observed, move || room.set(measure()));
     });
     let painted = Memo::new(move |_| {
@@ -114,9 +124,10 @@ fn StreamSelect(
 }
 
 fn traced_stream(session: SimulatorSession) -> Option<Stream> {
-    session.with(|state| {
-        Some(Stream::new(&LineAccount::new(state.simulator.simulation()), &state.diagram()?.traced.labels))
-    })?
+    let labels = parse_typed_labels(&session.traced_labels.get_untracked())
+        .or_else(|_| parse_typed_labels(DEFAULT_STREAM))
+        .ok()?;
+    session.with(|state| Stream::new(&LineAccount::new(state.simulator.simulation()), &labels))
 }
 
 /// The picture at the cursor. Until the user chooses a stream, it stays on one for as long as none is worse off.

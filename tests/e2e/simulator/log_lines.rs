@@ -21,12 +21,12 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
     page.click("[data-testid=offer-forget]");
     page.wait_for_text(STATUS, "hidden");
     page.click("[data-testid=tab-copies]");
-    page.wait_for_text("[data-testid=copies-caption]", "are hidden");
+    page.wait_for_text("[data-testid=copies-caption]", "of hidden");
     page.wait_for_text("[data-testid=copies] svg", "only on its disk");
     assert_no_violation(&page, "hidden log lines");
     page.eval("document.querySelector('[data-testid=copies-stream]').focus()", &[]);
     page.press("ArrowDown");
-    page.wait_for_text("[data-testid=copies-caption]", "are sometimes hidden");
+    page.wait_for_text("[data-testid=copies-caption]", "of sometimes hidden");
     page.click("[data-testid=offer-start]");
     page.wait_for_text(STATUS, "are safe");
     page.wait_for_text("[data-testid=copies-caption]", "are safe");
