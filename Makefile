@@ -62,7 +62,7 @@ help: ## This list
 
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change; PAGE=simulator only rebuilds that module
 	$(if $(filter-out $(MODULE_NAMES),$(PAGE))$(word 2,$(PAGE)),$(error PAGE must be one of: $(MODULE_NAMES). My cluster is `web`))
-	@test -d target/quick || echo 'On 2 cores, the first build takes about 6 minutes for Simulate, and 10 for the whole site.'
+	@test -d target/quick || echo 'On 2 cores, the first build takes up to 9 minutes for Simulate, and 13 for the whole site.'
 	@$(PARALLEL) quick-modules trunk wasm-bindgen
 	@cargo fetch --quiet --locked
 	@rm -rf target/served
@@ -130,10 +130,10 @@ test: rust ## Tests of the engine, the library, the command line and the site ge
 	cargo test --locked --quiet
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
-# The browser tests come last, so that no compiler takes their cores.
+# The browser tests come last, so that no compiler takes their cores. MEANWHILE names a target to run beside them.
 test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the tests that need browsers, proxies or promtool
 	@$(PARALLEL) dist/index.html.br test-web test-proxies test-alerts
-	@$(MAKE) --no-print-directory test-e2e
+	@$(PARALLEL) test-e2e $(MEANWHILE)
 
 check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
@@ -184,6 +184,10 @@ test-loki: toolchain ## Holds `check` to real Loki processes, plain and as pods:
 
 lint: toolchain ## Formatting, Clippy for this machine and for the browser, and the links in the API documentation
 	@$(PARALLEL) fmt clippy clippy-web doc
+
+# The lints, in the time that the browser tests leave. `clippy` is last, because it locks the folder in which those are built.
+idle-lint: page
+	@nice -n 19 $(MAKE) --no-print-directory fmt clippy-web doc clippy
 
 fmt: toolchain
 	cargo fmt --all --check
