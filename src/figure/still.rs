@@ -27,8 +27,12 @@ pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Pictur
         return Ok(Picture { scene, size, title: figure.narration() });
     };
     let caption = view.update(figure, &mut || true).unwrap_or_default();
-    let title = view.describe().unwrap_or(caption);
-    Ok(Picture { size: view.paint(figure, size, &mut scene), scene, title })
+    let mut picture = Picture { size: view.paint(figure, size, &mut scene), scene, title: caption.clone() };
+    if let Some(description) = view.describe() {
+        picture.title = description;
+        picture.add_paragraph(&caption, Role::InkSoft, false);
+    }
+    Ok(picture)
 }
 
 impl Picture {

@@ -78,7 +78,7 @@ impl View for Copies {
                 Some(CopiesPicture::new(figure.simulation(), &mut self.watcher, choice, figure.ring_view()));
         }
         self.picture.as_ref().map(|picture| {
-            format!("Each column is a log line of {}. {}", picture.stream.name, picture.caption)
+            format!("The columns are sample log lines of {}. {}", picture.stream.name, picture.caption)
         })
     }
 

@@ -91,6 +91,7 @@ impl FigureCommand {
         options.follow = self.follow.or(options.follow);
         if let Some(stream) = &self.stream {
             options.stream = Labels::parse(stream).map_err(InputError::scenario)?;
+            options.is_stream_chosen = true;
         }
         let _progress = Progress::showing("Simulating the cluster");
         let mut figure = options.start().map_err(InputError::scenario)?;

@@ -178,11 +178,13 @@ impl Copies {
             cursor.x += width;
             cursor.offset(7.0 - width, 0.0)
         };
-        let answered = self.answers.iter().flat_map(|answer| &answer.result);
-        let sometimes_counts = answered
-            .map(|states| states.iter().filter(|state| **state == Some(LineState::SometimesHidden)).count());
-        if let Some(count @ 1..) = sometimes_counts.max() {
-            let center = add_item(&format!("{count} sometimes hidden"), Role::Warn, scene);
+        let mut answered = self.answers.iter().flat_map(|answer| &answer.result);
+        if answered.any(|states| states.contains(&Some(LineState::SometimesHidden))) {
+            let text = match self.count(LineState::SometimesHidden) {
+                0 => "sometimes hidden".to_owned(),
+                count => format!("{count} sometimes hidden"),
+            };
+            let center = add_item(&text, Role::Warn, scene);
             paint_bar(LineState::SometimesHidden, center, Size { width: 9.0, height: 15.0 }, scene);
         }
         let explained = [

@@ -107,7 +107,7 @@ pub(super) fn paint(
     heading.strong = true;
     heading.size = 14.0;
     let (first, pitch) = if layout.is_wide() {
-        scene.add_text(Point::new(1.0, top + 54.0), Role::InkSoft, Anchor::Start, "A dot is 1\u{202f}%.");
+        scene.add_text(Point::new(1.0, top + 54.0), Role::InkSoft, Anchor::Start, "A mark is 1\u{202f}%.");
         (Point::new(layout.left + 7.0, top + 34.0), ((layout.width - layout.left - 260.0) / 20.0).min(16.0))
     } else {
         (Point::new(6.0, top + 56.0), ((layout.width - 200.0) / 20.0).clamp(4.0, 12.0))

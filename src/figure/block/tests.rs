@@ -123,9 +123,10 @@ fn a_second_cut_adds_to_the_first_until_the_network_heals() {
 #[test]
 fn forget_goes_through_a_pod_that_still_runs() {
     let text =
-        "ingesters: 6\ndo: kill ingester-0; kill ingester-1\nwait: 70s\ndo: forget ingester-1\nwait: 5s";
+        "ingesters: 6\ndo: kill ingester-0; kill ingester-1\nwait: 70s\ndo: forget ingester-1\nwait: 30s";
     let figure = open(text, None).unwrap();
     assert_eq!([ask(&figure, "state ingester-1"), ask(&figure, "queries")], ["no entry", "works, no spare"]);
+    assert!(figure.narration().contains("marks ingester-0 as UNHEALTHY"), "{}", figure.narration());
 }
 
 #[test]

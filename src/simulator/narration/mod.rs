@@ -523,6 +523,14 @@ impl<'r> Narrator<'r> {
         } else {
             Sentences::new(loss(&names.at_start()))
         };
+        let (listed, unlisted): (Vec<_>, Vec<_>) =
+            recent.iter().copied().partition(|loss| loss.ingester.entry.is_some());
+        if !listed.is_empty() && !unlisted.is_empty() {
+            let [listed, unlisted] = [listed, unlisted].map(|lost| {
+                self.describe_lost_entries(&lost, &format_lost_names(&lost, self.simulation()).to_string())
+            });
+            return Some(self.with_impact(text.then(unlisted).then(listed)));
+        }
         // If the previous sentence also names other ingesters, a pronoun would be ambiguous.
         let referent = if earlier.is_empty() {
             by_count(recent.len(), "it", "them").to_owned()

@@ -69,7 +69,7 @@ pub(super) fn CopiesView() -> impl IntoView {
             <div class="lab-copies-head">
                 <StreamSelect picture chosen />
                 <p data-testid="copies-caption">
-                    "Each column is a log line. "{move || picture.read().as_ref().map(|picture| picture.caption.clone())}
+                    "Each column is a sample line. "{move || picture.read().as_ref().map(|picture| picture.caption.clone())}
                 </p>
             </div>
             <div class="lab-copies-picture" node_ref=box_ref tabindex="0" role="group" aria-label="Diagram of the copies">

@@ -56,7 +56,7 @@ fn the_reader_causes_each_fault_of_the_essay_on_log_lines_by_keyboard_or_reads_i
         ("#memory", "[data-play]", "Enter", "took the 11 lines"),
         ("#the-write-ahead-log", "[name=moment]", "End", "but no line"),
         ("#one-is-gone", "[name=sent]", "End", "never catches up"),
-        ("#and-a-second-one", "[name=down]", "ArrowLeft", "The query fails"),
+        ("#and-a-second-one", "[name=down]", "ArrowLeft", "fails every query"),
         ("#and-a-second-one", "[value=wait]", "ArrowRight", "Forget ended the error"),
         ("#and-a-second-one", "[value=forget]", "ArrowRight", "Every line is back"),
         ("#one-at-a-time", "[name=restarted]", "End", "7 lines have no copy"),

@@ -100,7 +100,8 @@ pub(in crate::figure::explainer) fn quorum(query: &Query, width: f64) -> Result<
             "Forget ended the error, but no running ingester has the {hidden} lines in the hole. A query also skips \
              the slowest ingester, and when that is ingester-1, {sometimes} more go missing."
         ),
-        _ => format!("{hidden} lines are only on the disks of the two dead ingesters. The query fails rather than leave them out."),
+        _ => format!("{hidden} lines are only on the disks of the two dead ingesters. Loki can’t know that, so with two \
+             down it fails every query."),
     };
     Ok(draw_with_two_answers(&copies, width, caption))
 }

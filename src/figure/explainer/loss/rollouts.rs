@@ -67,7 +67,7 @@ pub(in crate::figure::explainer) fn rollout(query: &Query, width: f64) -> Result
         ),
         lost => format!(
             "Two ingesters were always running, so no request failed. But each pod came back empty: {lost} lines \
-             have no copy left, and {sometimes} have only one."
+             have no copy left, and {sometimes} have only one until their flush."
         ),
     };
     Ok(draw(&copies, width, caption, |_, height, _| height))
@@ -142,7 +142,7 @@ fn paint_stages(current: IndexStage, layout: Layout, top: f64, scene: &mut Scene
     let on_disk = match current {
         IndexStage::Unwritten => &upload,
         IndexStage::Destroyed => "destroyed",
-        IndexStage::Uploaded | IndexStage::Downloaded => "until the stop",
+        IndexStage::Uploaded | IndexStage::Downloaded => "no wait: it exits",
     };
     let stages = [
         (IndexStage::Destroyed, ["index on disk", "on the ingester’s disk"], on_disk),
