@@ -72,7 +72,7 @@ place.replaceSync(`
   :host(:is([controls="time"], [controls="none"])) { --shape: 1.125; }
   :host([view="copies"]) { height: calc(660px + 300px * var(--lines)); max-height: none; }
   :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
-  :host(:is([view="lanes"], [view="outage"])) { height: calc(330px + 300px * var(--lines)); }
+  :host(:is([view="lanes"], [view="outage"])) { height: calc(350px + 300px * var(--lines)); }
   :host([height]) { max-height: none; }
   :host([hidden]) { display: none; }
   ::slotted(:is(img, picture)) { display: block; max-width: 100%; max-height: 100%; }

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use ringside::base::text::format_list;
 use ringside::drill::LessonLink;
 use ringside::figure::{Figure, FigureOptions, FigureProbe};
-use ringside::sim::experiment::catalog;
+use ringside::internal::RunSpec;
 
 use super::*;
 
@@ -72,7 +72,7 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
             assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
         }
         for scenario in values_after(content, "simulate?scenario=") {
-            assert!(catalog::find(scenario.split('&').next().unwrap()).is_some(), "{path}: {scenario}");
+            assert!(RunSpec::built_in(scenario.split('&').next().unwrap()).is_some(), "{path}: {scenario}");
         }
     }
     for LessonLink { address, .. } in LessonLink::ALL {
