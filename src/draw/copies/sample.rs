@@ -8,8 +8,8 @@ use super::grid::{COLUMN_COUNT, Mark};
 use crate::base::time::Instant;
 use crate::sim::{Command, Simulation};
 
-/// A settled cluster's long past would otherwise take nearly all columns.
-const SHOWN_PAST_SECS: i64 = 60;
+/// A settled cluster's past is cut to this, or to half of the run, because it would take nearly all columns.
+const MIN_PAST_SECS: i64 = COLUMN_COUNT as i64;
 
 struct Stretch {
     seconds: Range<i64>,
@@ -26,6 +26,7 @@ impl Stretch {
 
 /// The seconds of the lines to show. They are spread evenly, except that even the shortest gap gets a column.
 pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
+    let oldest = -spans.last().map_or(0, |span| span.seconds.end / 2).max(MIN_PAST_SECS);
     let mut stretches = Vec::new();
     for alike in spans.chunk_by(|a, b| look_alike(&a.outcome, &b.outcome)) {
         let end = alike[alike.len() - 1].seconds.end;
@@ -34,10 +35,10 @@ pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
             Outcome::Refused(_) => 1,
             Outcome::Accepted(fate) => 1 + fate.state as u8,
         };
-        let start = alike[0].seconds.start.max(-SHOWN_PAST_SECS).min(end - 1);
+        let start = alike[0].seconds.start.max(oldest).min(end - 1);
         stretches.push(Stretch { seconds: start..end, importance, column_count: 0 });
     }
-    let is_recent = |stretch: &Stretch| stretch.seconds.end > -SHOWN_PAST_SECS;
+    let is_recent = |stretch: &Stretch| stretch.seconds.end > oldest;
     let mut shown: Vec<_> =
         stretches.iter().filter(|stretch| is_recent(stretch)).map(|stretch| stretch.importance).collect();
     stretches.retain(|stretch| {
@@ -79,7 +80,7 @@ pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
     let to_mark = |alike: &[(Instant, &'static str)]| {
         let (at, name) = alike[0];
         let time = at.format_stopwatch(0);
-        let is_at_once = alike[alike.len() - 1].0.since(at).as_secs() == 0;
+        let is_at_once = alike[alike.len() - 1].0.format_stopwatch(0) == time;
         Mark { at, name, full_text: format!("{name} {} {time}", if is_at_once { "at" } else { "from" }) }
     };
     named.chunk_by(|a, b| a.1 == b.1).map(to_mark).collect()

@@ -66,12 +66,11 @@ impl StreamGroup {
             if shares.state_of(shown.key) == Some(state) && !streams.contains(shown) {
                 streams[0].clone_from(shown);
             }
-            // Rounded as the dots are, the shares add up.
-            let share = if shares.of(state) < 0.01 {
-                shares.of(state)
-            } else {
-                streams.len() as f64 / DOT_COUNT as f64
-            };
+            // Rounding the running total makes the shares add up.
+            let rounded = ((share_so_far * 100.0).round()
+                - ((share_so_far - shares.of(state)) * 100.0).round())
+                / 100.0;
+            let share = if (0.01..0.99).contains(&shares.of(state)) { rounded } else { shares.of(state) };
             let label = format!("{} {}", format_share(share), describe_state(state, account));
             groups.push(Self { state, label, streams });
             start = end;

@@ -52,7 +52,7 @@ fn the_text_alternative_has_every_row_and_the_answer() {
     assert!(failing.contains("Client (retrying)") && failing.contains("The query fails."), "{failing}");
     let forgotten = picture_at(6, 30).describe();
     for part in
-        ["loki-2 (down, not in the ring): 18 only on its disk", "returns 6 of 24 lines", "always have a gap"]
+        ["loki-2 (down, not in the ring): 16 only on its disk", "returns 8 of 24 lines", "always have a gap"]
     {
         assert!(forgotten.contains(part), "{part}: {forgotten}");
     }
