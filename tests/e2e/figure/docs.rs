@@ -89,11 +89,14 @@ fn a_block_in_starlights_markup_plays_and_then_rests_until_the_reader_acts() {
 #[test]
 fn a_figure_of_an_essay_fits_a_low_iframe_and_asks_for_more_room() {
     let site = Site::start();
-    let page = Page::open(&format!("{}learn/index.html", site.address), Screen::DESKTOP);
-    let add_iframe = "addEventListener('message', ({ data }) => (window.wanted = data.height));
-        document.body.prepend(Object.assign(document.createElement('iframe'), { src: arguments[0], width: 720, height: 480 }))";
-    page.eval(add_iframe, &[json!("how-gossip-spreads.html?figure=probe")]);
-    let fits = "return window.wanted > 480 && frames[0].document.querySelector('.explainer').getBoundingClientRect().bottom <= 480";
+    let address = format!("{}learn/how-gossip-spreads.html?figure=probe", site.address);
+    let listener =
+        "<script>addEventListener('message', ({ data }) => (window.wanted = data.height))</script>";
+    let page = open_docs(&site, &format!("{listener}<iframe src='{address}' width=720 height=480></iframe>"));
+    page.wait_until("it asks for more room", |page| page.eval("return window.wanted > 480", &[]) == true);
+    // A script can't look into an iframe from another origin, so a window of its size stands in.
+    let page = Page::open(&address, Screen { width: 720, height: 480, ..Screen::DESKTOP });
+    let fits = "return document.querySelector('.explainer').getBoundingClientRect().bottom <= 480";
     page.wait_until("the whole figure is in view", |page| page.eval(fits, &[]) == true);
 }
 

@@ -45,7 +45,11 @@ fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
     for item in ["l", "t"] {
         page.wait_for_text(STATUS, "Log lines are safe");
         page.click("[data-testid=more-actions]");
-        page.click(&format!("[data-testid=menu-item-{item}]"));
+        // At the panel's lower edge, an item is behind the menu's explanation.
+        let item = format!("[data-testid=menu-item-{item}]");
+        page.wait_until("the menu", |page| page.count(&item) == 1);
+        page.eval("document.querySelector(arguments[0]).focus()", &[item.into()]);
+        page.press("Enter");
         page.wait_for_text(STATUS, "Some log lines are lost");
         page.click("[data-testid=undo]");
     }

@@ -196,7 +196,7 @@ fn a_run_of_version_2_goes_from_a_file_through_a_link_into_a_figure() {
 
     page.navigate("");
     page.navigate(&format!("#/simulate?{query}"));
-    page.wait_for_text("#application", "loki-1 loses its disk");
+    page.wait_for_text("#application", "The disk of loki-1 is lost");
     page.assert_console_is_clean();
     page.navigate(&format!("embed.html?{query}"));
     page.wait_for_text("ringside-figure >> .figure-verdicts", "no spare");

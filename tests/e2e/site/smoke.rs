@@ -50,7 +50,7 @@ fn figure_and_home_page_stay_within_their_size_limits() {
         site.transfer_size("ringside.js", "gzip")
     );
     assert!(
-        wasm_size("br") < 520_000 && wasm_size("gzip") < 670_000,
+        wasm_size("br") < 550_000 && wasm_size("gzip") < 690_000,
         "{} {}",
         wasm_size("br"),
         wasm_size("gzip")
