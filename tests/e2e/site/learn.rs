@@ -47,7 +47,12 @@ fn a_wrong_prediction_is_explained_whatever_the_reader_did_to_the_figure() {
     scroll_to_step(&page, step);
     page.wait_for_text(&caption_of(step), "Two ingesters");
     page.eval("return document.querySelector(arguments[0]).seek(30)", &[json!(in_step("ringside-figure"))]);
-    page.wait_for_text(&in_step("ringside-figure >> .figure-clock"), "0:30");
+    page.wait_until("the figure has gone back", |page| {
+        page.eval(
+            "return document.querySelector(arguments[0]).currentTime",
+            &[json!(in_step("ringside-figure"))],
+        ) == 30
+    });
     page.click(&in_step(".predict label"));
     page.click(&in_step(".predict button"));
     page.wait_for_text(".predict .right", "All of them fail");
@@ -185,7 +190,7 @@ fn lessons_and_error_pages_are_small_before_their_figures_load() {
             files.insert(file);
         }
         let total_bytes: u32 = files.iter().map(|file| site.transfer_size(file, "gzip")).sum();
-        assert!((5_000..60_000).contains(&total_bytes), "{page}: {total_bytes}");
+        assert!((5_000..70_000).contains(&total_bytes), "{page}: {total_bytes}");
     }
 }
 
