@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::accessibility::assert_no_violation;
 use crate::page::{Page, Screen};
@@ -16,6 +16,10 @@ fn caption_of(step: &str) -> String {
     format!("#{step} ringside-figure >> .figure-sentence")
 }
 
+fn time_of(page: &Page, step: &str) -> Value {
+    page.eval("return document.querySelector(`#${arguments[0]} ringside-figure`).currentTime", &[json!(step)])
+}
+
 fn scroll_to_step(page: &Page, step: &str) {
     page.eval("document.getElementById(arguments[0]).scrollIntoView({ block: 'center' })", &[json!(step)]);
 }
@@ -24,17 +28,11 @@ fn scroll_to_step(page: &Page, step: &str) {
 fn a_figure_waits_at_its_moment() {
     let site = Site::start();
     let page = open_lesson(&site.address, "who-uses-which-ring", Screen::PHONE);
-    let time_of = |step: &str| {
-        page.eval(
-            "return document.querySelector(`#${arguments[0]} ringside-figure`).currentTime",
-            &[json!(step)],
-        )
-    };
     page.wait_for_text(&caption_of("simple-scalable-write-read-backend"), "Eight pods");
-    let first_time = time_of("simple-scalable-write-read-backend");
+    let first_time = time_of(&page, "simple-scalable-write-read-backend");
     scroll_to_step(&page, "a-whole-zone");
     page.wait_for_text(&caption_of("a-whole-zone"), "zone-b");
-    assert_eq!(time_of("simple-scalable-write-read-backend"), first_time);
+    assert_eq!(time_of(&page, "simple-scalable-write-read-backend"), first_time);
     page.assert_console_is_clean();
 }
 
@@ -47,12 +45,7 @@ fn a_wrong_prediction_is_explained_whatever_the_reader_did_to_the_figure() {
     scroll_to_step(&page, step);
     page.wait_for_text(&caption_of(step), "Two ingesters");
     page.eval("return document.querySelector(arguments[0]).seek(30)", &[json!(in_step("ringside-figure"))]);
-    page.wait_until("the figure has gone back", |page| {
-        page.eval(
-            "return document.querySelector(arguments[0]).currentTime",
-            &[json!(in_step("ringside-figure"))],
-        ) == 30
-    });
+    page.wait_until("the figure has gone back", |page| time_of(page, step) == 30);
     page.click(&in_step(".predict label"));
     page.click(&in_step(".predict button"));
     page.wait_for_text(".predict .right", "All of them fail");
