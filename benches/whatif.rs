@@ -44,6 +44,16 @@ fn bench_answers(c: &mut Criterion) {
         );
         group.bench_function(name, |b| b.iter(|| respond(&request)));
     }
+    // A route should take at most three times as long as that answer.
+    for (name, settings) in [
+        ("from 30 to 3", "after_ingesters=3"),
+        ("30 move into zones", "after_zones=3"),
+        ("30 without volumes get the flush", "volumes=off&after_flush_on_shutdown=on"),
+        ("30 go from 1 copy to 3", "replication_factor=1&after_replication_factor=3"),
+    ] {
+        let query = WhatIfQuery::from_link(&format!("compare.html?ingesters=30&{settings}")).unwrap();
+        group.bench_function(format!("route: {name}"), |b| b.iter(|| query.answer()));
+    }
     group.finish();
 }
 

@@ -7,7 +7,7 @@ import { ask, idle, open } from "./workers.js";
 /** @typedef {{html: Record<string, string>, markdown: string, link: string | null, share: Record<string, string>}} Answer */
 
 /** The settings that each of the two clusters has. Those of the second start with `after_`. */
-const KEYS = ["ingesters", "zones", "replication_factor", "heartbeat_timeout", "how"];
+const KEYS = ["ingesters", "zones", "replication_factor", "volumes", "flush_on_shutdown", "heartbeat_timeout", "how"];
 
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
@@ -86,7 +86,13 @@ const compute = async () => {
     show(counted);
     main.classList.remove("old");
     isSimulating = true;
-    const answer = await ask(await workerFor("simulating"), request);
+    const simulator = await workerFor("simulating");
+    const table = await ask(simulator, { ...request, table: true });
+    if (mine !== turn) return "";
+    show(table);
+    const answer = await ask(simulator, request, (minutes) => {
+      if (mine === turn) element("progress").textContent = `Simulating the steps: ${minutes} min so far\u2026`;
+    });
     if (mine !== turn) return "";
     show(answer);
     return answer.markdown;
@@ -167,9 +173,10 @@ source.addEventListener("click", async ({ target }) => {
   if (target.value === "close") return source.close();
   try {
     const read = await ask(await workerFor("counting"), { read: one(source, "textarea", HTMLTextAreaElement).value });
-    for (const [key, value] of Object.entries(read.settings)) set(target.value === "now" ? key : `after_${key}`, String(value));
+    for (const [key, value] of Object.entries(read.settings)) set(target.value === "now" || !KEYS.includes(key) ? key : `after_${key}`, String(value));
     if (target.value === "now") undo();
     source.close();
+    element("unread").hidden = "volumes" in read.settings;
     change(read.note);
     if (read.settings.ingesters) return;
     element("carried").classList.add("warn");

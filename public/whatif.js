@@ -121,6 +121,7 @@ const show = (now) => {
   element("progress").textContent = "";
   element("refused").textContent = ignored;
   element("chart").replaceChildren(drawn(now.svg));
+  element("lanes").innerHTML = now.lanes;
   element("watch").hidden = !now.link;
   element("watch").href = `../#/simulate?${now.link}`;
   offerSnippets(now.share);

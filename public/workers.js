@@ -46,12 +46,14 @@ export const idle = (worker) => lastRequests.get(worker) ?? Promise.resolve();
  * A worker answers one request after the other, even if the answer is no longer needed.
  * @param {Worker} worker
  * @param {object} request
+ * @param {(minutes: number) => void} [showProgress] Gets how much time a long run has simulated.
  * @returns {Promise<any>}
  */
-export const ask = (worker, request) => {
+export const ask = (worker, request, showProgress) => {
   const answer = () =>
     new Promise((done, fail) => {
       worker.onmessage = ({ data }) => {
+        if (typeof data === "number") return showProgress?.(data);
         // Its last words, after a fault.
         if (typeof data !== "string") return fail(Object.assign(new Error(`Ringside has stopped. This is a bug: ${data[1]}`), { isStopped: true }));
         const answer = JSON.parse(data);

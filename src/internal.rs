@@ -5,6 +5,11 @@ pub use ringside_engine::internal::{
     LineAccount, LineState, RunSpec, Trace, generate_run, run_with_line_checks,
 };
 
+pub use crate::change::driver::ChangeScript;
+pub use crate::change::harm::{Harm, HiddenLines};
+pub use crate::change::route::ChangeRoute;
+pub use crate::change::route::step::RouteTimers;
+pub use crate::change::stage::{Stage, StageEnd};
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
@@ -29,7 +34,8 @@ pub use crate::simulator::share::outage_picture::{Picture, paint_lanes};
 pub use crate::simulator::share::run_link::RunLink;
 #[cfg(feature = "web")]
 pub use crate::web::figure::setup::{apply_actions, draw_for_print, read_figure, start_figure};
-pub use crate::whatif::compare::comparison_as_markdown;
+pub use crate::whatif::compare::{comparison_as_markdown, comparison_route};
+pub use crate::whatif::questions::restart::draw_restart;
 
 impl FigureSpec {
     /// Like [`Figure::new`].

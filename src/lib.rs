@@ -23,6 +23,7 @@
 
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests also cover the released methods"))]
 
+mod change;
 pub mod cluster;
 mod compat;
 pub mod doctor;

@@ -10,11 +10,12 @@ use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
-pub use crate::sim::experiment::retried_rollout::RetriedRollout;
+pub use crate::sim::experiment::request_meter::{FailedRequests, RequestMeter};
 pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
 use crate::sim::experiment::{ScenarioReport, catalog};
 pub use crate::sim::lines::account::{LineAccount, LineSpan, Outcome};
 pub use crate::sim::lines::fate::{Cause, CopyPlace, Fate, LineCopy, LineState, Refusal};
+pub use crate::sim::lines::phase::IngesterPhase;
 pub use crate::sim::lines::queries::QueryPlan;
 pub use crate::sim::lines::shares::{LineGap, LineShares};
 pub use crate::sim::lines::watcher::LineWatcher;
@@ -142,4 +143,9 @@ pub fn run_steps(simulation: &Simulation) -> &[RunStep] {
 /// Like [`Simulation::schedule_command`].
 pub fn schedule_step(simulation: &mut Simulation, step: RunStep) -> Result<(), CommandError> {
     simulation.schedule_step(step)
+}
+
+/// See [`Simulation::age_lines`].
+pub fn age_lines(simulation: &mut Simulation, seconds: u64) {
+    simulation.age_lines(seconds);
 }

@@ -13,6 +13,7 @@ pub mod palette;
 pub(crate) mod pointer;
 pub mod real;
 pub mod ring;
+pub(crate) mod rollout;
 pub mod scene;
 pub mod snapshot;
 pub(crate) mod space_time;

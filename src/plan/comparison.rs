@@ -11,6 +11,7 @@ use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
 use super::tolerance::{LoadChange, LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
+use crate::change::upgrade::Upgrade;
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
@@ -23,6 +24,7 @@ use crate::sim::experiment::rolling_update::RolloutOutcome;
 /// The result of simulating an upgrade.
 #[derive(Debug, Clone)]
 pub(super) struct SimulatedUpgrade {
+    pub(super) upgrade: Upgrade,
     pub(super) outcome: RolloutOutcome,
     /// For how long queries only succeed because the query frontend retries them.
     pub(super) slow_queries: std::time::Duration,

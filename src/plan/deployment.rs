@@ -14,6 +14,7 @@ use crate::doctor::config::{
 };
 use crate::dskit::ring::{RingConfig, push_quorum};
 use crate::sim::{Options, PodGroup, Target};
+use crate::simulator::setup::shape::Strategy;
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
@@ -135,7 +136,7 @@ impl DeployedCluster {
 
     /// How many pods the rollout operator restarts at once in a zone with `pod_count` pods.
     pub(super) fn operator_batch_size(&self, pod_count: usize) -> usize {
-        (pod_count * self.batch_percent.min(100)).div_ceil(100).max(1)
+        Strategy::ZoneAfterZone { percent: self.batch_percent }.batch_size(pod_count)
     }
 
     /// The fewest ingesters that the values let an autoscaler run. Each StatefulSet has its own.
@@ -188,6 +189,10 @@ impl DeployedCluster {
     /// The StatefulSets that run ingesters.
     pub(super) fn stateful_sets(&self) -> impl Iterator<Item = &PodGroup> {
         self.options.groups.iter().filter(|group| group.target.has_ingester())
+    }
+
+    pub(super) fn set_size(&self, name: &str) -> usize {
+        self.stateful_sets().find(|set| set.name == name).map_or(0, |set| set.count)
     }
 
     pub(super) fn ingester_count(&self) -> usize {

@@ -3,14 +3,17 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::{RunSpec, RunStep};
+
 use super::deployment::{DeployedCluster, simulation_options};
 use crate::base::time::Instant;
-use crate::sim::{Command, GoDuration, Options, Scenario, TimedCommand};
-use crate::simulator::share::Permalink;
+use crate::change::cluster::Cluster;
+use crate::sim::{Command, GoDuration};
+use crate::simulator::setup::shape::Strategy;
+use crate::simulator::share::RunLink;
 
 /// Larger clusters get no link, because they simulate too slowly to watch.
 const MAX_INGESTERS: usize = 60;
-const KILL_AT_SECS: u64 = 5;
 
 /// A link to a simulation that kills `count` ingesters or, if the cluster is zone-aware, `count` zones.
 pub(super) fn loss_link(cluster: &DeployedCluster, count: usize) -> Option<String> {
@@ -38,26 +41,27 @@ fn kill_link(cluster: &DeployedCluster, title: &str, targets: &[String], after_s
     let mut options = simulation_options(cluster, cluster.stateful_sets().cloned().collect());
     // A backoff of zero disables restarts, so killed pods stay down.
     options.deployment.restart_backoff = GoDuration::ZERO;
-    let kill = |pod: &String| step_at(KILL_AT_SECS, Command::Kill { pod: pod.clone(), dark: false });
-    let scenario = new_scenario(title, options, targets.iter().map(kill).collect());
-    scenario.options.check().ok()?;
-    let at = Duration::from_secs(KILL_AT_SECS + after_secs);
-    link_with_clients(scenario, at, at + Duration::from_secs(60))
+    options.check().ok()?;
+    let mut spec = Cluster::new(options, Strategy::Rolling).to_spec();
+    let kill = |pod: &String| RunStep::new(spec.until, Command::Kill { pod: pod.clone(), dark: false });
+    spec.steps = targets.iter().map(kill).collect();
+    let at = spec.until.0 + Duration::from_secs(after_secs);
+    link_with_clients(spec, title, at, at + Duration::from_secs(60))
 }
 
-pub(super) fn step_at(secs: u64, command: Command) -> TimedCommand {
-    TimedCommand { at: GoDuration::secs(secs), command, note: String::new() }
-}
-
-pub(super) fn new_scenario(title: &str, options: Options, steps: Vec<TimedCommand>) -> Scenario {
-    let title = format!("Before you merge: {title}");
-    let (name, about, until) = ("before-you-merge".into(), String::new(), GoDuration::secs(600));
-    Scenario { name, title, about, seed: 1, until, options, steps, watch: Vec::new(), expect: Vec::new() }
-}
-
-/// A link that opens `scenario` at `at`, with clients that push and query.
-pub(super) fn link_with_clients(mut scenario: Scenario, at: Duration, until: Duration) -> Option<String> {
-    (scenario.options.workload.pushes_per_second, scenario.options.workload.queries_per_second) = (5, 2);
-    scenario.until = GoDuration(until);
-    Permalink { at: Instant::START + at, ..Permalink::new(scenario) }.to_query_string().ok()
+/// A link that opens `spec` at `at`, with clients that push and query.
+pub(super) fn link_with_clients(
+    mut spec: RunSpec,
+    title: &str,
+    at: Duration,
+    until: Duration,
+) -> Option<String> {
+    spec.name = "before-you-merge".into();
+    spec.title = format!("Before you merge: {title}");
+    spec.until = GoDuration(until);
+    spec.options.workload.pushes_per_second = 5;
+    spec.options.workload.queries_per_second = 2;
+    // The link opens at the first try that fails.
+    spec.settings.query_tries = 1;
+    RunLink { at: Instant::START + at, ..RunLink::new(spec) }.to_query_string().ok()
 }

@@ -279,7 +279,14 @@ impl PlanContext {
         let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
         let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
         concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
-        Ok(PlanReview::new(plan, steps, &concerns, gate))
+        let mut review = PlanReview::new(plan, steps, &concerns, gate);
+        review.upgrade = comparison.simulation.map(|simulation| simulation.upgrade);
+        Ok(review)
+    }
+
+    /// Like [`Plan::to_html`], with a lane for each pod.
+    pub fn render(review: &PlanReview, site_url: &str) -> PlanHtml {
+        review.plan.render(site_url, review.upgrade.as_ref())
     }
 }
 

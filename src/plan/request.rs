@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::settings::EXCERPT_SETTING;
-use super::{PlanError, PlanRequest};
+use super::{Gate, PlanError, PlanRequest};
 
 #[derive(Deserialize)]
 struct PlanWorkerRequest {
@@ -56,13 +56,18 @@ fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
     if applies_fix {
         plan_request = plan_request.with_fix()?;
     }
-    let plan = if is_preliminary { plan_request.preliminary_plan()? } else { plan_request.plan()? };
+    let (plan, upgrade) = if is_preliminary {
+        (plan_request.preliminary_plan()?, None)
+    } else {
+        let review = plan_request.review(&Gate::default())?;
+        (review.plan, review.upgrade)
+    };
     let mut response = plan.to_json();
     response["markdown"] = plan.to_markdown(&site_url).into();
     if is_from_link || applies_fix {
         response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
-    response["html"] = plan.to_html(&site_url).to_json();
+    response["html"] = plan.render(&site_url, upgrade.as_ref()).to_json();
     response["error"] = Value::Null;
     Ok(response)
 }

@@ -35,7 +35,7 @@ pub(crate) struct RingMember {
 }
 
 impl RingMember {
-    pub(super) fn new(name: String, zone: String) -> Self {
+    pub(crate) fn new(name: String, zone: String) -> Self {
         Self { name, zone, tokens: Tokens::default(), token_seed: 1, is_healthy: true }
     }
 

@@ -9,7 +9,7 @@ use crate::base::query;
 use crate::base::time::Instant;
 use crate::sim::Scenario;
 use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::ClusterShape;
 
 /// The entry in the session storage, which `public/whatif.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";

@@ -16,7 +16,15 @@ pub(super) fn serve_my_cluster() {
 pub(super) fn serve_whatif() {
     // Posting a reply only fails if the main thread is gone, so the error is ignored.
     serve(|scope, data| {
-        _ = scope.post_message(&whatif::respond(&data.as_string().unwrap_or_default()).into())
+        let mut reported_minutes = 0;
+        let response =
+            whatif::respond_with_progress(&data.as_string().unwrap_or_default(), &mut |simulated| {
+                if simulated.as_secs() / 60 > reported_minutes {
+                    reported_minutes = simulated.as_secs() / 60;
+                    _ = scope.post_message(&(reported_minutes as f64).into());
+                }
+            });
+        _ = scope.post_message(&response.into());
     });
 }
 

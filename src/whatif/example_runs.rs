@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use super::failure_sample::FailureSample;
 use super::{Samples, WhatIfQuery};
 use crate::base::time::Instant;
 use crate::sim::Scenario;
@@ -70,17 +71,19 @@ pub(super) fn steps_link(
 }
 
 /// A link to the first run in which a request failed, just after the failure. If none failed, the link opens
-/// the first run at `fallback_secs`. The third measurement of each run must be the time of its first failure
-/// in seconds after `FIRST_STEP_AT`, or negative if there was none.
+/// the first run at `fallback_secs`.
 pub(super) fn first_failure_link(
     query: &WhatIfQuery,
     scenario: Scenario,
     runs: &Samples,
     fallback_secs: u64,
 ) -> Option<String> {
-    let failed_run = runs.iter().enumerate().find(|(_, run)| run[2] >= 0.0);
-    let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, sample)| {
-        (run_index, FIRST_STEP_AT.as_secs() + sample[2] as u64 + 2)
+    let failed_run = runs
+        .iter()
+        .enumerate()
+        .find_map(|(index, run)| Some((index, FailureSample::decode(run).0.first_failure?)));
+    let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, first_failure)| {
+        (run_index, FIRST_STEP_AT.as_secs() + first_failure as u64 + 2)
     });
     scenario_link(Scenario { seed: query.seed.wrapping_add(run_index as u64), ..scenario }, at_secs)
 }

@@ -10,11 +10,11 @@ pub(crate) mod breaking_points;
 mod chart;
 pub(crate) mod compare;
 mod counting;
-mod design;
 mod example_runs;
+mod failure_sample;
 mod output;
 mod parameter;
-mod questions;
+pub(crate) mod questions;
 mod request;
 mod share;
 #[cfg(test)]
@@ -28,13 +28,16 @@ use std::sync::Arc;
 pub use chart::BarChart;
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
+#[cfg(feature = "web")]
+pub(crate) use request::respond_with_progress;
 pub use request::{AnswerRow, respond};
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 
+use crate::change::driver::ChangeScript;
 use crate::cluster::endpoints::ring::{PageError, RingPage};
 use crate::sim::SimulationError;
-use crate::sim::experiment::rolling_update::RolloutRun;
+use crate::simulator::setup::shape::ClusterShape;
 
 /// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
@@ -80,9 +83,9 @@ pub struct WhatIfJob {
 #[derive(Debug)]
 enum JobKind {
     Scenario(Box<questions::store_outage::ScenarioJob>),
-    RollingRestart(Box<RolloutRun>),
+    RollingRestart(Box<ChangeScript>),
     GossipSpread { nodes: usize },
-    Growth([design::Design; 2]),
+    Growth([ClusterShape; 2]),
     Load(questions::hot_stream::LoadModel),
 }
 
@@ -366,7 +369,7 @@ impl WhatIfJob {
             JobKind::GossipSpread { nodes } => {
                 Ok(questions::timing::measure_gossip_spread(*nodes, seed, run_index))
             }
-            JobKind::Growth(designs) => Ok(questions::growth::sample(designs, seed, run_index)),
+            JobKind::Growth(shapes) => Ok(questions::growth::sample(shapes, seed, run_index)),
             JobKind::Load(load) => Ok(load.sample(seed, run_index)),
         };
         run_indices.map(run).collect()

@@ -54,6 +54,15 @@ pub(super) const DOWN_MINUTES: Parameter = Parameter::new(
 )
 .with_suggestions(&["10", "60", "600"]);
 
+const SWITCH: AllowedValues = AllowedValues::OneOf(&["off", "on"]);
+pub(super) const VOLUMES: Parameter = Parameter::new("volumes", "Volumes", SWITCH, "on");
+pub(super) const FLUSH_ON_SHUTDOWN: Parameter =
+    Parameter::new("flush_on_shutdown", "Flush on shutdown", SWITCH, "off");
+
+pub(super) const fn switch_name(is_on: bool) -> &'static str {
+    if is_on { "on" } else { "off" }
+}
+
 impl Parameter {
     pub(super) const fn new(
         name: &'static str,

@@ -6,17 +6,20 @@
 //! | `{"name", "settings", "runs"?, "seed"?, "width"?}` | the answer; or `{"jobs", "runs"}` if jobs have to run first |
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
-//! | a request for `compare`, plus `"first": true` to leave out the simulations | the answer, with its HTML and Markdown |
+//! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note"}`: the cluster in it |
 //! | an invalid request | `{"error"}` |
+
+use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
-use super::compare::{self, source};
+use super::compare::{self, Depth, source};
 use super::output::QueryJson;
+use super::questions::restart::draw_restart;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
@@ -49,16 +52,24 @@ struct WorkerRequest {
     /// Whether a comparison leaves out what needs a simulation.
     #[serde(default)]
     first: bool,
+    /// Whether a comparison only simulates what its table needs.
+    #[serde(default)]
+    table: bool,
 }
 
 /// Handles a JSON request from the web UI. A request with a `plan` field asks about a change to a Helm values
 /// file, and is forwarded to `plan::respond`.
 pub fn respond(request: &str) -> String {
-    let handle = |json: Value| match json["read"].as_str() {
+    respond_with_progress(request, &mut |_| {})
+}
+
+/// `report_progress` gets how much time of a route has been simulated.
+pub(crate) fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Duration)) -> String {
+    let mut handle = |json: Value| match json["read"].as_str() {
         Some(text) => source::read_cluster(text),
         None => {
             let request = serde_json::from_value(json).map_err(|error| error.to_string())?;
-            handle_request(request).map_err(|error| error.to_string())
+            handle_request(request, report_progress).map_err(|error| error.to_string())
         }
     };
     let response = match serde_json::from_str::<Value>(request) {
@@ -69,10 +80,20 @@ pub fn respond(request: &str) -> String {
     response.to_string()
 }
 
-fn handle_request(request: WorkerRequest) -> Result<Value, WhatifError> {
+fn handle_request(
+    request: WorkerRequest,
+    report_progress: &mut dyn FnMut(Duration),
+) -> Result<Value, WhatifError> {
     let query = request.experiment.into_query()?;
     if query.is_comparison() {
-        return Ok(compare::to_web_json(&query, request.first));
+        let depth = if request.first {
+            Depth::Counts
+        } else if request.table {
+            Depth::Table
+        } else {
+            Depth::Route
+        };
+        return Ok(compare::to_web_json(&query, depth, report_progress));
     }
     let jobs = query.jobs()?;
     if let Some(job_index) = request.job {
@@ -139,6 +160,7 @@ impl WhatIfAnswer {
             "detail": self.detail,
             "method": self.method,
             "svg": self.to_svg(width),
+            "lanes": draw_restart(query),
             "axis": self.axis_words,
             "rows": self.table_rows().iter().map(row).collect::<Vec<_>>(),
             "marked": self.marked,

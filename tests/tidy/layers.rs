@@ -7,7 +7,7 @@ use crate::lexer::tokenize;
 use crate::{Files, assert_no_violations, fake_files, rust_files, source_path};
 
 /// Each top-level module with its direct dependencies. A module may also use its transitive dependencies.
-const LAYERS: [(&str, &[&str]); 13] = [
+const LAYERS: [(&str, &[&str]); 14] = [
     ("base", &[]),
     ("dskit", &["base"]),
     ("loki", &["dskit"]),
@@ -16,9 +16,10 @@ const LAYERS: [(&str, &[&str]); 13] = [
     ("draw", &["sim", "cluster"]),
     ("doctor", &["draw"]),
     ("simulator", &["draw"]),
-    ("figure", &["simulator"]),
+    ("change", &["simulator"]),
+    ("figure", &["change"]),
     ("drill", &["simulator"]),
-    ("plan", &["simulator", "doctor"]),
+    ("plan", &["change", "doctor"]),
     ("whatif", &["plan"]),
     ("web", &["figure", "drill", "whatif"]),
 ];

@@ -15,6 +15,16 @@ use crate::dskit::ring::RingConfig;
 
 impl Simulation {
     pub(super) fn check_change(&self, change: &Change) -> Result<(), CommandError> {
+        if let Change::Skip { time } = change {
+            if (1..=24 * 3600).contains(&time.0.as_secs()) {
+                return Ok(());
+            }
+            return Err(CommandError::Value {
+                what: "time",
+                value: time.to_string(),
+                allowed: "1s to 24h".into(),
+            });
+        }
         self.check_selector(change.selector())?;
         let Change::Configure { pod, set } = change else { return Ok(()) };
         if set.tokens.is_some() && is_multi_pod_selector(pod) {
@@ -49,6 +59,10 @@ impl Simulation {
                 })
             }
             Change::Configure { pod, set } => self.configure(pod, set),
+            Change::Skip { time } => {
+                self.age_lines(time.0.as_secs());
+                Ok(())
+            }
         }
     }
 

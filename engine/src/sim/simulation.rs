@@ -241,6 +241,7 @@ impl Simulation {
             tokens,
             disk_full: false,
             wal_count: 0,
+            has_volume: self.world.settings.volumes,
             has_shutdown_marker: false,
             is_deleted: false,
             settings: Arc::new(self.groups[group].settings.clone()),

@@ -54,7 +54,8 @@ pub(crate) fn build_page(
                 p class="assumed" {
                     "Assumes " (assumed("megabytes", "MB/s of logs", 10, 100_000)) " MB/s of logs, pushes of "
                     (assumed("streams_per_push", "Streams in a push", 1, 10_000)) " " span id="streams" { "stream" } ", and each ingester down "
-                    (assumed("down_minutes", "Minutes a month that each ingester is down", 60, 1_440)) " min a month. Ingesters keep their disks."
+                    (assumed("down_minutes", "Minutes a month that each ingester is down", 60, 1_440)) " min a month."
+                    span id="unread" { " Check Volumes and the flush: in Distributed mode, the Helm chart’s ingesters have no volumes by default." }
                 }
             }
             section id="route" { (part("route")) }
@@ -86,6 +87,11 @@ fn cluster_fields(title: &str, prefix: &str, ingesters: u32, aside: &Markup) -> 
             }
         }
     };
+    let modes = [
+        ("distributed", "Distributed"),
+        ("simple-scalable", "Simple scalable"),
+        ("single-binary", "Single binaries"),
+    ];
     let strategies = [
         ("one-in-each-zone", "All at once"),
         ("zone-after-zone", "Zone after zone"),
@@ -104,10 +110,13 @@ fn cluster_fields(title: &str, prefix: &str, ingesters: u32, aside: &Markup) -> 
             }
             (choices("zones", "Zones", &[("0", "None"), ("2", "2"), ("3", "3")], "0"))
             (choices("replication_factor", "Replication factor", &["1", "2", "3", "4", "5"].map(|factor| (factor, factor)), "3"))
+            (choices("volumes", "Volumes", &[("off", "Off"), ("on", "On")], "on"))
+            (choices("flush_on_shutdown", "Flush on shutdown", &[("off", "Off"), ("on", "On")], "off"))
             (aside)
             div class="rare" {
                 (choices("heartbeat_timeout", "Heartbeat timeout", &[("10", "10 s"), ("30", "30 s"), ("60", "60 s"), ("120", "2 min"), ("300", "5 min")], "60"))
                 (choices("how", "Zones restart", &strategies, strategies[0].0))
+                @if prefix.is_empty() { (choices("mode", "Mode", &modes, modes[0].0)) }
             }
         }
     }

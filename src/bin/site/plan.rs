@@ -2,7 +2,8 @@
 //! right. The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, Render, html};
-use ringside::plan::{PlanError, PlanHtml, PlanRequest};
+use ringside::internal::PlanContext;
+use ringside::plan::{Gate, PlanError, PlanHtml, PlanRequest};
 use ringside::whatif::SITE_PLACEHOLDER;
 
 use crate::learn::page_layout::{PageHead, PageLayout};
@@ -24,8 +25,8 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<(String, String), PlanEr
         new: EXAMPLE_VALUES.replace(IMAGE_TAGS[0], IMAGE_TAGS[1]),
         ..PlanRequest::default()
     };
-    let plan = request.plan()?;
-    let plan_html = plan.to_html(SITE_PLACEHOLDER);
+    let review = request.review(&Gate::default())?;
+    let plan_html = PlanContext::render(&review, SITE_PLACEHOLDER);
     let main_html = html! {
         main class="upgrade" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) {
             (files_section(&request, &plan_html))
@@ -38,7 +39,7 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<(String, String), PlanEr
         description: "Paste two values files of Loki's Helm chart: does anything fail while the change rolls out, and is the cluster stronger or weaker afterwards?",
         assets: &["upgrade.js"],
     };
-    Ok((layout.render_page(&head, &main_html), format!("For example: “{}”", plan.headline)))
+    Ok((layout.render_page(&head, &main_html), format!("For example: “{}”", review.plan.headline)))
 }
 
 fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
+use ringside::internal::draw_restart;
 use ringside::whatif::{
     AllowedValues, AnswerRow, AnswerSnippets, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER,
     SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
@@ -88,6 +89,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
             (settings_form(query))
             p class="note" id="carried" hidden {}
             p class="error" role="alert" id="refused" {}
+            div id="lanes" { (PreEscaped(draw_restart(query))) }
             div id="chart" tabindex="0" role="group" aria-describedby="group"
                 aria-label="Chart: arrow keys go from group to group"
             {

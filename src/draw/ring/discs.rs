@@ -6,7 +6,7 @@ use std::f64::consts::TAU;
 use super::band::draw_arc;
 use super::colours::{LayerCache, Shade};
 use super::layout::{DetailLevel, RingLayout};
-use super::view::{IngesterView, RingEntry, RingView};
+use super::view::{IngesterView, RingEntry, RingView, Unready};
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
@@ -25,6 +25,7 @@ const MAX_BADGED_DOTS: usize = 8;
 pub(super) fn paint(
     (view, shades): (&RingView, &[Shade]),
     unreachable: &[u32],
+    unready: &Unready,
     layout: &RingLayout,
     selected: Option<u32>,
     hovered: Option<u32>,
@@ -41,6 +42,7 @@ pub(super) fn paint(
         shades[*index as usize] = Shade::solid(Role::Mute);
     }
     paint_fills(view, layout, &shades, scene);
+    paint_unready(unready, layout, &shades, scene);
     let down_count = view.ingesters.iter().filter(|ingester| ingester.process == ProcessState::Down).count();
     for (index, (ingester, shade)) in view.ingesters.iter().zip(&shades).enumerate() {
         let (index, center) = (index as u32, layout.discs[index]);
@@ -63,7 +65,7 @@ pub(super) fn paint(
             paint_badge(ingester, center, MIN_BADGED_RADIUS, scene);
         }
     }
-    paint_disc_labels(view, layout, &shades, scene);
+    paint_disc_labels(view, unready, layout, &shades, scene);
 }
 
 /// The shade of each disc. While a heartbeat is followed, only the ingesters that have it are in colour.
@@ -96,6 +98,20 @@ fn paint_fills(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &m
         };
         let inset = if style == Style::Fill { 0.0 } else { outline_width / 2.0 };
         layers.get(shade, style, scene).disc(*center, (layout.disc - inset).max(0.5));
+    }
+}
+
+/// Makes their discs pale, with the dashes that their lanes have too.
+fn paint_unready(unready: &Unready, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
+    let indices = || unready.keys().map(|index| *index as usize);
+    let veil = scene.add_layer(Role::Ground, Style::Fill).with_opacity(0.8);
+    indices().for_each(|index| veil.disc(layout.discs[index], layout.disc + 0.5));
+    let width = (layout.disc * 0.14).clamp(1.2, 3.5);
+    let mut layers = LayerCache::default();
+    for index in indices() {
+        layers
+            .get(shades[index], Style::Dashed(width), scene)
+            .disc(layout.discs[index], (layout.disc - width / 2.0).max(0.5));
     }
 }
 
@@ -158,13 +174,25 @@ fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, 
 }
 
 /// Labels each disc with the part of its ingester's name that differs from the others.
-fn paint_disc_labels(view: &RingView, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
+fn paint_disc_labels(
+    view: &RingView,
+    unready: &Unready,
+    layout: &RingLayout,
+    shades: &[Shade],
+    scene: &mut Scene,
+) {
     let prefix_len = view.common_name_prefix().len();
     for (index, ingester) in view.ingesters.iter().enumerate() {
         let name = &ingester.name[prefix_len..];
         let Some(font_size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
-        let role = if is_filled { shades[index].role.text_role() } else { Role::InkSoft };
+        let role = if unready.contains_key(&(index as u32)) {
+            Role::Ink
+        } else if is_filled {
+            shades[index].role.text_role()
+        } else {
+            Role::InkSoft
+        };
         let center = layout.discs[index];
         let label = scene.add_text(center.offset(0.0, 1.0), role, Anchor::Middle, name);
         (label.size, label.strong) = (font_size, true);

@@ -4,11 +4,13 @@
 
 use std::f64::consts::{PI, TAU};
 
+use ringside_engine::internal::IngesterPhase;
+
 use super::annotations::{TextLine, draw_lines, text_size};
 use super::area::Rect;
 use super::layout::{DetailLevel, RingLayout, angle_at};
 use super::occupancy::{Occupancy, sample_line};
-use super::view::{IngesterView, RingView};
+use super::view::{IngesterView, RingView, Unready};
 use super::zones;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
@@ -32,15 +34,27 @@ const DIRECTIONS: [u8; 16] = [4, 12, 8, 0, 6, 10, 2, 14, 7, 9, 5, 11, 1, 15, 3, 
 /// compact ring, ingesters that are merely out of sight go without a label.
 pub(super) fn paint(
     view: &RingView,
+    unready: &Unready,
     layout: &RingLayout,
     (selected, is_compact): (Option<u32>, bool),
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
     let prefix_len = view.common_name_prefix().len();
-    for index in labelled_ingesters(view, layout, selected, is_compact) {
+    let mut indices = labelled_ingesters(view, layout, selected, is_compact);
+    // While a whole cluster starts, its pale discs say enough.
+    if unready.len() < view.ingesters.len().min(4) && view.followed.is_none() {
+        let others: Vec<_> =
+            unready.keys().map(|index| *index as usize).filter(|index| !indices.contains(index)).collect();
+        indices.extend(others);
+    }
+    for index in indices {
         let ingester = &view.ingesters[index];
-        let (status, role) = (ingester.status_text(), status_role(ingester));
+        let (status, role) = match unready.get(&(index as u32)) {
+            Some(IngesterPhase::Replaying) if !ingester.is_gone() => ("replaying".into(), Role::Warn),
+            Some(_) if !ingester.has_problem() => ("not ready".into(), Role::Warn),
+            _ => (ingester.status_text(), status_role(ingester)),
+        };
         let full = [TextLine::bold(&ingester.name, 13.0, Role::Ink), TextLine::plain(&status, 12.0, role)];
         let status_alone = [TextLine::bold(&status, if layout.radius > 180.0 { 14.0 } else { 12.0 }, role)];
         let down = [TextLine::bold("down", 14.0, role)];

@@ -41,6 +41,7 @@ use stream::regions::Regions;
 #[cfg(feature = "web")]
 pub(crate) use stream::walk::Stop;
 pub(crate) use stream::walk::Walk;
+use view::Unready;
 pub use view::{
     FaultyLink, FollowedHeartbeat, HeartbeatHop, IngesterView, LinkFaultKind, OtherProcess, RingEntry,
     RingView, TracedStream,
@@ -115,6 +116,7 @@ pub(crate) struct Overlays {
     pub keeps_strip: bool,
     /// The ingesters on the other side of a cut network.
     pub unreachable: Vec<u32>,
+    pub unready: Unready,
 }
 
 /// Everything that one frame of the diagram is drawn from.
@@ -256,7 +258,15 @@ impl<'a> RingPainter<'a> {
             None
         };
         let outlined = selected.or(view.followed.as_ref().map(|followed| followed.of));
-        discs::paint((view, &shades), &overlays.unreachable, &layout, outlined, hovered_ingester, scene);
+        discs::paint(
+            (view, &shades),
+            &overlays.unreachable,
+            &overlays.unready,
+            &layout,
+            outlined,
+            hovered_ingester,
+            scene,
+        );
         if let Some(stream) = &stream {
             stream.paint(&layout, &shades, occupancy, scene);
         }
@@ -272,6 +282,7 @@ impl<'a> RingPainter<'a> {
         if !overlays.is_bare {
             labels::paint(
                 view,
+                &overlays.unready,
                 &layout,
                 (selected.or(hovered_ingester).or(outlined), is_compact),
                 occupancy,

@@ -1,8 +1,11 @@
 //! The data that the ring diagram shows, and its text alternative.
 
 use std::cmp::Ordering;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
+
+use ringside_engine::internal::IngesterPhase;
 
 use super::newcomers::Newcomer;
 use crate::base::text::{common_prefix, format_count, format_list};
@@ -186,6 +189,9 @@ impl RingEntry {
         if self.is_unhealthy() { DisplayedState::Unhealthy } else { DisplayedState::Stated(self.state) }
     }
 }
+
+/// What each running ingester that isn't ready waits for, by its index.
+pub(crate) type Unready = BTreeMap<u32, IngesterPhase>;
 
 impl IngesterView {
     /// Whether the ingester has a problem, and so gets a label.

@@ -20,6 +20,8 @@ pub struct History {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Lane {
     phases: Vec<(Instant, Phase)>,
+    /// Whether the pod is ready, from each of these times on. It is ready before the first.
+    pub(crate) readiness: Vec<(Instant, bool)>,
 }
 
 /// The phase of a node, as its lane shows it.
@@ -104,6 +106,16 @@ impl Lane {
         }
     }
 
+    /// When the pod becomes ready, if it isn't at `at`.
+    pub(crate) fn unready_until(&self, at: Instant) -> Option<Instant> {
+        let (past, future) =
+            self.readiness.split_at(self.readiness.partition_point(|(since, _)| *since <= at));
+        let (_, is_ready) = past.last()?;
+        (!is_ready).then(|| {
+            future.iter().find(|(_, is_ready)| *is_ready).map_or(Instant::NEVER, |(since, _)| *since)
+        })
+    }
+
     /// Returns the node to the phase that it had before the pause.
     pub fn resume(&mut self, at: Instant) {
         let phase_before_pause = self.phases.iter().rev().find(|(_, phase)| *phase != Phase::Paused);
@@ -136,6 +148,7 @@ impl Lane {
     /// Removes the phases that start later than `cutoff`.
     pub fn truncate(&mut self, cutoff: Instant) {
         self.phases.retain(|(started_at, _)| *started_at <= cutoff);
+        self.readiness.retain(|(since, _)| *since <= cutoff);
     }
 }
 

@@ -159,6 +159,14 @@ impl TimelineDiagram {
             let mut phase = lane.phase_at(phase_start);
             let mut draw = |phase: Phase, from: Instant, to: Instant| {
                 layers.draw(scene, colour, phase, (area.x_of(from), area.x_of(to)), (top, height));
+                if phase == Phase::Active
+                    && layers.shows_patterns
+                    && let Some(ready_at) = lane.unready_until(from)
+                {
+                    let [from, to] =
+                        [from, ready_at.min(to)].map(|at| Point::new(area.x_of(at), top + height / 2.0));
+                    scene.add_layer(Role::Surface, Style::Dashed(height + 1.0)).line(from, to);
+                }
             };
             for &(at, next_phase) in phases[started_count..].iter().take_while(|(at, _)| *at < end_time) {
                 draw(phase, phase_start, at);

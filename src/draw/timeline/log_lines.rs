@@ -49,7 +49,7 @@ impl LineLevel {
         matches!(self, Self::Hidden | Self::Lost)
     }
 
-    const fn look(self) -> BarLook {
+    pub(crate) const fn look(self) -> BarLook {
         match self {
             Self::Safe => QUIET,
             Self::NoneAccepted | Self::Unknown | Self::Offline | Self::Dropped => WARNING,

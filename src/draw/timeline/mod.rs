@@ -7,7 +7,7 @@ mod lanes;
 mod log_lines;
 mod markers;
 mod overview;
-mod requests;
+pub(super) mod requests;
 #[cfg(test)]
 mod tests;
 mod window;

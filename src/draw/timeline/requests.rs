@@ -15,16 +15,16 @@ const MIN_BAR_WIDTH: f64 = 2.0;
 const BAR_PADDING: f64 = 8.0;
 
 #[derive(Clone, Copy)]
-pub(super) struct BarLook {
-    pub(super) fill: Role,
-    pub(super) opacity: f64,
-    pub(super) text: Role,
+pub(crate) struct BarLook {
+    pub(crate) fill: Role,
+    pub(crate) opacity: f64,
+    pub(crate) text: Role,
 }
 
-pub(super) const FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 1.0, text: Role::Surface };
-const PARTLY_FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 0.3, text: Role::Ink };
-pub(super) const WARNING: BarLook = BarLook { fill: Role::Warn, opacity: 0.15, text: Role::Warn };
-pub(super) const QUIET: BarLook = BarLook { fill: Role::LineStrong, opacity: 0.16, text: Role::InkSoft };
+pub(crate) const FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 1.0, text: Role::Surface };
+pub(crate) const PARTLY_FAILING: BarLook = BarLook { fill: Role::Bad, opacity: 0.3, text: Role::Ink };
+pub(crate) const WARNING: BarLook = BarLook { fill: Role::Warn, opacity: 0.15, text: Role::Warn };
+pub(crate) const QUIET: BarLook = BarLook { fill: Role::LineStrong, opacity: 0.16, text: Role::InkSoft };
 
 impl TimelineDiagram {
     pub(super) fn paint_requests(&self, levels: &[(Instant, ServiceLevel)], lane: u32, scene: &mut Scene) {

@@ -9,7 +9,7 @@ use crate::base::time::Instant;
 use crate::cluster::endpoints::ring;
 use crate::dskit::ring::{DisplayedState, Ring, RingConfig};
 use crate::simulator::setup::from_ring::{list_ingesters, scenario_from_ingesters};
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::{LinkError, RunLink};
 
 /// By then, clients have pushed and queried.

@@ -9,9 +9,12 @@ use serde_json::{Value, json};
 use super::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary, ValueChange};
 use super::table::PlanRow;
 use crate::base::text::capitalize;
-use crate::base::time::Instant;
+use crate::base::time::DurationStyle;
+use crate::change::upgrade::Upgrade;
+use crate::draw::rollout::RolloutLanes;
 use crate::draw::svg::replace_forbidden_chars;
 use crate::plan::Remedy;
+use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 
 /// The parts of the page "Before you merge" that depend on the plan.
 #[derive(Debug, Clone)]
@@ -46,6 +49,10 @@ impl Plan {
     /// Renders the plan as HTML fragments. `site_url` must end with a slash; it is used for the links in
     /// texts that the user copies.
     pub fn to_html(&self, site_url: &str) -> PlanHtml {
+        self.render(site_url, None)
+    }
+
+    pub(in crate::plan) fn render(&self, site_url: &str, upgrade: Option<&Upgrade>) -> PlanHtml {
         // maud lets control characters through, and an input file may contain them.
         let sanitize = |markup: Markup| PreEscaped(replace_forbidden_chars(&markup.0));
         PlanHtml {
@@ -55,16 +62,16 @@ impl Plan {
             new_summary: sanitize(new_file_summary(&self.files)),
             changes: sanitize(render_changes(&self.files)),
             assumptions: sanitize(render_assumptions(&self.assumed)),
-            findings: sanitize(render_findings(self, site_url)),
+            findings: sanitize(render_findings(self, site_url, upgrade)),
         }
     }
 }
 
-fn render_findings(plan: &Plan, site_url: &str) -> Markup {
+fn render_findings(plan: &Plan, site_url: &str, upgrade: Option<&Upgrade>) -> Markup {
     html! {
         (render_advice(plan.fix.as_ref(), &plan.order))
         @if let Some(rollout) = plan.rollout.as_ref().filter(|rollout| rollout.seconds > 0) {
-            (render_timeline(rollout))
+            (render_timeline(rollout, upgrade))
         }
         (render_comparison_table(plan))
         @if let [file] = plan.files.as_slice() { (render_key_settings(&file.changes)) }
@@ -159,41 +166,34 @@ fn copy_button(id: &str, label: &str, text: &str) -> Markup {
     html! { button type="button" class="copy" id=(id) value=(text) { (label) } }
 }
 
-/// Renders the rollout's timeline, with one bar for each kind of request that fails.
-fn render_timeline(rollout: &RolloutSummary) -> Markup {
-    let end = Instant::START + Duration::from_secs(rollout.seconds);
+fn render_timeline(rollout: &RolloutSummary, upgrade: Option<&Upgrade>) -> Markup {
+    let recorded = upgrade.and_then(|upgrade| upgrade.sample().script().record(&mut |_| {}).ok());
+    let drawn_secs =
+        recorded.as_ref().map_or(rollout.seconds, |recorded| recorded.run.outcome.lasts.as_secs());
+    let mut lanes =
+        recorded.map_or_else(|| RolloutLanes { end: drawn_secs, ..RolloutLanes::default() }, |run| run.lanes);
+    // The plan also knows of requests that fail before they reach the ring.
+    let to_period = |period: &PlanFailurePeriod| FailurePeriod {
+        what: if period.what == "pushes" { RequestKind::Pushes } else { RequestKind::Queries },
+        from: Duration::from_secs(period.from),
+        to: Duration::from_secs(period.to),
+        share: period.share,
+    };
+    lanes.failures =
+        rollout.failing.iter().filter(|period| period.from < drawn_secs).map(to_period).collect();
     html! {
         div class="rollout" {
             @for request_kind in ["queries", "pushes"] {
                 @let failing = rollout.failing.iter().filter(|period| period.what == request_kind).collect::<Vec<_>>();
-                @if !failing.is_empty() {
-                    p class="bad" { (describe_failures(request_kind, &failing)) }
-                    (render_timeline_bar(rollout.seconds, &failing))
+                @if !failing.is_empty() { p class="bad" { (describe_failures(request_kind, &failing)) } }
+            }
+            @if rollout.failing.is_empty() { p { "Nothing fails during the rollout." } }
+            (PreEscaped(lanes.to_html("The rollout over time")))
+            @if upgrade.is_some_and(|upgrade| upgrade.sample() != *upgrade) {
+                p {
+                    "Drawn with only " (lanes.pods.len()) " ingesters. With all of them, it takes about "
+                    (DurationStyle::Words.format(Duration::from_secs(rollout.seconds))) "."
                 }
-            }
-            @if rollout.failing.is_empty() {
-                p { "Nothing fails during the rollout." }
-                (render_timeline_bar(rollout.seconds, &[]))
-            }
-            p class="ends" { span { "0:00" } span { (end.format_stopwatch(0)) } }
-        }
-    }
-}
-
-/// Renders the rollout's timeline as an SVG bar with the failure periods marked. The bar fills its container,
-/// so positions are in percent.
-fn render_timeline_bar(total_secs: u64, failing: &[&PlanFailurePeriod]) -> Markup {
-    // A minimum width keeps a one-second failure visible in a rollout of an hour.
-    const MIN_WIDTH_PERCENT: f64 = 0.6;
-
-    let percent = |seconds: u64| seconds.min(total_secs) as f64 / total_secs as f64 * 100.0;
-    html! {
-        svg width="100%" height="12" aria-hidden="true" {
-            rect width="100%" height="12" rx="3" fill="var(--line)" {}
-            @for period in failing {
-                @let width = (percent(period.to) - percent(period.from)).max(MIN_WIDTH_PERCENT);
-                @let from = percent(period.from).min(100.0 - width);
-                rect x=(format!("{from:.2}%")) width=(format!("{width:.2}%")) height="12" rx="3" fill="var(--bad)" {}
             }
         }
     }
@@ -409,7 +409,7 @@ mod tests {
             "<td>–</td><td class=\"bad\">76 s</td>",
             "title=\"enabled: false\">line 7</button> · <a href=\"../#/simulate?s=abc\"",
             "<td><span title=\"heartbeat_timeout: 1m0s, by default\">default</span></td>",
-            "<span>2:08</span>",
+            ">2 min<",
             "value=\"https://x.example/whatif/plan.html#eJx\"",
         ] {
             assert!(html.findings.0.contains(text), "{text}: {html:?}");
@@ -452,7 +452,8 @@ mod tests {
 
     #[test]
     fn rollout_without_failures_renders_a_note() {
-        let html = render_timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }).0;
-        assert!(html.contains("Nothing fails") && html.contains(">1:01:40<"), "{html}");
+        let html =
+            render_timeline(&RolloutSummary { seconds: 3700, failing: Vec::new(), watch: None }, None).0;
+        assert!(html.contains("Nothing fails") && html.contains(">60 min<"), "{html}");
     }
 }

@@ -9,6 +9,7 @@ use super::output::Plan;
 use super::text::verdict_style;
 use crate::base::document::{Document, Style};
 use crate::base::markdown;
+use crate::change::upgrade::Upgrade;
 use crate::plan::PlanVerdict;
 use crate::plan::concerns::Concern;
 use crate::plan::gate::{Gate, Scope, worst_verdict};
@@ -21,6 +22,8 @@ pub struct PlanReview {
     /// The steps of `plan.order`, with their commands.
     steps: Vec<Step>,
     findings: Vec<GatedFinding>,
+    /// What was simulated, for the picture.
+    pub(in crate::plan) upgrade: Option<Upgrade>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -52,7 +55,7 @@ impl PlanReview {
             summary: concern.summary.trim_end_matches('.').to_owned(),
             passes: gate.lets_pass(concern.key, concern.scope),
         };
-        Self { plan, steps, findings: concerns.iter().map(to_finding).collect() }
+        Self { plan, steps, findings: concerns.iter().map(to_finding).collect(), upgrade: None }
     }
 
     /// The verdict without the findings that the gate lets pass. It decides the exit status.

@@ -2,13 +2,17 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
 use serde::Deserialize;
 
 use super::service_gaps;
+use crate::change::cluster::Cluster;
+use crate::change::driver::ChangeScript;
+use crate::change::stage::{Stage, StageEnd};
 use crate::plan::{Plan, PlanRequest, PlanVerdict};
+use crate::sim::Command;
 use crate::sim::Scenario;
-use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome, RolloutRun};
+use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use crate::simulator::setup::shape::Strategy;
 
 const ACCURACY_PAGE: &str = include_str!("../../../docs/accuracy.md");
 /// The streams in each push of the real runs.
@@ -110,10 +114,14 @@ fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
 fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
     let scenario = r#"{"name":"t","until":"3m","options":{"settled":true,"groups":[
         {"name":"ingester","count":2,"target":"ingester"},{"name":"distributor","count":1,"target":"distributor"},
-        {"name":"querier","count":1,"target":"querier"}]},
-        "steps":[{"at":"5s","do":{"terminate":{"pod":"ingester-1"}}},{"at":"83s","do":{"start":{"pod":"ingester-1"}}}]}"#;
-    let rollout = RolloutRun::new(Scenario::parse(scenario).unwrap());
-    let run = RetriedRollout::run(&rollout, 1, DEFAULT_TRIES).unwrap();
+        {"name":"querier","count":1,"target":"querier"}]}}"#;
+    let cluster = Cluster::new(Scenario::parse(scenario).unwrap().options, Strategy::Rolling);
+    let pod = || "ingester-1".to_owned();
+    let stages = vec![
+        Stage::new([Command::Terminate { pod: pod() }], StageEnd::Elapsed(Duration::from_secs(78))),
+        Stage::new([Command::Start { pod: pod(), rename: None, address: None }], StageEnd::Ready),
+    ];
+    let run = ChangeScript::new(cluster.to_spec(), stages).run().unwrap();
     let predicted = count_requests(&run.outcome, run.slow_queries(), &[]);
     let measured = Counts { seconds: 117, pushes: 80, queries: 63, slow: 14 };
     let row = table_row("1 of 2 ingesters gone for 78 s", &predicted, &measured);

@@ -170,7 +170,7 @@ mod tests {
     use crate::sim::Scenario;
     use crate::sim::experiment::catalog;
     use crate::simulator::Simulator;
-    use crate::simulator::setup::own_cluster::ClusterShape;
+    use crate::simulator::setup::shape::ClusterShape;
     use crate::simulator::story::DEFAULT_STREAM;
     use crate::simulator::view::cluster_picture::ClusterDiagram;
     use crate::simulator::view::ring_view::StreamSelection;

@@ -63,7 +63,7 @@ impl LineProbe {
     }
 }
 
-fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
+pub(crate) fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
     match shares.gaps.first().map(|gap| gap.state) {
         Some(LineState::Lost) => LineLevel::Lost,
         Some(_) if !account.query_plans().is_empty() => LineLevel::Hidden,
@@ -74,7 +74,7 @@ fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
     }
 }
 
-fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
+pub(crate) fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
     match level {
         LineLevel::Lost => shares.of(LineState::Lost),
         LineLevel::Hidden | LineLevel::Offline => {

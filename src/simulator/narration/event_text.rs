@@ -37,7 +37,7 @@ impl Event {
                 )
             }
             // A pod's name keeps its case.
-            EventKind::Change(change) if change.selector().contains(':') => {
+            EventKind::Change(change) if change.selector().is_empty() || change.selector().contains(':') => {
                 capitalize_ascii(&change.describe())
             }
             EventKind::Change(change) => change.describe(),
@@ -104,6 +104,7 @@ impl Event {
             EventKind::Change(Change::LoseDisk { .. }) => "disk lost",
             EventKind::Change(Change::Flush { .. }) => "flushed",
             EventKind::Change(Change::Shutdown { .. }) => "shut down",
+            EventKind::Change(Change::Skip { .. }) => "wait",
             EventKind::Change(_) => "",
             EventKind::Requests(..)
             | EventKind::Lines(_)

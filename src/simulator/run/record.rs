@@ -236,6 +236,7 @@ impl RunRecord {
             }
             JournalEvent::Started { run: start_count } => {
                 self.enter_phase(entry.pod, at, Phase::Up);
+                self.set_ready(entry, simulation.world.options.deployment.readiness_period.0.is_zero());
                 if *start_count > 1 && !self.is_covered_by_command(entry) {
                     self.add_process_event(entry, PodChange::Restarted, "restarted", simulation);
                 }
@@ -333,7 +334,14 @@ impl RunRecord {
         }
     }
 
+    fn set_ready(&mut self, entry: &JournalEntry, is_ready: bool) {
+        if let Some(lane) = entry.pod.and_then(|pod| self.history.lanes.get_mut(pod as usize)) {
+            lane.readiness.push((entry.at, is_ready));
+        }
+    }
+
     fn record_readiness(&mut self, entry: &JournalEntry, is_ready: bool, simulation: &Simulation) {
+        self.set_ready(entry, is_ready);
         if is_ready && entry.pod.is_some_and(|pod| simulation.pods[pod as usize].is_ingester()) {
             let name = pod_name(entry, simulation);
             self.pod_events.push(PodEvent::new(entry.at, PodChange::Ready, &name, simulation));

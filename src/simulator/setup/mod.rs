@@ -5,4 +5,5 @@ pub mod demo;
 pub mod from_ring;
 pub(crate) mod own_cluster;
 pub mod settings;
+pub(crate) mod shape;
 pub mod yaml;

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::settings::{self, MAX_ZONES, SettingValues};
+use super::shape::ClusterShape;
 use crate::base::query;
 use crate::base::text::{format_count, plural};
 use crate::sim::experiment::catalog;
@@ -15,16 +16,6 @@ const MAX_REPLICATION_FACTOR: usize = 100;
 /// A larger cluster gets separate distributors and queriers. Every pod that serves requests sorts all tokens
 /// of the ring, which is too slow and too large if a thousand pods do it.
 const MAX_SINGLE_BINARY_PODS: usize = 100;
-
-/// The numbers that describe a cluster, both in Simulate and in What if.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ClusterShape {
-    pub(crate) ingesters: usize,
-    /// 1 for a cluster without zones.
-    pub(crate) zones: usize,
-    pub(crate) replication_factor: usize,
-    pub(crate) is_zone_aware: bool,
-}
 
 /// The error message for each number that isn't valid.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -44,11 +35,6 @@ impl ClusterShape {
         Self::new(100, 1),
         Self::new(1_000, 1),
     ];
-
-    /// A cluster with Loki's defaults: replication factor 3, and no zone awareness.
-    pub(crate) const fn new(ingesters: usize, zones: usize) -> Self {
-        Self { ingesters, zones, replication_factor: 3, is_zone_aware: false }
-    }
 
     /// Parses the numbers that a user typed. A replication factor above the number of ingesters is valid,
     /// because Loki accepts it and it is a common mistake to try out.
@@ -92,10 +78,9 @@ impl ClusterShape {
         zones.sort_unstable();
         zones.dedup();
         Self {
-            ingesters: groups().map(|group| group.count).sum(),
-            zones: zones.len().max(1),
             replication_factor: options.replication_factor,
             is_zone_aware: options.zone_awareness_enabled,
+            ..Self::new(groups().map(|group| group.count).sum(), zones.len().max(1))
         }
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::internal::Arrival;
+use ringside_engine::internal::{Arrival, IngesterPhase};
 
 use super::islands::{Island, find_islands};
 use super::ring_view::{RequestStatus, RingViewBuilder, StreamSelection};
@@ -197,6 +197,14 @@ impl ClusterDiagram {
             partition.overlays = partition.view_builder.overlays(simulation, partition.status.as_ref());
             partition.overlays.is_compact = is_partitioned || self.is_beside_another;
             partition.overlays.keeps_strip = self.keeps_strip;
+            // An observer only has the ring, which doesn't show readiness.
+            if observer.is_none() {
+                let unready =
+                    simulation.pods.iter().filter(|pod| !pod.ready && !pod.paused).filter_map(|pod| {
+                        view.ingester_index(pod.index).zip(IngesterPhase::before_ready(pod, simulation))
+                    });
+                partition.overlays.unready = unready.collect();
+            }
             if is_partitioned && let Some(observer) = observer {
                 let is_cut_off = |pod: &u32| !simulation.world.network.in_same_partition(observer, *pod);
                 let cut_off = (0..simulation.pods.len() as u32).filter(is_cut_off);

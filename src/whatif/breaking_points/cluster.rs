@@ -7,9 +7,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
-use super::settings::{DISK_WORK, RealSettings, SettingsSource, Strategy};
+use super::settings::{RealSettings, SettingsSource};
 use crate::base::text::{format_list, format_short_list, is_or_are};
 use crate::base::time::{Instant, WallTime};
+use crate::change::cluster::{Cluster, DISK_WORK};
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use crate::plan::tolerance::{RingMember, Rings};
@@ -17,6 +18,7 @@ use crate::sim::{Command, GoDuration, TimedCommand};
 use crate::simulator::setup::from_ring::{
     FromRingError, RealIngester, ScenarioAt, by_group, list_ingesters, scenario_from_ingesters,
 };
+use crate::simulator::setup::shape::Strategy;
 use crate::simulator::share::RunLink;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
@@ -147,7 +149,7 @@ impl RealCluster {
     pub(crate) fn comparison_link(&self) -> String {
         let options = &self.settings.options;
         format!(
-            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&how={}",
+            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&how={}&flush_on_shutdown={}",
             self.ingesters.len(),
             Some(self.zones().len())
                 .filter(|count| *count > 1 && options.zone_awareness_enabled)
@@ -155,12 +157,29 @@ impl RealCluster {
             options.replication_factor,
             options.lifecycler.heartbeat_timeout.0.as_secs(),
             self.settings.strategy.unwrap_or(Strategy::Rolling).name(),
+            if options.ingester.flush_on_shutdown { "on" } else { "off" },
         )
     }
 
     /// Whether a configuration would replace some assumptions.
     pub(crate) fn lacks_config(&self) -> bool {
         self.settings.source == SettingsSource::Defaults
+    }
+
+    pub(super) fn to_cluster(&self, strategy: Strategy) -> Cluster {
+        let mut ingesters = self.ingesters.clone();
+        // As in `Self::scenario`.
+        if strategy == Strategy::Rolling {
+            ingesters.sort_by_key(|ingester| !ingester.is_lost);
+        }
+        let copy = scenario_from_ingesters(&ingesters, self.settings.options.clone());
+        let mut cluster = Cluster::new(copy.scenario.options, strategy);
+        cluster.lost = self.lost().into_iter().map(str::to_owned).collect();
+        // The query frontend of a single process stops with it.
+        if ingesters.len() == 1 {
+            cluster.settings.query_tries = 1;
+        }
+        cluster
     }
 
     /// The cluster in the simulator, shortly after `fault`.

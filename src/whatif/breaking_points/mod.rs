@@ -12,8 +12,7 @@ mod tests;
 pub(crate) use cluster::{Doubt, RealCluster};
 pub(super) use line::describe_pushes;
 pub(crate) use line::{Fault, Line, Outlook};
-pub(super) use restart::{Rollout, simulate as simulate_restart};
-pub(crate) use settings::{RealSettings, Strategy};
+pub(crate) use settings::RealSettings;
 
 use crate::base::text::capitalize;
 

@@ -2,15 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::change::cluster::with_assumed_times;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, ValueOrigin, build_scenario};
 use crate::doctor::rings::RingAssumptions;
 use crate::doctor::rings::facts::background::KafkaUse;
 use crate::sim::{GoDuration, MemberlistOptions, Options, StoreKind};
-
-/// How long a WAL replay or a last flush takes, as `plan` assumes it.
-pub(super) const DISK_WORK: GoDuration = GoDuration::secs(30);
-/// The time from a pod's exit until its successor runs, as `plan` assumes it.
-const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
+use crate::simulator::setup::shape::Strategy;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RealSettings {
@@ -32,30 +29,7 @@ pub(super) enum SettingsSource {
     Rejected,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Strategy {
-    /// Kubernetes restarts one pod of each StatefulSet at a time.
-    Rolling,
-    /// The rollout operator restarts this percentage of one StatefulSet at a time.
-    ZoneAfterZone { percent: usize },
-}
-
 impl Strategy {
-    pub(crate) const OPERATOR_DEFAULT: Self = Self::ZoneAfterZone { percent: 33 };
-
-    /// The values of the parameter `how`, in the order of `ALL`.
-    pub(crate) const NAMES: &[&str] = &["one-in-each-zone", "zone-after-zone", "one-at-a-time"];
-    pub(crate) const ALL: [Self; 3] =
-        [Self::Rolling, Self::OPERATOR_DEFAULT, Self::ZoneAfterZone { percent: 0 }];
-
-    pub(crate) fn named(name: &str) -> Self {
-        Self::ALL.into_iter().find(|strategy| strategy.name() == name).unwrap_or(Self::Rolling)
-    }
-
-    pub(crate) fn name(self) -> &'static str {
-        Self::NAMES[Self::ALL.iter().position(|strategy| *strategy == self).unwrap_or(1)]
-    }
-
     pub(crate) fn from_values(config: &ConfigReport) -> Option<Self> {
         let updates = &config.topology.as_ref()?.updates;
         if updates.strategy.value.as_text() != Some("OnDelete") {
@@ -108,24 +82,8 @@ impl RealSettings {
                     .any(|config| is_set(config, "ingester.lifecycler.ring.zone_awareness_enabled")),
             is_unregister_known: source == SettingsSource::Config
                 && config.is_some_and(|config| is_set(config, "ingester.lifecycler.unregister_on_shutdown")),
-            ..Self::given(options, Strategy::Rolling)
+            options: with_assumed_times(options),
         })
-    }
-
-    /// Settings that are all known. Adds the times that no configuration has.
-    pub(crate) fn given(mut options: Options, strategy: Strategy) -> Self {
-        options.ingester.wal_replay = if options.ingester.wal { DISK_WORK } else { GoDuration::ZERO };
-        options.ingester.flush_duration = DISK_WORK;
-        options.deployment.replacement = POD_REPLACEMENT;
-        (options.workload.pushes_per_second, options.workload.queries_per_second) = (5, 2);
-        Self {
-            options,
-            strategy: Some(strategy),
-            source: SettingsSource::Config,
-            is_factor_known: true,
-            is_awareness_known: true,
-            is_unregister_known: true,
-        }
     }
 }
 

@@ -1,25 +1,30 @@
 //! "From this cluster to that one": two clusters side by side, and the steps from one to the other.
 //!
-//! `model` and `route` decide with types, `words` phrases the result, and `views` lays it out.
+//! `model` decides with types, `words`, `steps`, `keys` and `verdict` phrase the result, and `views` lays it out.
 
+mod keys;
 mod model;
 mod picture;
-mod route;
 pub(super) mod source;
+mod steps;
 #[cfg(test)]
 mod tests;
+mod verdict;
 mod views;
 mod words;
+
+use std::time::Duration;
 
 use model::{Assumptions, Comparison, Metric};
 use serde_json::{Value, json};
 
-use super::breaking_points::Strategy;
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::design::Design;
-use super::parameter::{DOWN_MINUTES, INGEST_RATE_MB};
+use super::parameter::{DOWN_MINUTES, FLUSH_ON_SHUTDOWN, INGEST_RATE_MB, VOLUMES};
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
+use crate::change::release::Mode;
+use crate::change::route::ChangeRoute;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
 const FACTOR: Parameter =
@@ -28,6 +33,7 @@ const TIMEOUT: Parameter =
     Parameter::new("heartbeat_timeout", "Heartbeat timeout", AllowedValues::Number(10, 3600), "60");
 const HOW: Parameter =
     Parameter::new("how", "Zones restart", AllowedValues::OneOf(Strategy::NAMES), Strategy::NAMES[0]);
+const MODE: Parameter = Parameter::new("mode", "Mode", AllowedValues::OneOf(Mode::NAMES), Mode::NAMES[0]);
 
 /// The same parameter for the second cluster. If it is empty, that has the value of the first.
 const fn after(name: &'static str, now: Parameter) -> Parameter {
@@ -51,15 +57,20 @@ pub(super) static COMPARE: Question = Question {
         INGEST_RATE_MB,
         STREAMS_PER_PUSH,
         DOWN_MINUTES,
+        VOLUMES,
+        FLUSH_ON_SHUTDOWN,
+        after("after_volumes", VOLUMES),
+        after("after_flush_on_shutdown", FLUSH_ON_SHUTDOWN),
+        MODE,
     ],
     runs: 0,
     create_jobs: |_| Ok(Vec::new()),
-    build_answer: |query, _| to_answer(&compare(query).simulated()),
+    build_answer: |query, _| to_answer(&compare(query).simulated(&mut |_| {})),
 };
 
 /// The comparison without the parts that need a simulation.
 fn compare(query: &WhatIfQuery) -> Comparison {
-    let design = |prefix: &str| {
+    let shape = |prefix: &str| {
         let key = |name: &str| {
             let given = Some(format!("{prefix}{name}")).filter(|key| !query.text_value(key).is_empty());
             given.unwrap_or_else(|| name.to_owned())
@@ -67,16 +78,28 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         let [ingesters, zones, factor, timeout] =
             [INGESTERS, ZONES, FACTOR, TIMEOUT].map(|parameter| query.number_value(&key(parameter.name)));
         let strategy = Strategy::named(query.text_value(&key(HOW.name)));
-        Design { heartbeat_timeout_secs: timeout as u64, strategy, ..Design::new(ingesters, zones, factor) }
+        ClusterShape {
+            heartbeat_timeout_secs: timeout as u64,
+            strategy,
+            has_volumes: query.text_value(&key(VOLUMES.name)) == "on",
+            flushes_on_shutdown: query.text_value(&key(FLUSH_ON_SHUTDOWN.name)) == "on",
+            ..ClusterShape::replicated(ingesters, zones, factor)
+        }
     };
     let [megabytes, streams_per_push, down_minutes] =
         [INGEST_RATE_MB, STREAMS_PER_PUSH, DOWN_MINUTES].map(|parameter| query.number_value(parameter.name));
-    Comparison::new([design(""), design("after_")], Assumptions { megabytes, streams_per_push, down_minutes })
+    let mode = Mode::ALL[query.choice_index(MODE.name)];
+    Comparison::new(
+        [shape(""), shape("after_")],
+        Assumptions { megabytes, streams_per_push, down_minutes, mode },
+    )
 }
 
 /// The name in JSON and CSV.
 const fn metric_key(metric: Metric) -> &'static str {
     match metric {
+        Metric::LostLines => "restart_lines_lost",
+        Metric::HiddenLines => "restart_hidden_minutes",
         Metric::SpareIngesters => "ingesters_may_lose",
         Metric::SpareZones => "zones_may_lose",
         Metric::RestartFailures => "restart_failure_minutes",
@@ -99,7 +122,7 @@ fn to_answer(comparison: &Comparison) -> WhatIfAnswer {
     WhatIfAnswer {
         headline: comparison.headline(),
         detail: comparison.detail(),
-        method: "Counted on rings with random tokens; restarts and changes of size are simulated".into(),
+        method: "Counted on rings with random tokens; restarts and the steps are simulated".into(),
         axis: "cluster",
         axis_words: "cluster",
         points: ["now", "after"].into_iter().enumerate().map(point).collect(),
@@ -107,13 +130,32 @@ fn to_answer(comparison: &Comparison) -> WhatIfAnswer {
         marked: 1,
         charted: &[("busiest_bytes_per_second", "busiest ingester")],
         unit: ChartUnit::BytesPerSecond,
-        link: comparison.runs.as_ref().and_then(|runs| runs.link.clone()),
+        link: comparison
+            .runs
+            .as_ref()
+            .and_then(|runs| views::watch_link(comparison, runs.in_steps.as_ref()?)),
     }
 }
 
+/// How much of a comparison is wanted. Each takes longer than the one before.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Depth {
+    Counts,
+    Table,
+    Route,
+}
+
 /// What the page shows. `html` has the content of each of its elements that changes, by ID.
-pub(super) fn to_web_json(query: &WhatIfQuery, is_preliminary: bool) -> Value {
-    let comparison = if is_preliminary { compare(query) } else { compare(query).simulated() };
+pub(super) fn to_web_json(
+    query: &WhatIfQuery,
+    depth: Depth,
+    report_progress: &mut dyn FnMut(Duration),
+) -> Value {
+    let comparison = match depth {
+        Depth::Counts => compare(query),
+        Depth::Table => compare(query).with_restart_costs(),
+        Depth::Route => compare(query).simulated(report_progress),
+    };
     let answer = to_answer(&comparison);
     let share = answer.share_snippets(query);
     json!({
@@ -133,5 +175,10 @@ pub(super) fn to_web_json(query: &WhatIfQuery, is_preliminary: bool) -> Value {
 
 /// `None` unless the query is a comparison.
 pub fn comparison_as_markdown(query: &WhatIfQuery) -> Option<String> {
-    query.is_comparison().then(|| views::markdown(&compare(query).simulated()))
+    query.is_comparison().then(|| views::markdown(&compare(query).simulated(&mut |_| {})))
+}
+
+/// `None` unless the query is a comparison.
+pub fn comparison_route(query: &WhatIfQuery) -> Option<ChangeRoute> {
+    query.is_comparison().then(|| compare(query).route)
 }

@@ -3,12 +3,16 @@
 
 use std::time::Duration;
 
-use super::route::{self, Runs, Step};
-use crate::sim::LifecyclerOptions;
-use crate::whatif::breaking_points::{Strategy, simulate_restart};
+use ringside_engine::internal::IndexIntervals;
+
+use crate::change::driver::RecordedRun;
+use crate::change::release::Mode;
+use crate::change::route::ChangeRoute;
+use crate::change::upgrade::Upgrade;
+use crate::sim::experiment::rolling_update::RequestKind;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::zone_sizes::even_zone_sizes;
-use crate::whatif::design::Design;
 use crate::whatif::unit::MINUTES_PER_MONTH;
 
 /// Values within this factor of each other count as the same, because random tokens differ as much.
@@ -20,14 +24,17 @@ pub(super) struct Assumptions {
     pub(super) streams_per_push: usize,
     /// For how long each ingester is down in a month.
     pub(super) down_minutes: usize,
+    pub(super) mode: Mode,
 }
 
 /// What a row measures, the most important first. Times are in minutes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Metric {
+    LostLines,
     SpareIngesters,
     SpareZones,
     RestartFailures,
+    HiddenLines,
     HeartbeatTimeout,
     Load,
     MovedStreams,
@@ -56,47 +63,40 @@ pub(super) struct Row {
 
 #[derive(Debug)]
 pub(super) struct Comparison {
-    pub(super) asked: [Design; 2],
+    pub(super) asked: [ClusterShape; 2],
     /// What the Helm chart makes of `asked`.
-    pub(super) designs: [Design; 2],
+    pub(super) shapes: [ClusterShape; 2],
     pub(super) assumptions: Assumptions,
     /// The row that should decide comes first, and the unchanged ones last.
     pub(super) rows: Vec<Row>,
-    pub(super) steps: Vec<Step>,
+    pub(super) has_restart_costs: bool,
+    pub(super) route: ChangeRoute,
     /// `None` until it is simulated.
     pub(super) runs: Option<Runs>,
 }
 
-impl Design {
+#[derive(Debug, Default)]
+pub(super) struct Runs {
+    /// `None` if there are no steps, or the simulator rejects them.
+    pub(super) in_steps: Option<RecordedRun>,
+    /// `None` if that is the same, or impossible.
+    pub(super) at_once: Option<(ChangeRoute, RecordedRun)>,
+}
+
+impl ClusterShape {
     fn with_model<T>(self, down_minutes: usize, measure: impl Fn(&DowntimeModel<'_>) -> T) -> T {
         measure(&DowntimeModel {
             ingester_count: self.ingesters,
-            zone_sizes: &even_zone_sizes(self.ingesters, self.zones),
+            zone_sizes: &even_zone_sizes(self.ingesters, self.aware_zones()),
             replication_factor: self.replication_factor,
             down_probability: down_minutes as f64 / MINUTES_PER_MONTH,
         })
     }
 
-    pub(super) fn replica_count(self) -> usize {
-        self.with_model(0, |model| model.replicas_per_stream())
-    }
-
-    /// How many ingesters may be lost, or with zones how many zones. `None` if requests fail without a loss.
-    pub(super) fn spare(self) -> Option<usize> {
-        self.with_model(0, |model| model.push_tolerance().min(model.query_tolerance()))
-    }
-
     /// Whether a restart takes down more than the cluster can spare.
     pub(super) fn restart_breaks_quorum(self) -> bool {
-        let down = if self.strategy == Strategy::Rolling { self.zones.max(1) } else { 1 };
+        let down = if self.strategy == Strategy::Rolling { self.zones } else { 1 };
         self.spare() < Some(down)
-    }
-
-    /// For how many seconds an ingester can hang before it may be marked UNHEALTHY, if that is less than two
-    /// heartbeats.
-    pub(super) fn short_pause_secs(self) -> Option<u64> {
-        let period = LifecyclerOptions::default().heartbeat_period.0.as_secs();
-        Some(self.heartbeat_timeout_secs.saturating_sub(period)).filter(|pause| *pause < 2 * period)
     }
 }
 
@@ -130,21 +130,21 @@ impl Row {
 }
 
 impl Comparison {
-    pub(super) fn new(asked: [Design; 2], assumptions: Assumptions) -> Self {
-        let designs @ [now, after] = asked.map(Design::deployed);
-        let load = after.cluster().rings().typical_load_change(&now.cluster().rings());
+    pub(super) fn new(asked: [ClusterShape; 2], assumptions: Assumptions) -> Self {
+        let shapes @ [now, after] = asked.map(ClusterShape::deployed);
+        let load = after.rings().typical_load_change(&now.rings());
         let failures = |metric, rate: &dyn Fn(&DowntimeModel<'_>) -> f64| {
-            let rates = designs.map(|design| design.with_model(assumptions.down_minutes, rate));
+            let rates = shapes.map(|shape| shape.with_model(assumptions.down_minutes, rate));
             Row::of_cost(metric, rates.map(|rate| rate * MINUTES_PER_MONTH), 1.0 / 60.0)
         };
-        let is_restart_different = Design {
+        let is_restart_different = ClusterShape {
             heartbeat_timeout_secs: after.heartbeat_timeout_secs,
             replication_factor: after.replication_factor,
             ..now
         } != after
             || now.spare().is_some() != after.spare().is_some();
         let mut rows = vec![
-            Row::of_spare(Metric::SpareIngesters, designs.map(Design::spare)),
+            Row::of_spare(Metric::SpareIngesters, shapes.map(ClusterShape::spare)),
             Row::of_cost(
                 Metric::Load,
                 load.busiest.map(|share| share * assumptions.megabytes as f64 * 1e6),
@@ -163,13 +163,13 @@ impl Comparison {
                 trend: Trend::different_if(is_restart_different),
             },
         ];
-        if now.zones + after.zones > 0 {
+        if now.aware_zones() + after.aware_zones() > 0 {
             rows.push(Row::of_spare(
                 Metric::SpareZones,
-                designs.map(|design| design.spare().map(|spare| spare.min(design.zones))),
+                shapes.map(|shape| shape.spare().map(|spare| spare.min(shape.aware_zones()))),
             ));
         }
-        let breaks_quorum = designs.map(Design::restart_breaks_quorum);
+        let breaks_quorum = shapes.map(ClusterShape::restart_breaks_quorum);
         if breaks_quorum.contains(&true) {
             let trend = Trend::of_cost(breaks_quorum, Trend::different_if(now != after));
             rows.push(Row { metric: Metric::RestartFailures, values: [None; 2], trend });
@@ -177,23 +177,35 @@ impl Comparison {
         if now.heartbeat_timeout_secs != after.heartbeat_timeout_secs {
             rows.push(Row {
                 metric: Metric::HeartbeatTimeout,
-                values: designs.map(|design| Some(design.heartbeat_timeout_secs as f64 / 60.0)),
+                values: shapes.map(|shape| Some(shape.heartbeat_timeout_secs as f64 / 60.0)),
                 trend: Trend::of_cost(
-                    designs.map(|design| design.short_pause_secs().is_some()),
+                    shapes.map(|shape| shape.short_pause_secs().is_some()),
                     Trend::Different,
                 ),
             });
         }
+        let loses_lines = shapes.map(ClusterShape::loses_lines_in_restart);
+        rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
+        if shapes.into_iter().any(ClusterShape::hides_lines_in_restart) {
+            let minutes = IndexIntervals::default().max_download_delay().as_secs_f64() / 60.0;
+            let values = shapes.map(|shape| if shape.hides_lines_in_restart() { minutes } else { 0.0 });
+            let row = rows.push_mut(Row::of_cost(Metric::HiddenLines, values, 0.0));
+            // Hidden lines are no step back from lost ones.
+            if loses_lines.contains(&true) {
+                row.trend = Trend::Different;
+            }
+        }
         rows.sort_by_key(|row| (row.trend, row.metric));
-        rows[1..].sort_by_key(|row| (row.trend == Trend::Same, row.metric));
-        Self { asked, designs, assumptions, rows, steps: route::list_steps(designs), runs: None }
+        rows[1..].sort_by_key(|row| (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric));
+        let route = ChangeRoute::between(now, after, assumptions.mode);
+        Self { asked, shapes, assumptions, rows, has_restart_costs: false, route, runs: None }
     }
 
-    /// Fills in what a restart costs, and what fails on the way.
-    pub(super) fn simulated(mut self) -> Self {
-        let costs = self.designs.map(|design| {
-            design.spare()?;
-            simulate_restart(&design.cluster(), design.strategy).filter(|cost| !cost.is_stuck)
+    pub(super) fn with_restart_costs(mut self) -> Self {
+        let costs = self.shapes.map(|shape| {
+            shape.spare()?;
+            let outcome = Upgrade::restart(shape.cluster()).estimate().ok()?.outcome;
+            outcome.finished.then_some(outcome)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {
@@ -201,14 +213,30 @@ impl Comparison {
                 *value = match (row.metric, cost) {
                     // The time is scaled up from a few pods, so seconds would look too exact.
                     (Metric::RestartTime, Some(cost)) => Some(minutes(cost.lasts).round()),
-                    (Metric::RestartFailures, Some(cost)) => {
-                        Some(minutes(cost.pushes_fail.max(cost.queries_fail)))
-                    }
+                    (Metric::RestartFailures, Some(cost)) => Some(minutes(
+                        cost.failure_duration(RequestKind::Pushes)
+                            .max(cost.failure_duration(RequestKind::Queries)),
+                    )),
                     _ => *value,
                 };
             }
         }
-        Self { runs: Some(route::simulate(&self.steps)), ..self }
+        Self { has_restart_costs: true, ..self }
+    }
+
+    /// `report_progress` gets the time that has been simulated so far.
+    pub(super) fn simulated(self, report_progress: &mut dyn FnMut(Duration)) -> Self {
+        let mut runs = Runs::default();
+        if !self.route.steps.is_empty() {
+            runs.in_steps = self.route.record(report_progress).ok();
+            let done =
+                runs.in_steps.as_ref().map_or(Duration::ZERO, |run| Duration::from_secs(run.lanes.end));
+            if let Some(route) = self.route.at_once().filter(|route| route.script() != self.route.script()) {
+                runs.at_once =
+                    route.record(&mut |time| report_progress(done + time)).ok().map(|run| (route, run));
+            }
+        }
+        Self { runs: Some(runs), ..self.with_restart_costs() }
     }
 
     pub(super) fn row(&self, metric: Metric) -> Option<&Row> {

@@ -5,25 +5,25 @@ use maud::{Markup, html};
 use super::model::{Comparison, Metric, Trend};
 use super::words::describe_size;
 use crate::base::prng::Prng;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::ChartUnit;
-use crate::whatif::design::Design;
 
 /// The band shows only about this many tokens, because 128 of each ingester would blur.
 const SHOWN_TOKENS: usize = 48;
 const COLOUR_COUNT: usize = 8;
 
 pub(super) fn rings(comparison: &Comparison) -> Markup {
-    let designs @ [now, after] = comparison.designs;
-    let shares = designs.map(|design| design.replica_count() as f64 / design.ingesters as f64);
+    let shapes @ [now, after] = comparison.shapes;
+    let shares = shapes.map(|shape| shape.replica_count() as f64 / shape.ingesters as f64);
     let is_busier = comparison.row(Metric::Load).is_some_and(|row| row.trend == Trend::Worse);
     html! {
         @for (side, label) in ["Now", "After"].into_iter().enumerate() {
             // Ingesters keep their places, unless all are replaced.
-            @let places = if now.zones == after.zones { now.set_size().max(after.set_size()) } else { designs[side].set_size() };
+            @let places = if now.zones == after.zones { now.set_size().max(after.set_size()) } else { shapes[side].set_size() };
             figure {
-                (ring(designs[side], places, (shares[side] / shares[0].max(shares[1])).sqrt(), side == 1))
+                (ring(shapes[side], places, (shares[side] / shares[0].max(shares[1])).sqrt(), side == 1))
                 figcaption {
-                    strong { (label) ": " (describe_size(designs[side])) }
+                    strong { (label) ": " (describe_size(shapes[side])) }
                     "each has about " b class=[(side == 1 && is_busier).then_some("warn")] { (ChartUnit::Share.format(shares[side])) } " of streams"
                 }
             }
@@ -32,10 +32,10 @@ pub(super) fn rings(comparison: &Comparison) -> Markup {
 }
 
 /// `places` is the number of discs that each zone has room for.
-fn ring(design: Design, places: usize, scale: f64, shows_removed: bool) -> Markup {
-    let total = places * design.zones.max(1);
-    let exists = |place: usize| place % places < design.set_size();
-    let hue = |place: usize| 1 + if design.zones > 0 { place / places } else { place % COLOUR_COUNT };
+fn ring(shape: ClusterShape, places: usize, scale: f64, shows_removed: bool) -> Markup {
+    let total = places * shape.zones;
+    let exists = |place: usize| place % places < shape.set_size();
+    let hue = |place: usize| 1 + if shape.is_zone_aware { place / places } else { place % COLOUR_COUNT };
     let mut tokens = Vec::new();
     for place in (0..total).filter(|place| exists(*place)) {
         let mut prng = Prng::stream(1, "shown tokens", place as u64);
@@ -60,7 +60,7 @@ fn ring(design: Design, places: usize, scale: f64, shows_removed: bool) -> Marku
                     circle r=(format!("{:.1}", if exists(place) { radius } else { radius * 0.75 })) fill={ "var(--owner-" (hue(place)) ")" } {}
                     @if radius >= 9.0 {
                         text fill={ "var(--on-owner-" (hue(place)) ")" } {
-                            @if design.zones > 0 && radius >= 13.0 { (char::from(b'a' + (place / places) as u8)) }
+                            @if shape.is_zone_aware && radius >= 13.0 { (char::from(b'a' + (place / places) as u8)) }
                             (place % places)
                         }
                     }

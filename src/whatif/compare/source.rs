@@ -3,11 +3,12 @@
 use serde_json::{Value, json};
 
 use crate::base::text::{format_list, plural_without_separators as plural};
+use crate::change::release::Mode;
 use crate::cluster::endpoints::ring;
 use crate::doctor::config::{self, ChartValues, ConfigFlavour, ConfigReport, EffectiveValue};
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::WhatIfQuery;
-use crate::whatif::breaking_points::Strategy;
+use crate::whatif::parameter::switch_name;
 
 const NO_COUNT: &str = "Enter the number of ingesters: none was found in this text.";
 
@@ -18,7 +19,7 @@ pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, String> {
     query.use_real_ring(page).map_err(|error| error.to_string())?;
     let [ingesters, zones] = ["ingesters", "zones"].map(|name| query.number_value(name));
     let note = format!(
-        "Your ring has {}{}. It doesn’t show the replication factor, so check that.",
+        "Your ring has {}{}. It doesn’t show the replication factor, volumes or the flush, so check those.",
         plural(ingesters, "ingester"),
         if zones > 1 { format!(" in {zones} zones, and zone awareness is assumed") } else { String::new() },
     );
@@ -51,17 +52,25 @@ fn read_values(text: &str) -> Result<Value, String> {
         _ => 0,
     };
     let timeout = scenario.options.lifecycler.heartbeat_timeout.0.as_secs();
+    let ingester = &scenario.options.ingester;
+    let flushes = ingester.flush_on_shutdown || !ingester.wal;
     let mut settings = json!({
         "zones": zones,
         "replication_factor": shape.replication_factor,
         "heartbeat_timeout": timeout,
         "how": Strategy::from_values(&report).unwrap_or(Strategy::Rolling).name(),
+        "flush_on_shutdown": switch_name(flushes),
     });
     let Some(topology) = topology else {
         return Ok(
             json!({ "settings": settings, "note": format!("{NO_COUNT} Read as Loki’s own configuration, without a chart’s defaults.") }),
         );
     };
+    // A volume only keeps lines in a WAL.
+    let has_volumes = topology.updates.persistence.value.as_bool() == Some(true) && ingester.wal;
+    settings["volumes"] = switch_name(has_volumes).into();
+    let mode = Mode::ALL.iter().position(|mode| topology.ingesters_key.starts_with(mode.component()));
+    settings["mode"] = Mode::NAMES[if zones > 0 { 0 } else { mode.unwrap_or(0) }].into();
     let has_count = values.is_some_and(|values| values.is_truthy(topology.ingesters_key));
     if has_count && topology.ingesters.is_some() {
         settings["ingesters"] = shape.ingesters.into();
@@ -76,6 +85,10 @@ fn read_values(text: &str) -> Result<Value, String> {
         is_default(report.get("ingester.lifecycler.ring.heartbeat_timeout"))
             .then(|| format!("a heartbeat timeout of {timeout}\u{202f}s")),
         (zones > 0 && is_default(Some(&topology.updates.operator))).then(|| "no rollout operator".into()),
+        is_default(Some(&topology.updates.persistence))
+            .then(|| format!("volumes {}", switch_name(has_volumes))),
+        is_default(report.get("ingester.wal.flush_on_shutdown"))
+            .then(|| format!("the flush on shutdown {}", switch_name(flushes))),
     ];
     let assumed: Vec<_> = assumed.into_iter().flatten().collect();
     let mut note = format!("Read as values of chart {}.", topology.updates.release);

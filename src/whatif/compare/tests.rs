@@ -1,18 +1,19 @@
 use serde_json::json;
 
 use super::model::{Metric, Trend};
-use super::route::{self, Step};
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
+use crate::change::route::tests::random_shape;
+use crate::change::upgrade::Upgrade;
 use crate::plan::PlanRequest;
-use crate::sim::Simulation;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::{Permalink, RunLink};
 use crate::snapshots::assert_snapshots;
 use crate::sweep;
 use crate::whatif::respond;
 
-const ASSUMED: Assumptions = Assumptions { megabytes: 10, streams_per_push: 1, down_minutes: 60 };
+const ASSUMED: Assumptions =
+    Assumptions { megabytes: 10, streams_per_push: 1, down_minutes: 60, mode: Mode::Distributed };
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
     WhatIfQuery::from_link(&format!("{name}.html?{settings}")).unwrap()
@@ -24,20 +25,11 @@ fn case_count(usual: u64) -> u64 {
         * std::env::var("RINGSIDE_SEEDS").map_or(1, |factor| factor.parse().unwrap())
 }
 
-fn random_design(prng: &mut Prng, max_ingesters: u64) -> Design {
-    let mut below = |bound: u64| (prng.next_u64() % bound) as usize;
-    Design {
-        heartbeat_timeout_secs: [10, 60, 60, 300][below(4)],
-        strategy: Strategy::ALL[below(3)],
-        ..Design::new(1 + below(max_ingesters), [0, 0, 2, 3][below(4)], [1, 2, 3, 3, 3, 4, 5][below(7)])
-    }
-}
-
 #[test]
 fn swapping_the_clusters_mirrors_the_table_and_equal_ones_show_no_change() {
     for case in 0..case_count(200) {
         let mut prng = Prng::stream(1, "pairs", case);
-        let [a, b] = [(); 2].map(|()| random_design(&mut prng, if case % 50 == 49 { 30 } else { 6 }));
+        let [a, b] = [(); 2].map(|()| random_shape(&mut prng, if case % 50 == 49 { 30 } else { 6 }));
         let [forth, back] = [[a, b], [b, a]].map(|pair| Comparison::new(pair, ASSUMED));
         assert_eq!(forth.rows.len(), back.rows.len(), "{a:?} {b:?}");
         for row in &forth.rows {
@@ -56,44 +48,42 @@ fn swapping_the_clusters_mirrors_the_table_and_equal_ones_show_no_change() {
         assert_eq!(has_loss, forth.rows[0].trend == Trend::Worse, "a loss comes first: {a:?} {b:?}");
         assert!(forth.headline().chars().count() <= 76, "{}", forth.headline());
         let equal = Comparison::new([a, a], ASSUMED);
-        assert!(equal.rows.iter().all(|row| row.trend == Trend::Same) && equal.steps.is_empty(), "{a:?}");
+        assert!(
+            equal.rows.iter().all(|row| row.trend == Trend::Same) && equal.route.steps.is_empty(),
+            "{a:?}"
+        );
     }
 }
 
 #[test]
-fn no_request_fails_in_the_linked_run_unless_the_page_says_so() {
-    let (mut simulated, mut safe) = (0, 0);
-    for case in 0.. {
-        let mut prng = Prng::stream(1, "sizes", case);
-        let now = random_design(&mut prng, 7);
-        let after = Design { ingesters: 1 + (prng.next_u64() % 7) as usize, ..now };
-        let runs = route::simulate(&route::list_steps([now, after].map(Design::deployed)));
-        let Some(link) = runs.link else { continue };
-        let mut scenario = Permalink::from_query_string(&link).unwrap().unwrap().scenario;
-        if runs.is_safe {
-            // Other tokens, delays and requests than in the run that the page measured.
-            scenario.seed += case;
-            let mut simulation = Simulation::from_scenario(&scenario).unwrap();
-            simulation.run_until(Instant::START + scenario.until.0);
-            let tally = simulation.world.ledger.tally;
-            assert!(tally.pushes_ok > 100 && tally.queries_ok > 50, "{now:?} {after:?}");
-            assert_eq!(tally.pushes_failed + tally.queries_failed, 0, "{now:?} {after:?}");
-            let running = simulation.pods.iter().filter(|pod| pod.is_up()).count();
-            assert_eq!(running, after.deployed().ingesters + 2, "with a distributor and a querier");
-            safe += 1;
-        } else {
-            assert_eq!(
-                now.deployed().spare().min(after.deployed().spare()),
-                Some(0),
-                "the steps are safe if there is a spare: {now:?} {after:?}"
-            );
-        }
-        simulated += 1;
-        if simulated == case_count(100) {
-            break;
-        }
+fn the_link_of_a_route_plays_and_skips_its_waits() {
+    let link = query("compare", "ingesters=3&after_zones=3").answer().unwrap().link.unwrap();
+    let spec = RunLink::from_query_string(&link).unwrap().unwrap().scenario;
+    let mut simulation = spec.start().unwrap();
+    simulation.run_until(Instant::START + spec.until.0);
+
+    assert!(!Permalink::has_instant(&link) && spec.until.0 < Duration::from_secs(600));
+    let running = simulation.pods.iter().filter(|pod| pod.is_up() && pod.is_ingester());
+    assert_eq!(running.map(|pod| &*pod.zone).collect::<Vec<_>>(), ["zone-a", "zone-b", "zone-c"]);
+    let tally = simulation.world.ledger.tally;
+    assert!(
+        tally.pushes_ok > 100 && tally.pushes_failed + tally.queries_failed + tally.lines_lost == 0,
+        "{tally:?}"
+    );
+}
+
+#[test]
+fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
+    for (has_volumes, flushes_on_shutdown) in [(true, true), (true, false), (false, true), (false, false)] {
+        let shape = ClusterShape { has_volumes, flushes_on_shutdown, ..ClusterShape::new(3, 1) };
+        let mut script = Upgrade::restart(shape.cluster()).script();
+        script.cluster.settings.index.worst_case = true;
+        let harm = script.record(&mut |_| {}).unwrap().harm;
+
+        assert_eq!(harm.lost_share, f64::from(shape.loses_lines_in_restart()));
+        let only_hides = harm.lost_share == 0.0 && harm.hidden.is_some_and(|hidden| hidden.has_earlier);
+        assert_eq!(only_hides, shape.hides_lines_in_restart(), "{shape:?}");
     }
-    assert!(safe > simulated / 4, "{safe}");
 }
 
 #[test]
@@ -150,54 +140,61 @@ fn the_simulation_changes_neither_the_headline_nor_the_order_of_the_rows() {
     let before = compare(&query("compare", "after_zones=3"));
     let metrics = |comparison: &Comparison| comparison.rows.iter().map(|row| row.metric).collect::<Vec<_>>();
     let expected = (before.headline(), metrics(&before));
-    let simulated = before.simulated();
+    let simulated = before.with_restart_costs();
     assert_eq!((simulated.headline(), metrics(&simulated)), expected);
     assert!(simulated.rows[0].values[1] > Some(0.5), "{:?}", simulated.rows[0]);
 }
 
-#[test]
-fn ingesters_leave_under_the_replication_factor_that_can_spare_one() {
-    let is_factor_last =
-        |settings| compare(&query("compare", settings)).steps.last() == Some(&Step::ChangeFactor);
-    assert!(is_factor_last("after_ingesters=4&after_replication_factor=2"));
-    assert!(!is_factor_last("replication_factor=1&after_ingesters=4&after_replication_factor=3"));
-    assert!(!is_factor_last("replication_factor=5&after_ingesters=1&after_replication_factor=1"));
+fn steps_of(settings: &str) -> String {
+    compare(&query("compare", settings)).step_texts().into_iter().map(|step| step.text).collect()
 }
 
 #[test]
-fn the_steps_name_the_waits_and_settings_that_keep_logs_complete() {
+fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
     for (settings, facts) in [
-        ("after_ingesters=3", &["6 minutes"][..]),
+        ("after_ingesters=3", &["6 minutes", "`ingester.replicas: 3`"][..]),
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
         ("after_ingesters=9", &["use_owned_stream_count"]),
-        ("after_heartbeat_timeout=120", &["prepare_shutdown"]),
-        ("after_zones=3&after_how=zone-after-zone", &["nodeSelector", "ruler.extraArgs", "OnDelete"]),
+        ("volumes=off&after_heartbeat_timeout=120", &["prepare_shutdown", "OnDelete", "RollingUpdate"]),
+        (
+            "after_zones=3&after_how=zone-after-zone",
+            &["nodeSelector", "ruler.extraArgs", "3 hours", "OnDelete"],
+        ),
+        (
+            "mode=simple-scalable&after_volumes=off",
+            &["write.persistence.volumeClaimsEnabled: false", "orphan"],
+        ),
+        ("mode=single-binary&after_ingesters=4", &["`singleBinary.replicas: 4`", "terminate=false"]),
     ] {
-        let steps = compare(&query("compare", settings)).step_texts();
         for fact in facts {
-            assert!(steps.iter().any(|step| step.text.contains(fact)), "{settings}: {fact}");
+            assert!(steps_of(settings).contains(fact), "{settings}: {fact}");
         }
     }
 }
 
 #[test]
-fn a_move_to_zones_changes_the_size_after_the_old_ingesters_are_gone() {
-    let steps = |count| compare(&query("compare", &format!("after_zones=3&after_ingesters={count}"))).steps;
-
-    assert!(matches!(steps(6)[..], [.., Step::RetireOldZones]));
-    assert!(matches!(steps(9)[..], [.., Step::RetireOldZones, Step::Grow(_)]));
-    assert!(matches!(steps(3)[..], [.., Step::RetireOldZones, Step::RemoveFirst(_), Step::RemoveOthers(_)]));
+fn no_keys_are_printed_for_a_cluster_that_the_chart_cannot_express() {
+    for settings in ["after_zones=2&after_ingesters=8", "mode=simple-scalable&after_zones=3"] {
+        assert!(!steps_of(settings).contains("`ingester."), "{settings}");
+        assert!(compare(&query("compare", settings)).describe_conditions().contains("no keys"));
+    }
 }
 
 #[test]
-fn a_step_that_restarts_pods_has_a_warning_only_if_requests_can_fail() {
-    let warns = |settings| !compare(&query("compare", settings)).warning().is_empty();
-
-    assert!(warns("zones=3&after_heartbeat_timeout=120"));
-    assert!(warns("after_replication_factor=2"));
-    assert!(!warns("after_heartbeat_timeout=120"));
-    assert!(!warns("zones=3&after_heartbeat_timeout=120&after_how=zone-after-zone"));
+fn pasted_values_have_the_volumes_and_the_flush_of_their_charts_version() {
+    for (version, values, expected) in [
+        ("6.46.0", "deploymentMode: Distributed\ningester: {replicas: 3}", ["distributed", "off", "off"]),
+        ("18.11.0", "deploymentMode: Distributed\ningester: {replicas: 3}", ["distributed", "off", "on"]),
+        ("6.46.0", "deploymentMode: SimpleScalable\nwrite: {replicas: 3}", ["simple-scalable", "on", "off"]),
+        ("18.11.0", "deploymentMode: Monolithic\nsingleBinary: {replicas: 3}", ["single-binary", "on", "on"]),
+    ] {
+        let read = source::read_cluster(&format!("# helm.sh/chart: loki-{version}\n{values}")).unwrap();
+        assert_eq!(
+            ["mode", "volumes", "flush_on_shutdown"].map(|key| read["settings"][key].clone()),
+            expected
+        );
+    }
 }
 
 #[test]
@@ -216,6 +213,11 @@ fn comparisons_match_their_snapshots() {
         ("timeout-in-zones", "ingesters=3&zones=3&after_heartbeat_timeout=120"),
         ("out-of-zones", "zones=3&after_zones=0"),
         ("operator", "zones=3&after_how=zone-after-zone"),
+        ("flush-on", "ingesters=3&volumes=off&after_flush_on_shutdown=on"),
+        (
+            "single-binaries-with-1-copy",
+            "mode=single-binary&ingesters=3&replication_factor=1&after_ingesters=2",
+        ),
         ("short-timeout", "after_heartbeat_timeout=10"),
     ];
     let markdown = |(name, settings)| (name, comparison_as_markdown(&query("compare", settings)).unwrap());

@@ -1,12 +1,19 @@
 //! Lays a comparison out as parts of its page, and as Markdown.
 
-use maud::{Markup, html};
+use maud::{Markup, PreEscaped, html};
 
 use super::model::{Comparison, Metric, Row, Trend};
+use super::steps::mark_steps;
+use super::verdict::Verdict;
 use super::words::{describe_size, describe_strategy};
 use crate::base::markdown::{TextSpan, parse_spans};
-use crate::base::text::plural_without_separators as plural;
+use crate::base::text::{join_sentences, plural_without_separators as plural};
+use crate::change::driver::RecordedRun;
+use crate::change::route::ChangeRoute;
+use crate::draw::rollout::RolloutLanes;
+use crate::simulator::share::{Permalink, RunLink};
 use crate::whatif::WhatIfQuery;
+use crate::whatif::parameter::switch_name;
 
 pub(super) fn text(text: &str) -> Markup {
     html! {
@@ -25,7 +32,7 @@ pub(super) fn rows(comparison: &Comparison) -> Markup {
             @let (label, note) = row.metric.label();
             tr class=(trend_class(row)) data-far-worse[row.is_far_worse()] {
                 th scope="row" { a href=(question_link(comparison, row.metric)) { (label) } small { (note) } }
-                @for cell in row.cells(comparison.runs.is_some()) { td { (cell) } }
+                @for cell in row.cells(comparison.has_restart_costs) { td { (cell) } }
             }
         }
     }
@@ -45,12 +52,12 @@ fn question_link(comparison: &Comparison, metric: Metric) -> String {
     let question = match metric {
         Metric::SpareIngesters => "lose-ingesters",
         Metric::SpareZones => "lose-a-zone",
-        Metric::RestartFailures | Metric::RestartTime => "restart",
+        Metric::RestartFailures | Metric::RestartTime | Metric::LostLines | Metric::HiddenLines => "restart",
         Metric::HeartbeatTimeout => "heartbeats",
         Metric::Load | Metric::MovedStreams => "add-ingesters",
         Metric::FailedPushes | Metric::FailedQueries => "replication-factor",
     };
-    let ([now, after], assumed) = (comparison.designs, comparison.assumptions);
+    let ([now, after], assumed) = (comparison.shapes, comparison.assumptions);
     let Ok(mut query) = WhatIfQuery::new(question) else { return "index.html".into() };
     // That question only grows a cluster.
     let is_growth = matches!(metric, Metric::Load | Metric::MovedStreams);
@@ -58,7 +65,7 @@ fn question_link(comparison: &Comparison, metric: Metric) -> String {
         ("ingesters", if is_growth { now.ingesters.min(after.ingesters) } else { after.ingesters }),
         ("added", now.ingesters.abs_diff(after.ingesters)),
         ("lost", after.spare().map_or(0, |spare| spare + 1)),
-        ("zones", after.zones),
+        ("zones", after.aware_zones()),
         ("replication_factor", after.replication_factor),
         ("heartbeat_timeout", after.heartbeat_timeout_secs as usize),
         ("megabytes", assumed.megabytes),
@@ -67,41 +74,86 @@ fn question_link(comparison: &Comparison, metric: Metric) -> String {
     ] {
         _ = query.set(name, &value.to_string());
     }
-    _ = query.set("zone_awareness", if after.zones > 0 { "on" } else { "off" });
+    _ = query.set("zone_awareness", if after.is_zone_aware { "on" } else { "off" });
     _ = query.set("how", after.strategy.name());
     format!("{question}.html?{}", query.to_query_string())
 }
 
 pub(super) fn route(comparison: &Comparison) -> Markup {
+    if comparison.route.steps.is_empty() {
+        return html! {};
+    }
+    let runs = comparison.runs.as_ref();
+    let in_steps = runs.and_then(|runs| runs.in_steps.as_ref());
+    let at_once = runs.and_then(|runs| runs.at_once.as_ref());
+    let verdict = Verdict::of(comparison);
+    let steps = comparison.step_texts();
+    let tone = |run: &RecordedRun| if run.harm.is_safe() { "" } else { "bad" };
     html! {
-        @if !comparison.steps.is_empty() {
-            div { h2 { "Get there safely" } p class="bad" { (comparison.warning()) } }
-            ol {
-                @for step in comparison.step_texts() {
-                    li {
-                        h3 { (step.title) }
-                        p { (text(&step.text)) }
-                        @if let Some(guide) = step.guide { p class="note" { "Not simulated. See " a href=(guide) { "Loki’s guide" } "." } }
-                    }
+        div class="heading" {
+            h2 { (verdict.heading) }
+            p class={ "in-steps " (in_steps.map_or("", tone)) } { (verdict.in_steps) }
+            @if let Some((_, run)) = at_once {
+                p class={ "at-once " (tone(run)) } { (verdict.at_once) }
+                div class="choices" role="radiogroup" aria-label="The way there" {
+                    label { input type="radio" name="way" class="changed" checked; span { "These steps" } }
+                    label { input type="radio" name="way" class="changed" id="at-once"; span { "All at once" } }
+                }
+            }
+        }
+        div class="in-steps" {
+            @if let Some(run) = in_steps {
+                (draw(&comparison.route, run, steps.len() > comparison.route.steps.len(), &verdict.in_steps))
+            } @else if runs.is_none() {
+                p class="lanes" id="progress" { "Simulating the steps…" }
+            }
+            @if !verdict.on_the_way.is_empty() {
+                p class="aside" { (verdict.on_the_way) " " a href="../learn/what-can-i-lose.html#the-index" { "Why?" } }
+            }
+            ol { @for step in steps { li { h3 { (step.title) } p { (text(&step.text)) } } } }
+            p class="note" { @if at_once.is_none() { (verdict.at_once) " " } (text(&comparison.describe_conditions())) }
+        }
+        @if let Some((route, run)) = at_once {
+            div class="at-once" {
+                (draw(route, run, false, &verdict.at_once))
+                @if let Some(link) = watch_link(comparison, run) {
+                    p class="aside" { a href={ "../#/simulate?" (link) } { "Watch it happen all at once" } }
                 }
             }
         }
     }
 }
 
+fn draw(route: &ChangeRoute, run: &RecordedRun, has_preparation: bool, title: &str) -> Markup {
+    let steps = mark_steps(route, &run.run.stage_starts, has_preparation);
+    PreEscaped(RolloutLanes { steps, ..run.lanes.clone() }.to_html(title))
+}
+
+/// It has no time, so that the simulator plays.
+pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<String> {
+    let [now, after] = comparison.shapes.map(describe_size);
+    let mut spec = run.run.spec.clone();
+    spec.title =
+        if now == after { format!("New settings for {now}") } else { format!("From {now} to {after}") };
+    spec.about = "Long waits are skipped: log lines age, but the clock doesn’t count that time.".into();
+    Some(Permalink::without_instant(&RunLink::new(spec).to_long_query_string()?))
+}
+
 /// The columns are padded, so that it also reads well in a terminal.
 pub(super) fn markdown(comparison: &Comparison) -> String {
     let setting = |label: &str, [now, after]: [String; 2]| [label.to_owned(), now, after, String::new()];
-    let designs = comparison.designs;
+    let shapes = comparison.shapes;
     let mut table = vec![
         ["", "Now", "After", "Change"].map(String::from),
         ["---", "---:", "---:", "---:"].map(String::from),
-        setting("Cluster", designs.map(describe_size)),
-        setting("Replication factor", designs.map(|design| design.replication_factor.to_string())),
+        setting("Cluster", shapes.map(describe_size)),
+        setting("Replication factor", shapes.map(|shape| shape.replication_factor.to_string())),
+        setting("Volumes", shapes.map(|shape| switch_name(shape.has_volumes).into())),
+        setting("Flush on shutdown", shapes.map(|shape| switch_name(shape.flushes_on_shutdown).into())),
     ];
-    if designs.iter().any(|design| design.zones > 0) {
-        let pace = designs.map(|design| {
-            if design.zones > 0 { describe_strategy(design.strategy) } else { "one pod at a time" }
+    if shapes.iter().any(|shape| shape.is_zone_aware) {
+        let pace = shapes.map(|shape| {
+            if shape.is_zone_aware { describe_strategy(shape.strategy) } else { "one pod at a time" }
         });
         table.push(setting("Restarts", pace.map(String::from)));
     }
@@ -118,18 +170,19 @@ pub(super) fn markdown(comparison: &Comparison) -> String {
     }
     let assumed = comparison.assumptions;
     text += &format!(
-        "\nAssumes {} MB/s of logs, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL. Ingesters keep their disks.\n",
+        "\nAssumes {} MB/s of logs, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL.\n",
         assumed.megabytes,
         plural(assumed.streams_per_push, "stream"),
         plural(assumed.down_minutes, "minute"),
     );
-    if !comparison.steps.is_empty() {
-        text += format!("\n**Get there safely.** {}", comparison.warning()).trim_end();
-        text += "\n\n";
+    if comparison.route.steps.is_empty() {
+        return text;
     }
+    let Verdict { heading, in_steps, on_the_way, at_once } = Verdict::of(comparison);
+    text += &format!("\n**{heading}.** {}\n\n", join_sentences([&*in_steps, &*on_the_way]));
     for (number, step) in (1..).zip(comparison.step_texts()) {
-        let guide = step.guide.map(|guide| format!(" Not simulated; see [Loki’s guide]({guide})."));
-        text += &format!("{number}. {}. {}{}\n", step.title, step.text, guide.unwrap_or_default());
+        text += &format!("{number}. {}. {}\n", step.title, step.text);
     }
+    text += &format!("\n{}\n", join_sentences([&*at_once, &*comparison.describe_conditions()]));
     text
 }

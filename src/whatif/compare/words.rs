@@ -3,40 +3,23 @@
 use ringside_engine::internal::format_short_number;
 
 use super::model::{Comparison, Metric, Row, Trend};
-use super::route::{Failures, MAX_SIMULATED_REMOVALS, Resize, Step, find_resize};
-use crate::base::text::{capitalize, join_sentences, plural_without_separators as plural};
+use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::base::time::DurationStyle;
+use crate::change::route::step::{Action, Purpose};
 use crate::dskit::ring::push_quorum;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::ChartUnit;
-use crate::whatif::breaking_points::{Strategy, describe_pushes};
-use crate::whatif::design::Design;
 use crate::whatif::unit::MINUTES_PER_MONTH;
 
-const ZONE_GUIDE: &str = "https://grafana.com/docs/loki/latest/operations/zone-ingesters/";
-const FACTOR_GUIDE: &str = "https://grafana.com/docs/loki/latest/get-started/components/#replication-factor";
-const SHUTDOWN: &str = "`POST /ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false`";
-const PREPARE: &str = "`POST /ingester/prepare_shutdown`";
-/// An ingester uploads its index as it exits. Queriers download that every 5 minutes, from a listing that can
-/// be a minute old.
-const WAIT_AFTER_EXIT: &str = "6 minutes";
-/// A drained ingester keeps running, and so takes up to 17 minutes more to cut and upload its index.
-const WAIT_AFTER_DRAIN: &str = "25 minutes";
-/// With fewer copies, the ingester that a query does without may have the last copy in the ring.
-const MIN_FACTOR_FOR_COMPLETE_QUERIES: usize = 3;
 /// From this factor on, a ratio says more than a difference.
 const LARGE_RATIO: f64 = 10.0;
-
-pub(super) struct StepText {
-    pub(super) title: String,
-    pub(super) text: String,
-    /// Loki's documentation, for a step that the engine can't simulate.
-    pub(super) guide: Option<&'static str>,
-}
 
 impl Metric {
     /// The row's label, and a note on it.
     pub(super) const fn label(self) -> (&'static str, &'static str) {
         match self {
+            Self::LostLines => ("Log lines lost in a restart", "of those that aren’t flushed yet"),
+            Self::HiddenLines => ("Lines hidden after a restart", "until their index arrives, at most"),
             Self::SpareIngesters => ("Ingesters you may lose", "anywhere, and nothing fails"),
             Self::SpareZones => ("Zones you may lose", "if each runs in its own cloud zone"),
             Self::RestartFailures => ("Failures in a restart", "the time in which requests fail"),
@@ -52,6 +35,7 @@ impl Metric {
     fn format(self, value: f64) -> String {
         match self {
             Self::SpareIngesters | Self::SpareZones => format_short_number(value),
+            Self::LostLines => if value > 0.0 { "all" } else { "none" }.into(),
             Self::Load => ChartUnit::BytesPerSecond.format(value),
             Self::MovedStreams => ChartUnit::Share.format(value),
             _ if value > 0.0 && value < 1.0 / 60.0 => "under 1\u{202f}s".into(),
@@ -62,7 +46,7 @@ impl Metric {
 
 impl Row {
     /// After, as a multiple of now. `None` if now is too small for that to mean anything.
-    fn ratio(&self) -> Option<f64> {
+    pub(super) fn ratio(&self) -> Option<f64> {
         Some(self.values[1]? / self.values[0].filter(|now| *now >= 1.0 / 60.0)?)
     }
 
@@ -83,6 +67,7 @@ impl Row {
             }
             (Metric::MovedStreams, [_, Some(0.0)], _) => "same".into(),
             _ if now == after => "same".into(),
+            (Metric::LostLines, ..) => if self.trend == Trend::Worse { "worse" } else { "better" }.into(),
             (Metric::MovedStreams, ..) => "once".into(),
             (Metric::FailedPushes | Metric::FailedQueries, [Some(now), Some(after)], _)
                 if now.max(after) >= MINUTES_PER_MONTH =>
@@ -107,15 +92,16 @@ impl Row {
 }
 
 /// Keeps two significant digits.
-fn format_ratio(ratio: f64) -> String {
+pub(super) fn format_ratio(ratio: f64) -> String {
     let step = std::iter::successors(Some(0.1), |step| Some(step * 10.0)).find(|step| ratio < step * 100.0);
     format_short_number(step.map_or(ratio, |step| (ratio / step).round() * step))
 }
 
 /// For example, `6 ingesters in 3 zones`.
-pub(super) fn describe_size(design: Design) -> String {
-    let zones = if design.zones > 0 { format!(" in {} zones", design.zones) } else { String::new() };
-    plural(design.ingesters, "ingester") + &zones
+pub(super) fn describe_size(shape: ClusterShape) -> String {
+    let zones =
+        if shape.is_zone_aware { format!(" in {} zones", shape.aware_zones()) } else { String::new() };
+    plural(shape.ingesters, "ingester") + &zones
 }
 
 pub(super) const fn describe_strategy(strategy: Strategy) -> &'static str {
@@ -126,27 +112,14 @@ pub(super) const fn describe_strategy(strategy: Strategy) -> &'static str {
     }
 }
 
-/// For example, `pushes to 21 % of streams would fail for 30 s`.
-fn describe_failures(failures: Failures, verb: &str) -> String {
-    let requests = match (failures.pushes.is_zero(), failures.queries.is_zero()) {
-        (true, _) => "queries".to_owned(),
-        (false, true) => describe_pushes(failures.unwritable_share),
-        (false, false) => format!("queries and {}", describe_pushes(failures.unwritable_share)),
-    };
-    if failures.is_lasting {
-        return format!("{requests} {verb} until you forget the removed ingesters");
-    }
-    format!("{requests} {verb} for {}", DurationStyle::Short.format(failures.pushes.max(failures.queries)))
-}
-
 impl Comparison {
     pub(super) fn headline(&self) -> String {
-        let [now, after] = self.designs;
+        let [now, after] = self.shapes;
         let is_factor_changed = now.replication_factor != after.replication_factor;
         let subject = match (now.ingesters != after.ingesters, now.zones != after.zones, is_factor_changed) {
             (true, false, false) => format!("With {}", plural(after.ingesters, "ingester")),
-            (false, true, false) if after.zones == 0 => "Without zones".into(),
-            (false, true, false) => format!("With {} zones", after.zones),
+            (false, true, false) if after.aware_zones() == 0 => "Without zones".into(),
+            (false, true, false) => format!("With {} zones", after.aware_zones()),
             (false, false, true) => format!("With replication factor {}", after.replication_factor),
             _ => "Afterwards".into(),
         };
@@ -161,11 +134,17 @@ impl Comparison {
 
     /// A clause about the second cluster.
     fn describe_row(&self, row: &Row) -> String {
-        let ([now, after], [now_text, after_text]) = (self.designs, row.texts());
+        let ([now, after], [now_text, after_text]) = (self.shapes, row.texts());
         let pushes_ratio =
             self.row(Metric::FailedPushes).and_then(Row::ratio).filter(|ratio| *ratio >= LARGE_RATIO);
         match (row.metric, row.trend, after.spare().unwrap_or(0)) {
             (_, Trend::Same, _) => "little changes".into(),
+            (Metric::LostLines, Trend::Worse, _) => "every restart loses the recent logs".into(),
+            (Metric::LostLines, ..) => "a restart no longer loses logs".into(),
+            (Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
+                "a restart hides the recent logs".into()
+            }
+            (Metric::HiddenLines, ..) => "no logs stay hidden after a restart".into(),
             (Metric::SpareIngesters, ..) if now.spare().is_none() => "pushes work".into(),
             (Metric::SpareIngesters, _, 0) => pushes_ratio.map_or_else(
                 || "you can’t lose any ingester".into(),
@@ -198,7 +177,7 @@ impl Comparison {
 
     /// At most two sentences: the reason or the way there, and the other side of the trade.
     pub(super) fn detail(&self) -> String {
-        let ([now, after], deciding) = (self.designs, &self.rows[0]);
+        let ([now, after], deciding) = (self.shapes, &self.rows[0]);
         let Some(spare) = after.spare() else {
             let needed = push_quorum(after.replication_factor);
             return format!(
@@ -220,11 +199,15 @@ impl Comparison {
             (Metric::RestartFailures, Trend::Worse, _) if after.strategy == Strategy::Rolling => {
                 "The rollout operator avoids that: it restarts zone after zone.".into()
             }
+            (Metric::LostLines, Trend::Worse, _) => "Ingesters need volumes, or a flush on shutdown.".into(),
+            (Metric::LostLines | Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
+                "Without volumes, flushed lines are hidden until their index arrives.".into()
+            }
             _ => self.describe_way(),
         };
         let gain = self.rows.iter().find(|row| row.trend == Trend::Better && row.metric <= Metric::Load);
         let survives = |verb: &str| {
-            let loss = plural(spare, if after.zones > 0 { "zone" } else { "ingester" });
+            let loss = plural(spare, if after.is_zone_aware { "zone" } else { "ingester" });
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
@@ -244,252 +227,26 @@ impl Comparison {
         join_sentences([&*reason, &*trade])
     }
 
-    /// A sentence on how to change the size; empty if that stays.
+    /// A sentence on how to change the size; empty unless that is the whole route.
     fn describe_way(&self) -> String {
-        let way = match find_resize(&self.steps) {
-            None => return String::new(),
-            Some(resize) if resize.is_growth() => "Add them once the stream limit has room".into(),
-            Some(resize) if resize.to.zones > 0 => format!("Shrink the zones {WAIT_AFTER_DRAIN} apart"),
-            Some(resize) if resize.stages().len() == 1 => "Let it flush its logs first".into(),
-            Some(_) => format!("Remove them {WAIT_AFTER_EXIT} apart"),
+        let Some(first) = self.route.steps.first() else { return String::new() };
+        let wait = DurationStyle::Words
+            .format(first.wait.map(|wait| wait.duration(self.route.timers)).unwrap_or_default());
+        let way = match (&first.action, self.route.steps.len()) {
+            (Action::Upgrade(Purpose::Grow), 1) => "Add them once the stream limit has room".into(),
+            (Action::Remove(_), 1) if first.rounds(self.route.timers).len() == 1 => {
+                "Let it flush its logs first".into()
+            }
+            (Action::Remove(_), 1) => format!("Remove them {wait} apart"),
+            (Action::Drain(batches), 2) if batches.len() == first.before.shape.zones => {
+                format!("Shrink the zones {wait} apart")
+            }
+            _ => return String::new(),
         };
-        match self.runs.as_ref().filter(|runs| runs.link.is_some()) {
-            None => format!("{way}."),
-            Some(runs) if runs.is_safe => format!("{way}, and no request fails."),
-            Some(_) => format!("{way}, but some requests can fail."),
-        }
-    }
-
-    /// What fails on the way, with the steps or without them.
-    pub(super) fn warning(&self) -> String {
-        let grows = self.steps.iter().any(|step| matches!(step, Step::Grow(_)));
-        let stream_limit = if grows { "Growing the ring can trip the stream limit." } else { "" };
-        join_sentences([&*self.ring_warning().unwrap_or_default(), stream_limit, self.restart_warning()])
-    }
-
-    /// Empty unless a step restarts more ingesters at once than the cluster can spare.
-    fn restart_warning(&self) -> &'static str {
-        let [mut current, after] = self.designs;
-        let mut restarted = Vec::new();
-        for step in &self.steps {
-            match step {
-                Step::ChangeStrategy => current.strategy = after.strategy,
-                Step::Grow(_) | Step::RemoveFirst(_) | Step::RetireOldZones => {
-                    current = Design { ingesters: after.ingesters, zones: after.zones, ..current };
-                }
-                Step::ChangeFactor => {
-                    // Pods with the old and the new factor run side by side.
-                    restarted.extend([
-                        current,
-                        Design { replication_factor: after.replication_factor, ..current },
-                    ]);
-                }
-                Step::ChangeTimeout => restarted.push(after),
-                _ => {}
-            }
-        }
-        match restarted.into_iter().filter(|design| design.restart_breaks_quorum()).map(Design::spare).min() {
-            None => "",
-            Some(None | Some(0)) => "Requests can fail while the pods restart, because no ingester is spare.",
-            Some(_) => {
-                "Requests fail while the pods restart, unless the rollout operator takes zone after zone."
-            }
-        }
-    }
-
-    /// What fails while ingesters come and go.
-    fn ring_warning(&self) -> Option<String> {
-        if self.steps.contains(&Step::StartNewZones) {
-            return Some(
-                "Not in one upgrade: Helm would replace all ingesters at once, and pushes would fail.".into(),
-            );
-        }
-        let (runs, resize) = (self.runs.as_ref()?, find_resize(&self.steps)?);
-        if let Some(failures) = runs.in_steps {
-            return Some(format!("Even with these steps, {}.", describe_failures(failures, "fail")));
-        }
-        if runs.link.is_some() && !runs.is_safe {
-            return Some("Even with these steps, requests can fail: no ingester is spare.".into());
-        }
-        let all = if resize.from.ingesters == resize.to.ingesters + 2 { "both" } else { "all" };
-        Some(format!("Not {all} at once: {}.", describe_failures(runs.at_once?, "would fail")))
-    }
-
-    pub(super) fn step_texts(&self) -> Vec<StepText> {
-        let to_text = |(index, step): (usize, &Step)| {
-            let (title, mut text) = self.describe_step(*step);
-            // A restart takes another copy of the removed ingesters' logs out of the ring.
-            if let [
-                ..,
-                Step::RemoveFirst(_) | Step::RemoveOthers(_),
-                Step::ChangeFactor | Step::ChangeTimeout,
-            ] = self.steps[..=index]
-            {
-                text = format!("Wait {WAIT_AFTER_EXIT} after the last pod has exited. {text}");
-            }
-            let guide = match step {
-                Step::StartNewZones | Step::SwitchZones | Step::RetireOldZones => Some(ZONE_GUIDE),
-                Step::ChangeFactor => Some(FACTOR_GUIDE),
-                _ => None,
-            };
-            let title = match (index, self.steps.len() - 1 - index) {
-                (0, 0) => capitalize(&title),
-                (0, _) => format!("First, {title}"),
-                (_, 0) => format!("Last, {title}"),
-                _ => format!("Then {title}"),
-            };
-            StepText { title, text, guide }
-        };
-        self.steps.iter().enumerate().map(to_text).collect()
-    }
-
-    fn describe_step(&self, step: Step) -> (String, String) {
-        let [now, after] = self.designs;
-        let Design { ingesters, replication_factor, heartbeat_timeout_secs, .. } = after;
-        let (title, text) = match step {
-            Step::MakeRoom => {
-                let ratio = format_ratio(self.row(Metric::Load).and_then(Row::ratio).unwrap_or(1.0));
-                (
-                    "make room",
-                    format!("Check that each ingester has memory and disk for {ratio} times the logs."),
-                )
-            }
-            Step::ChangeStrategy => {
-                let settings = match after.strategy {
-                    Strategy::Rolling => "`RollingUpdate`".into(),
-                    Strategy::ZoneAfterZone { percent } => format!(
-                        "`OnDelete`, with `rollout_operator.enabled: true` and `ingester.zoneAwareReplication.maxUnavailablePct: {}`",
-                        percent.max(1)
-                    ),
-                };
-                let key = "`ingester.strategy.type` (before chart 18.5: `updateStrategy`)";
-                ("change how pods restart", format!("Set {key} to {settings}."))
-            }
-            Step::Grow(_) => {
-                let text = format!(
-                    "Each one’s share of `max_global_streams_per_user` falls at once, so the old ones can refuse \
-                     new streams. In the runtime overrides, raise that limit or set \
-                     `use_owned_stream_count: true` (from Loki 3.1). Then set `ingester.replicas: {ingesters}`. \
-                     No logs are moved."
-                );
-                ("add the ingesters", text)
-            }
-            Step::RemoveFirst(resize) => return describe_first_removal(resize),
-            Step::RemoveOthers(resize) => return describe_other_removals(resize),
-            Step::ChangeFactor => {
-                let setting = format!("`loki.commonConfig.replication_factor: {replication_factor}`");
-                // Queriers then do without more ingesters than recent logs have spare copies.
-                let misses_logs = replication_factor / 2 > now.replication_factor / 2;
-                let mut text = describe_restart(&setting);
-                if misses_logs {
-                    text += &format!(
-                        " Queries can miss older logs until those are flushed, and for up to {WAIT_AFTER_DRAIN} more."
-                    );
-                }
-                if replication_factor < MIN_FACTOR_FOR_COMPLETE_QUERIES {
-                    text += " From then on, queries can lack recent logs whenever one ingester leaves the ring, \
-                             even for a restart.";
-                }
-                ("change the replication factor", text)
-            }
-            Step::StartNewZones => ("start the new ingesters", describe_new_zones(now, after)),
-            Step::SwitchZones => ("switch over", describe_zone_switch(now, after).to_owned()),
-            Step::RetireOldZones => ("retire the old ones", describe_retirement(now, after)),
-            Step::ChangeTimeout => {
-                let setting =
-                    format!("`loki.ingester.lifecycler.ring.heartbeat_timeout: {heartbeat_timeout_secs}s`");
-                ("change the timeout", describe_restart(&setting))
-            }
-        };
-        (title.to_owned(), text)
-    }
-}
-
-/// Advises the endpoint, because `flush_on_shutdown` only applies from a pod's next start.
-fn describe_restart(setting: &str) -> String {
-    format!(
-        "Set {setting}, which restarts every pod. If ingesters have no disks, as by default, first send each \
-         {PREPARE}, or recent logs can be lost. Queries still lack those for up to {WAIT_AFTER_EXIT}."
-    )
-}
-
-fn describe_new_zones(now: Design, after: Design) -> String {
-    let how = match (now.zones, after.zones) {
-        (0, 3) => "Have 3 nodes without an ingester, in different cloud zones. Under \
-                   `ingester.zoneAwareReplication`, set `enabled`, `migration.enabled` and each zone’s \
-                   `nodeSelector`; without that, zones are only names."
-            .into(),
-        _ => format!(
-            "Run {} beside the old ones; the Helm chart only does that from no zones to 3.",
-            describe_size(after)
-        ),
-    };
-    format!(
-        "In the runtime overrides, double the stream limit of each tenant that uses more than half of it. {how}"
-    )
-}
-
-const fn describe_zone_switch(now: Design, after: Design) -> &'static str {
-    match (now.zones, after.zones) {
-        (0, 3) => {
-            "Set `migration.writePath`, and 3 hours later `migration.readPath`. The chart leaves out \
-                   rulers, so then add `-distributor.zone-awareness-enabled=true` to `ruler.extraArgs`."
-        }
-        (0, _) => "Turn on zone awareness for distributors, and 3 hours later for queriers and rulers.",
-        (_, 0) => "Turn off zone awareness for queriers and rulers, and only then for distributors.",
-        _ => "Wait until `/ring` shows all of them as ACTIVE, with their zones.",
-    }
-}
-
-fn describe_retirement(now: Design, after: Design) -> String {
-    match (now.zones, after.zones) {
-        // The chart puts the old ingesters in one zone, so together they have at most one copy of a line.
-        (0, 3) => format!(
-            "Send {SHUTDOWN} to each in turn. Then remove `migration`, and stop no other ingester for \
-             {WAIT_AFTER_DRAIN}."
-        ),
-        _ => format!(
-            "Send {SHUTDOWN} to each in turn. Wait {WAIT_AFTER_DRAIN} after each has left the ring, or \
-             queries lack recent logs. Then remove them."
-        ),
-    }
-}
-
-fn describe_first_removal(Resize { from, to }: Resize) -> (String, String) {
-    let last = from.ingesters - 1;
-    let (title, mut text, wait) = if to.zones > 0 {
-        let text = format!("Send {SHUTDOWN} to its pods from number {} up.", to.set_size());
-        ("drain zone-a".into(), text, WAIT_AFTER_DRAIN)
-    } else {
-        let text = format!("Send it {PREPARE} and set `ingester.replicas: {last}`.");
-        (format!("remove ingester-{last}"), text, WAIT_AFTER_EXIT)
-    };
-    if to.replication_factor < MIN_FACTOR_FOR_COMPLETE_QUERIES {
-        text += &format!(" With so few copies, each removal can hide recent logs for up to {wait}.");
-    }
-    (title, text)
-}
-
-fn describe_other_removals(Resize { from, to }: Resize) -> (String, String) {
-    let setting = format!("`ingester.replicas: {}`", to.ingesters);
-    if to.zones > 0 {
-        let text = format!(
-            "Once a zone’s pods have left the ring, wait {WAIT_AFTER_DRAIN}, or queries lack recent logs. \
-             Then do the same in the next. Only after the last, set {setting}."
-        );
-        return ("drain the other zones".into(), text);
-    }
-    let text = format!(
-        "Wait {WAIT_AFTER_EXIT} after the previous pod has exited, or queries lack recent logs. Do the same"
-    );
-    match from.ingesters - to.ingesters {
-        2 => (format!("remove ingester-{}", to.ingesters), format!("{text} and set {setting}.")),
-        ..=MAX_SIMULATED_REMOVALS => {
-            ("remove the others".into(), format!("{text} for each, down to {setting}."))
-        }
-        _ => {
-            let note = format!("The last {MAX_SIMULATED_REMOVALS} are simulated.");
-            ("remove the others".into(), format!("{text} for each, down to {setting}. {note}"))
+        match self.runs.as_ref().and_then(|runs| runs.in_steps.as_ref()) {
+            Some(run) if run.harm.is_safe() => format!("{way}, and no request fails."),
+            Some(run) if run.harm.can_fail_requests() => format!("{way}, but some requests can fail."),
+            _ => format!("{way}."),
         }
     }
 }

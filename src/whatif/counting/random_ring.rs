@@ -1,6 +1,8 @@
 //! Builds rings from generated tokens, and lists their replica sets.
 
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig};
+use crate::plan::tolerance::{RingMember, Rings};
+use crate::simulator::setup::shape::ClusterShape;
 
 /// Builds a ring with one ACTIVE ingester for each list of tokens, in the same order. `zones` holds each
 /// ingester's zone; if it is empty, the ingesters have no zones.
@@ -34,4 +36,19 @@ pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
         (*token, replicas)
     };
     tokens.iter().map(&mut replica_set_for).collect()
+}
+
+impl ClusterShape {
+    pub(crate) fn rings(self) -> Rings {
+        let cluster = self.cluster();
+        let members = cluster.ingester_sets().flat_map(|set| {
+            set.pod_names().into_iter().map(|name| RingMember::new(name, set.zone_of(0).to_owned()))
+        });
+        let config = RingConfig {
+            replication_factor: self.replication_factor,
+            zone_awareness_enabled: self.is_zone_aware,
+            ..RingConfig::default()
+        };
+        Rings::new(&members.collect::<Vec<_>>(), config, cluster.options.lifecycler.num_tokens)
+    }
 }

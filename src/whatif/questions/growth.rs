@@ -4,8 +4,8 @@
 use serde_json::json;
 
 use crate::plan::tolerance::{LoadChange, TYPICAL_RING_COUNT};
+use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
-use crate::whatif::design::Design;
 use crate::whatif::parameter::INGEST_RATE_MB;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
@@ -30,7 +30,9 @@ pub(crate) static ADD_INGESTERS: Question = Question {
         let [count, zones, factor] =
             ["ingesters", ZONES.name, "replication_factor"].map(|name| query.number_value(name));
         let job = |added| WhatIfJob {
-            kind: JobKind::Growth([count, count + added].map(|count| Design::new(count, zones, factor))),
+            kind: JobKind::Growth(
+                [count, count + added].map(|count| ClusterShape::replicated(count, zones, factor)),
+            ),
         };
         Ok((1..=MAX_ADDED_INGESTERS).map(job).collect())
     },
@@ -39,8 +41,8 @@ pub(crate) static ADD_INGESTERS: Question = Question {
 
 /// Compares one random ring before and after it grows. Returns the share of streams with a moved replica, the
 /// share of replicas that move, and the busiest ingester's share of streams before and after.
-pub(crate) fn sample(designs: &[Design; 2], seed: u64, run_index: u32) -> Vec<f64> {
-    let [before, after] = designs.map(|design| design.cluster().rings());
+pub(crate) fn sample(shapes: &[ClusterShape; 2], seed: u64, run_index: u32) -> Vec<f64> {
+    let [before, after] = shapes.map(|shape| shape.rings());
     // The default seed gives the rings of the other pages.
     let draw = seed.wrapping_sub(1).wrapping_mul(1_000_003).wrapping_add(u64::from(run_index));
     let LoadChange { busiest, moved_streams, moved_copies } = after.load_change(&before, draw);

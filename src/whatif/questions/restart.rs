@@ -1,17 +1,22 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
-use ringside_engine::internal::{DEFAULT_TRIES, RetriedRollout};
+use std::collections::BTreeMap;
+use std::time::Duration;
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::text::capitalize;
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutRun};
+use crate::change::cluster::{Cluster, PodSet};
+use crate::change::driver::ChangeScript;
+use crate::change::stage::{Stage, StageEnd};
+use crate::change::upgrade::Upgrade;
+use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use crate::sim::{Command, GoDuration, Scenario};
-use crate::simulator::setup::from_ring::RealIngester;
-use crate::whatif::breaking_points::{RealCluster, Rollout, Strategy, describe_pushes};
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::whatif::breaking_points::describe_pushes;
 use crate::whatif::counting::replica_sets::share_without_replicas;
-use crate::whatif::design::{Design, build_scenario};
 use crate::whatif::example_runs::FIRST_STEP_AT;
+use crate::whatif::failure_sample::FailureSample;
 use crate::whatif::unit::describe_share;
 use crate::whatif::{
     AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, DataPoint, Estimate, JobKind, Parameter, Question,
@@ -56,7 +61,7 @@ pub(crate) static RESTART: Question = Question {
     runs: 5,
     create_jobs: |query| {
         let job = |axis_value: &&str| {
-            let rollout = RolloutRun::new(RestartPlan::from_query(query, axis_value).scenario());
+            let rollout = RestartPlan::from_query(query, axis_value).script();
             WhatIfJob { kind: JobKind::RollingRestart(Box::new(rollout)) }
         };
         Ok(choose_axis(query).2.iter().map(job).collect())
@@ -73,51 +78,84 @@ fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'
     }
 }
 
-/// Simulates one rollout. The first five numbers match those of `store_outage::ScenarioJob::run`. They are
-/// followed by the rollout's duration in seconds, by the share of streams that can't be written while pushes
-/// fail, and by the seconds in which the query frontend's retries make queries slow instead of failing.
+/// One simulated rollout. Times are in seconds.
+struct RolloutSample {
+    failures: FailureSample,
+    lasts: f64,
+    /// The share of streams that can't be written while pushes fail.
+    streams_refused: f64,
+    /// For how long the query frontend's retries make queries slow instead of failing.
+    queries_slow_for: f64,
+}
+
+impl RolloutSample {
+    fn encode(self) -> Vec<f64> {
+        self.failures.encode([self.lasts, self.streams_refused, self.queries_slow_for])
+    }
+
+    fn decode(run: &[f64]) -> Self {
+        let (failures, [lasts, streams_refused, queries_slow_for]) = FailureSample::decode(run);
+        Self { failures, lasts, streams_refused, queries_slow_for }
+    }
+}
+
 pub(crate) fn simulate_rollout(
-    rollout: &RolloutRun,
+    script: &ChangeScript,
     seed: u64,
     run_index: u32,
 ) -> Result<Vec<f64>, WhatifError> {
-    let run = RetriedRollout::run(rollout, seed.wrapping_add(u64::from(run_index)), DEFAULT_TRIES)?;
-    let slow_queries = run.slow_queries();
-    let outcome = run.outcome;
-    let duration_secs = outcome.lasts.as_secs_f64().max(1.0);
-    let failure_seconds = |kind: RequestKind| {
-        let periods = outcome.failing.iter().filter(|period| period.what == kind);
-        let add_period =
+    let mut script = script.clone();
+    script.cluster.seed = seed.wrapping_add(u64::from(run_index));
+    let run = script.run()?;
+    let outcome = &run.outcome;
+    let lasts = outcome.lasts.as_secs_f64().max(1.0);
+    let weighted_secs = |kind: RequestKind| {
+        let add =
             |sum: f64, period: &FailurePeriod| sum + period.share * (period.to - period.from).as_secs_f64();
-        let weighted_seconds = periods.fold(0.0, add_period);
-        (weighted_seconds, outcome.failure_duration(kind).as_secs_f64())
+        outcome.failing.iter().filter(|period| period.what == kind).fold(0.0, add)
     };
-    let ((weighted_pushes, push_failure_secs), (weighted_queries, query_failure_secs)) =
-        (failure_seconds(RequestKind::Pushes), failure_seconds(RequestKind::Queries));
-    Ok(vec![
-        weighted_pushes / duration_secs,
-        weighted_queries / duration_secs,
-        outcome.failing.first().map_or(-1.0, |period| period.from.as_secs_f64()),
-        push_failure_secs,
-        query_failure_secs,
-        duration_secs,
-        weighted_pushes / push_failure_secs.max(1.0),
-        slow_queries.as_secs_f64(),
-    ])
+    let failures = FailureSample {
+        pushes_failed: weighted_secs(RequestKind::Pushes) / lasts,
+        queries_failed: weighted_secs(RequestKind::Queries) / lasts,
+        first_failure: outcome.failing.first().map(|period| period.from.as_secs_f64()),
+        pushes_fail_for: outcome.failure_duration(RequestKind::Pushes).as_secs_f64(),
+        queries_fail_for: outcome.failure_duration(RequestKind::Queries).as_secs_f64(),
+    };
+    let streams_refused = weighted_secs(RequestKind::Pushes) / failures.pushes_fail_for.max(1.0);
+    Ok(RolloutSample { failures, lasts, streams_refused, queries_slow_for: run.slow_queries().as_secs_f64() }
+        .encode())
 }
 
 fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
+    let median = |field: fn(RolloutSample) -> f64| {
+        Estimate::median(runs.iter().map(|run| field(RolloutSample::decode(run))))
+    };
     let mut metrics = store_outage::failure_metrics(runs);
-    metrics.splice(3..3, [("lasts", median_of(5)), ("streams_refused", median_of(6))]);
-    metrics.push(("queries_slow_for", median_of(7)));
+    // The order of the columns is released.
+    metrics.splice(
+        3..3,
+        [("lasts", median(|run| run.lasts)), ("streams_refused", median(|run| run.streams_refused))],
+    );
+    metrics.push(("queries_slow_for", median(|run| run.queries_slow_for)));
     metrics
+}
+
+/// One run of the chosen rollout as HTML. It is empty for other questions.
+pub fn draw_restart(query: &WhatIfQuery) -> String {
+    if query.question.name != RESTART.name {
+        return String::new();
+    }
+    let plan = RestartPlan::from_query(query, query.text_value(choose_axis(query).0));
+    plan.script()
+        .record(&mut |_| {})
+        .map(|recorded| recorded.lanes.to_html(&plan.describe()))
+        .unwrap_or_default()
 }
 
 /// A rolling restart of all ingesters of a cluster.
 struct RestartPlan {
-    design: Design,
-    cluster: RealCluster,
+    shape: ClusterShape,
+    cluster: Cluster,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
     interval_secs: Option<u64>,
     /// For how many seconds a pod is down.
@@ -129,83 +167,96 @@ impl RestartPlan {
     fn from_query(query: &WhatIfQuery, axis_value: &str) -> Self {
         let axis = choose_axis(query).0;
         let value = |name: &str| if name == axis { axis_value } else { query.text_value(name) };
-        let design = Design::new(
+        let shape = ClusterShape::replicated(
             query.number_value("ingesters"),
             value("zones").parse().unwrap_or(0),
             DEFAULT_REPLICATION_FACTOR,
         );
         // A chart of zones shows what Kubernetes does by itself.
         let strategy = if axis == "zones" { Strategy::Rolling } else { Strategy::named(value("how")) };
-        let design = Design { strategy, ..design }.deployed();
-        let (mut cluster, replay_secs) = (design.cluster(), query.number_value("wal_replay") as u64);
-        let options = &mut cluster.settings.options;
+        let shape = ClusterShape { strategy, ..shape }.deployed();
+        let (mut cluster, replay_secs) = (shape.cluster(), query.number_value("wal_replay") as u64);
+        let options = &mut cluster.options;
         options.ingester.wal_replay = GoDuration::secs(replay_secs);
         options.workload.streams_per_push = 20;
         if let Ok(unregisters) = value("unregister_on_shutdown").parse() {
             options.lifecycler.unregister_on_shutdown = unregisters;
         }
         Self {
-            design,
+            shape,
             cluster,
             interval_secs: value("pace").parse().ok(),
             down_secs: RESTART_GAP_SECS + replay_secs,
         }
     }
 
-    fn rollout(&self) -> Rollout<'_> {
-        Rollout { ingesters: &self.cluster.ingesters, strategy: self.design.strategy }
-    }
-
     /// The number of batches whose pods are down at the same time.
     fn overlapping_batches(&self) -> usize {
         let overlap = self.interval_secs.map_or(1, |interval| self.down_secs / interval + 1);
-        self.rollout().batches().len().min(overlap as usize)
+        self.cluster.batches().len().min(overlap as usize)
     }
 
     /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
     /// queries succeed but silently miss these streams.
     fn missing_stream_share(&self) -> f64 {
-        let (design, overlap) = (self.design, self.overlapping_batches());
-        let missing_share = |batches: &[Vec<&RealIngester>]| {
-            let down_in = |zone: &str| batches.iter().flatten().filter(|pod| pod.zone == zone).count() as f64;
-            design.stateful_sets().iter().map(|(_, zone)| down_in(zone) / design.set_size() as f64).product()
+        let (shape, overlap) = (self.shape, self.overlapping_batches());
+        let missing_share = |batches: &[Vec<String>]| {
+            let down = batches.concat();
+            let down_in =
+                |set: &PodSet| set.pod_names().iter().filter(|pod| down.contains(pod)).count() as f64;
+            self.cluster.ingester_sets().map(|set| down_in(set) / shape.set_size() as f64).product()
         };
-        match design.zones {
-            _ if !self.cluster.settings.options.lifecycler.unregister_on_shutdown => 0.0,
-            0 => share_without_replicas(design.ingesters, overlap, DEFAULT_REPLICATION_FACTOR),
-            _ => self.rollout().batches().windows(overlap).map(missing_share).fold(0.0, f64::max),
+        match shape.aware_zones() {
+            _ if !self.cluster.options.lifecycler.unregister_on_shutdown => 0.0,
+            0 => share_without_replicas(shape.ingesters, overlap, DEFAULT_REPLICATION_FACTOR),
+            _ => self.cluster.batches().windows(overlap).map(missing_share).fold(0.0, f64::max),
         }
     }
 
-    fn scenario(&self) -> Scenario {
-        let (start, batches) = (FIRST_STEP_AT.as_secs(), self.rollout().batches());
-        let mut commands = Vec::new();
-        if let Some(interval) = self.interval_secs {
-            for (at, pods) in (0..).map(|index| start + index * interval).zip(&batches) {
-                for pod in pods.iter().map(|pod| pod.name.clone()) {
-                    commands.push((at, Command::Terminate { pod: pod.clone() }));
-                    commands
-                        .push((at + RESTART_GAP_SECS, Command::Start { pod, rename: None, address: None }));
-                }
+    fn script(&self) -> ChangeScript {
+        let mut spec = self.cluster.to_spec();
+        spec.until = GoDuration(FIRST_STEP_AT);
+        let stages = match self.interval_secs {
+            Some(interval) => self.paced_stages(interval),
+            None => Upgrade::restart(self.cluster.clone()).script().stages,
+        };
+        ChangeScript::new(spec, stages)
+    }
+
+    fn paced_stages(&self, interval_secs: u64) -> Vec<Stage> {
+        let mut commands = BTreeMap::<u64, Vec<Command>>::new();
+        for (at, pods) in (0..).map(|index| index * interval_secs).zip(self.cluster.batches()) {
+            for pod in pods {
+                commands.entry(at).or_default().push(Command::Terminate { pod: pod.clone() });
+                commands.entry(at + RESTART_GAP_SECS).or_default().push(Command::Start {
+                    pod,
+                    rename: None,
+                    address: None,
+                });
             }
-        } else {
-            commands.extend(self.rollout().fault().commands.into_iter().map(|command| (start, command)));
         }
+        let gaps =
+            commands.keys().zip(commands.keys().skip(1)).map(|(at, next)| Duration::from_secs(next - at));
+        let ends = gaps.map(StageEnd::Elapsed).chain([StageEnd::Ready]);
+        commands.values().zip(ends).map(|(commands, until)| Stage::new(commands.clone(), until)).collect()
+    }
+
+    fn scenario(&self) -> Scenario {
         // A pod is Ready about 45 seconds after its write-ahead log is replayed.
         let batch_secs = self.interval_secs.unwrap_or(self.down_secs + 45);
-        let until = start + batches.len() as u64 * batch_secs + self.down_secs + 60;
-        build_scenario(
-            self.cluster.clone(),
-            format!("{} ingesters restart", self.design.ingesters),
-            commands,
-            until,
-        )
+        let until =
+            FIRST_STEP_AT.as_secs() + self.cluster.batches().len() as u64 * batch_secs + self.down_secs + 60;
+        Scenario {
+            title: format!("{} ingesters restart", self.shape.ingesters),
+            until: GoDuration::secs(until),
+            ..self.script().opening().base()
+        }
     }
 
     /// For example, `Restart one ingester every 30 s`.
     fn describe(&self) -> String {
-        let batch = match self.design.strategy {
-            Strategy::Rolling if self.design.zones > 0 => "one ingester in each zone",
+        let batch = match self.shape.strategy {
+            Strategy::Rolling if self.shape.is_zone_aware => "one ingester in each zone",
             Strategy::OPERATOR_DEFAULT => "a third of a zone",
             _ => "one ingester",
         };
@@ -263,7 +314,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         secs => format!("about {}", ChartUnit::Minutes.format((secs / 60.0).round())),
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
-    let alternative = match (plan.interval_secs, plan.design.zones, plan.design.strategy) {
+    let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
         (Some(_), ..) => describe_safe_interval(&points),
         (None, 0, _) => {
             format!("With 3 zones, Kubernetes restarts one in each at once, and {}.", outcome_of(2))
@@ -276,7 +327,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let other_failure = other_failure.map(|failure| format!("{failure}, and ")).unwrap_or_default();
     let detail = capitalize(&format!(
         "{other_failure}all {} ingesters take {duration}. {alternative}",
-        plan.design.ingesters
+        plan.shape.ingesters
     ));
     let interval_secs = plan.interval_secs.unwrap_or_default();
     // The time at which the most pods are down.

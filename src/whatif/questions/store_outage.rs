@@ -7,6 +7,7 @@ use crate::base::time::Instant;
 use crate::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulation};
 use crate::simulator::view::snapshot;
 use crate::whatif::example_runs::FIRST_STEP_AT;
+use crate::whatif::failure_sample::FailureSample;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
@@ -93,31 +94,33 @@ impl ScenarioJob {
         let traffic = simulation.world.traffic.total();
         let measured_secs = end.since(count_from).as_secs_f64().max(1.0);
         let failure_share = |failed: u64, ok: u64| failed as f64 / (failed + ok).max(1) as f64;
-        Ok(vec![
-            failure_share(pushes_failed, pushes_ok),
-            failure_share(queries_failed, queries_ok),
-            first_failure.map_or(-1.0, |at| at.since(count_from).as_secs_f64()),
-            push_failure_time.as_secs_f64(),
-            query_failure_time.as_secs_f64(),
+        let failures = FailureSample {
+            pushes_failed: failure_share(pushes_failed, pushes_ok),
+            queries_failed: failure_share(queries_failed, queries_ok),
+            first_failure: first_failure.map(|at| at.since(count_from).as_secs_f64()),
+            pushes_fail_for: push_failure_time.as_secs_f64(),
+            queries_fail_for: query_failure_time.as_secs_f64(),
+        };
+        Ok(failures.encode([
             outdated_ring_time.as_secs_f64(),
             (traffic.messages - initial_traffic.messages) as f64 / measured_secs,
             (traffic.bytes - initial_traffic.bytes) as f64 / measured_secs,
-        ])
+        ]))
     }
 }
 
 /// Computes the metrics about failed requests from runs in the format of `ScenarioJob::run`.
 pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let column = |metric: usize| runs.iter().map(|run| run[metric]).collect::<Vec<_>>();
-    let median_of = |metric: usize| Estimate::median(column(metric).into_iter());
-    let runs_with_failures = runs.iter().filter(|run| run[0] > 0.0 || run[1] > 0.0).count();
-    let first_failure_secs = runs.iter().map(|run| run[2]).filter(|secs| *secs >= 0.0);
+    let runs: Vec<_> = runs.iter().map(|run| FailureSample::decode(run).0).collect();
+    let mean = |field: fn(&FailureSample) -> f64| Estimate::mean(&runs.iter().map(field).collect::<Vec<_>>());
+    let runs_with_failures = runs.iter().filter(|run| run.pushes_failed + run.queries_failed > 0.0).count();
+    let first_failure_secs = runs.iter().filter_map(|run| run.first_failure);
     let mut metrics = vec![
-        ("pushes_failed", Estimate::mean(&column(0))),
-        ("queries_failed", Estimate::mean(&column(1))),
+        ("pushes_failed", mean(|run| run.pushes_failed)),
+        ("queries_failed", mean(|run| run.queries_failed)),
         ("runs_with_failures", Estimate::proportion(runs_with_failures, runs.len())),
-        ("pushes_fail_for", median_of(3)),
-        ("queries_fail_for", median_of(4)),
+        ("pushes_fail_for", Estimate::median(runs.iter().map(|run| run.pushes_fail_for))),
+        ("queries_fail_for", Estimate::median(runs.iter().map(|run| run.queries_fail_for))),
     ];
     if runs_with_failures > 0 {
         metrics.push(("first_failure_after", Estimate::median(first_failure_secs)));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::base::time::Instant;
 use crate::sim::lines::routes::RouteHistory;
 use crate::sim::lines::storage::{CopyState, StorageEvent, StorageLog};
-use crate::sim::lines::timing::{Nanos, Timing, nanos_at};
+use crate::sim::lines::timing::{Nanos, SECOND, Timing, nanos_at};
 
 /// Accounts for every pushed log line: whether it was accepted, where it is, and whether it was lost.
 #[derive(Debug, Clone, Default)]
@@ -17,6 +17,7 @@ pub struct Ledger {
     holders: Vec<Holder>,
     pub(crate) routes: RouteHistory,
     pub(crate) timing: Timing,
+    skipped_secs: u64,
     /// Totals of pushes, queries and lines.
     pub tally: RequestTotals,
     /// How often each error was returned.
@@ -137,6 +138,23 @@ impl Ledger {
 
     pub(crate) fn start_before_run(&mut self, pod: u32, at: Nanos) {
         self.holders[pod as usize].storage.record(StorageEvent::Started, at);
+    }
+
+    /// Makes all that has happened older, and returns by how many seconds.
+    pub(crate) fn age(&mut self, seconds: u64) -> u64 {
+        // 30 years, so that no time overflows.
+        const MAX_SKIPPED_SECS: u64 = 1_000_000_000;
+
+        let seconds = seconds.min(MAX_SKIPPED_SECS - self.skipped_secs);
+        self.skipped_secs += seconds;
+        let time = seconds as Nanos * SECOND;
+        self.routes.age(seconds as i64);
+        self.timing.age(time);
+        for holder in &mut self.holders {
+            holder.storage.age(time);
+            holder.copies.iter_mut().for_each(|(arrived, _)| *arrived -= time);
+        }
+        seconds
     }
 
     pub(crate) fn record_storage(&mut self, pod: u32, event: StorageEvent, now: Instant) {

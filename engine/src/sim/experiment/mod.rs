@@ -5,7 +5,7 @@ pub mod catalog;
 pub mod convergence;
 mod expect;
 mod report;
-pub(crate) mod retried_rollout;
+pub(crate) mod request_meter;
 pub mod rolling_update;
 pub mod swarm;
 

@@ -61,7 +61,7 @@ impl RolloutRun {
     }
 
     /// The time of the first command that can stop a pod.
-    pub(super) fn start_offset(&self) -> Duration {
+    fn start_offset(&self) -> Duration {
         let stops_pods = |step: &&TimedCommand| {
             matches!(
                 step.command,

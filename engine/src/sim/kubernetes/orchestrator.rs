@@ -15,6 +15,10 @@ impl Pod {
         if self.process.is_some() {
             return;
         }
+        if self.settings.volume == Some(!self.has_volume) {
+            self.has_volume = !self.has_volume;
+            self.lose_disk(world);
+        }
         self.epoch += 1;
         self.paused = false;
         self.ready = false;
@@ -79,7 +83,7 @@ impl Pod {
     /// Deletes the pod as Kubernetes does, as soon as no process runs in it. Only a volume outlasts that.
     pub(crate) fn delete(&mut self, world: &mut World) {
         self.is_deleted = self.is_up();
-        if !self.is_up() && !world.settings.volumes {
+        if !self.is_up() && !self.has_volume {
             self.lose_disk(world);
         }
     }

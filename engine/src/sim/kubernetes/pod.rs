@@ -45,6 +45,7 @@ pub struct Pod {
     pub tokens: BTreeMap<RingKind, Tokens>,
     pub disk_full: bool,
     pub(crate) wal_count: usize,
+    pub(crate) has_volume: bool,
     /// Whether the disk has the file by which `prepare_shutdown` outlasts a crash.
     pub(crate) has_shutdown_marker: bool,
     /// Whether Kubernetes removes the pod once its process has ended.

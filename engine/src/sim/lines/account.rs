@@ -88,6 +88,11 @@ impl<'a> LineAccount<'a> {
         if self.do_queries_fail { &[] } else { &self.plans }
     }
 
+    /// Whether every push would still succeed without one more ingester.
+    pub fn do_pushes_have_spare(&self) -> bool {
+        self.ledger.routes.latest().iter().all(Route::has_spare)
+    }
+
     /// The ring key of a stream that the cluster's tenant pushes.
     pub fn key_of(&self, labels: &Labels) -> u32 {
         token_for(&self.simulation.world.options.workload.tenant, with_service_name(labels).to_string())

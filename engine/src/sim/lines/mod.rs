@@ -16,6 +16,7 @@ pub(crate) mod account;
 pub(crate) mod fate;
 pub(super) mod keys;
 mod observe;
+pub(crate) mod phase;
 pub(crate) mod queries;
 mod replicas;
 pub(super) mod routes;

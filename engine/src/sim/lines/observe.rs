@@ -53,6 +53,15 @@ impl Simulation {
         }
     }
 
+    /// Moves the histories of all lines into the past, as if the cluster had stayed as it is for this long.
+    pub(crate) fn age_lines(&mut self, seconds: u64) {
+        let skipped = Duration::from_secs(self.world.ledger.age(seconds));
+        for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {
+            process.prior_uptime += skipped;
+        }
+        self.compact_ledger(self.now());
+    }
+
     /// Runs before the first event of each second.
     #[inline(never)]
     pub(crate) fn update_ledger(&mut self, event_at: Instant) {

@@ -62,6 +62,10 @@ impl RouteHistory {
         }
     }
 
+    pub(crate) fn age(&mut self, seconds: i64) {
+        self.periods.iter_mut().for_each(|(start, _)| *start -= seconds);
+    }
+
     /// The periods, cut to `seconds`.
     pub(super) fn periods(&self, seconds: Range<i64>) -> impl Iterator<Item = (Range<i64>, &Routing)> {
         self.periods.iter().enumerate().filter_map(move |(index, (start, routing))| {
@@ -118,14 +122,25 @@ impl Route {
         self.min_replica_count() >= self.quorum() + self.pods.iter().filter(|pod| pod.is_none()).count()
     }
 
+    /// Whether every push would still succeed without one more ingester.
+    pub(super) fn has_spare(&self) -> bool {
+        let missing = self.members.iter().zip(&self.pods).filter(|(_, pod)| pod.is_none());
+        self.min_replica_count()
+            > self.quorum() + self.count_places(missing.map(|(member, _)| &member.zone).collect())
+    }
+
     pub(super) fn min_replica_count(&self) -> usize {
         let owners = self.members.iter().filter(|member| !member.tokens.is_empty());
-        let mut zones: Vec<_> = owners.map(|member| &member.zone).collect();
+        self.count_places(owners.map(|member| &member.zone).collect()).min(self.replication_factor)
+    }
+
+    /// How many copies of a stream fit on members with these zones.
+    fn count_places(&self, mut zones: Vec<&Arc<str>>) -> usize {
         if self.is_zone_aware {
             sort::by(&mut zones, Ord::cmp);
             zones.dedup();
         }
-        zones.len().min(self.replication_factor)
+        zones.len()
     }
 
     /// The pods that take a line of one stream.

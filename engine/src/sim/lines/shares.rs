@@ -20,6 +20,8 @@ pub struct LineShares {
     pub(crate) streams: [KeySet; 4],
     /// Worst first. A stream can have several gaps.
     pub gaps: Vec<LineGap>,
+    /// When the lines of those gaps were sent, oldest first.
+    pub gap_seconds: Vec<Range<i64>>,
     /// The streams whose latest line is refused.
     pub waiting: f64,
     /// The streams that were refused for so long that their clients may have dropped lines.
@@ -63,6 +65,8 @@ struct GapBuilder {
     /// The keys of the route that is being walked, which arrive in ascending order.
     new_keys: KeySet,
     pods: BTreeSet<u32>,
+    /// From its first to its last line in the period that is being walked.
+    new_seconds: Option<Range<i64>>,
     last_upload: Option<Nanos>,
 }
 
@@ -78,6 +82,7 @@ impl LineAccount<'_> {
 
     pub(super) fn count_shares(&self, seconds: Range<i64>, cache: &mut ReplicaCache) -> LineShares {
         let mut gaps = Vec::new();
+        let mut gap_seconds = Vec::new();
         let mut outages = Outages::default();
         let mut ever_accepted = KeySet::default();
         for (seconds, routing) in
@@ -89,6 +94,7 @@ impl LineAccount<'_> {
                     accepted.union(&self.walk(route, &seconds, cache, &mut gaps))
                 }),
             };
+            gap_seconds.extend(gaps.iter_mut().filter_map(|gap| gap.new_seconds.take()).reduce(hull));
             outages.add_period(&seconds, &accepted);
             ever_accepted = ever_accepted.union(&accepted);
         }
@@ -112,6 +118,7 @@ impl LineAccount<'_> {
         LineShares {
             streams,
             gaps: gaps.collect(),
+            gap_seconds,
             waiting: outages.refused.share(),
             dropped: outages.dropped.share(),
         }
@@ -154,7 +161,7 @@ impl LineAccount<'_> {
             let steady_holders = holders.iter().copied().filter(|pod| is_steady[*pod as usize]);
             if !self.plans.iter().all(|plan| plan.always_uses_one_of(steady_holders.clone())) {
                 for_each_span(&holders, &spans, |seconds, copies| {
-                    self.add_to_gaps(&keys, seconds.end - 1, copies, gaps)
+                    self.add_to_gaps(&keys, seconds, copies, gaps)
                 });
             }
         });
@@ -195,7 +202,7 @@ impl LineAccount<'_> {
     fn add_to_gaps(
         &self,
         keys: &Range<u64>,
-        second: i64,
+        seconds: Range<i64>,
         copies: &[(u32, CopyState)],
         gaps: &mut Vec<GapBuilder>,
     ) {
@@ -204,7 +211,7 @@ impl LineAccount<'_> {
             return;
         }
         let cause = self.cause(copies);
-        let upload = self.first_upload(copies, second);
+        let upload = self.first_upload(copies, seconds.end - 1);
         let index =
             gaps.iter().position(|gap| gap.state == state && gap.cause == cause).unwrap_or(gaps.len());
         if index == gaps.len() {
@@ -215,15 +222,21 @@ impl LineAccount<'_> {
                 new_keys: keys.clone(),
                 keys,
                 pods: BTreeSet::new(),
+                new_seconds: None,
                 last_upload: upload,
             });
         }
         let gap = &mut gaps[index];
         gap.new_keys.push(keys.clone());
+        gap.new_seconds = Some(gap.new_seconds.take().into_iter().fold(seconds, hull));
         gap.last_upload = gap.last_upload.zip(upload).map(|(a, b)| a.max(b));
         let causing = copies.iter().filter(|(pod, copy)| self.cause_of_copy(*pod, *copy) == cause);
         gap.pods.extend(causing.map(|(pod, _)| *pod));
     }
+}
+
+fn hull(a: Range<i64>, b: Range<i64>) -> Range<i64> {
+    a.start.min(b.start)..a.end.max(b.end)
 }
 
 /// Follows for how long each stream has been refused.

@@ -86,6 +86,19 @@ impl StorageLog {
         self.0.push(Entry { at, event, started, is_running });
     }
 
+    pub(crate) fn age(&mut self, time: Nanos) {
+        for entry in &mut self.0 {
+            entry.at -= time;
+            entry.started -= time;
+        }
+    }
+
+    /// When the pod's latest process began the flush of its shutdown.
+    pub(super) fn final_flush(&self) -> Option<Nanos> {
+        let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
+        entries.find(|entry| entry.event == StorageEvent::FlushedOnShutdown).map(|entry| entry.at)
+    }
+
     /// The state at `now` of a copy that the pod took at `arrived`. For the future, nothing else is assumed to
     /// happen.
     pub(crate) fn locate(&self, arrived: Nanos, now: Nanos, timing: &Timing) -> CopyState {

@@ -1,7 +1,8 @@
 //! When chunks are flushed, and when their index is cut, uploaded and downloaded.
 //!
 //! Models tsdb/head_manager.go, uploads/table_manager.go and downloads/table_manager.go of loki
-//! pkg/storage/stores/shipper/indexshipper. Difference from Loki: listings of the object store aren't cached.
+//! pkg/storage/stores/shipper/indexshipper. Difference from Loki: listings of the object store are only cached in the
+//! worst case.
 
 use std::time::Duration;
 
@@ -32,6 +33,7 @@ pub(crate) struct Timing {
     cut_origin: Nanos,
     pub(super) upload_interval: Nanos,
     pub(super) resync_interval: Nanos,
+    pub(super) is_worst_case: bool,
 }
 
 impl Default for Timing {
@@ -49,12 +51,26 @@ impl Timing {
             cut_period,
             cut_origin: -(epoch.rem_euclid(cut_period.into()) as Nanos),
             upload_interval: nanos(index.upload_interval.0),
-            resync_interval: nanos(index.resync_interval.0),
+            resync_interval: nanos(if index.worst_case {
+                index.max_download_delay()
+            } else {
+                index.resync_interval.0
+            }),
+            is_worst_case: index.worst_case,
         }
+    }
+
+    pub(crate) fn age(&mut self, time: Nanos) {
+        self.cut_origin -= time;
     }
 
     /// When an ingester that has run since `started` uploads the index of a chunk.
     pub(super) fn upload_time(&self, flushed: Nanos, started: Nanos) -> Nanos {
+        if self.is_worst_case {
+            return next_tick(flushed, self.cut_origin, self.upload_interval)
+                + self.cut_period
+                + self.upload_interval;
+        }
         let last_check = last_tick(flushed, started, self.upload_interval);
         let period_end = last_tick(last_check, self.cut_origin, self.cut_period) + self.cut_period;
         let cut = next_tick(period_end, started, self.upload_interval);
@@ -64,12 +80,20 @@ impl Timing {
 
     /// The latest download of a reader that has run since `started`.
     pub(super) fn last_download(&self, now: Nanos, started: Nanos) -> Nanos {
-        last_tick(now, started, self.resync_interval)
+        if self.is_worst_case {
+            now - self.resync_interval
+        } else {
+            last_tick(now, started, self.resync_interval)
+        }
     }
 
     /// When a reader that has run since `started` gets an index file.
     pub(super) fn download_time(&self, uploaded: Nanos, started: Nanos) -> Nanos {
-        next_tick(uploaded, started, self.resync_interval)
+        if self.is_worst_case {
+            uploaded + self.resync_interval
+        } else {
+            next_tick(uploaded, started, self.resync_interval)
+        }
     }
 }
 

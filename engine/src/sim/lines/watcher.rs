@@ -7,7 +7,7 @@ use super::replicas::{MAX_RANGES, ReplicaCache};
 use super::routes::Routing;
 use super::shares::LineShares;
 use super::storage::{CopyState, Index};
-use super::timing::Nanos;
+use super::timing::{Nanos, SECOND};
 use crate::base::sort;
 
 #[derive(Debug, Clone, Default)]
@@ -101,11 +101,13 @@ impl Inputs {
         for span in &mut spans {
             span.end = bounds.partition_point(|bound| *bound < span.end) as i64;
         }
+        // In the worst case, a download is due every second.
+        let precision = if ledger.timing.is_worst_case { 20 * SECOND } else { 1 };
         Self {
             plans: account.plans.clone(),
             do_queries_fail: account.do_queries_fail,
             reader_starts: account.reader_starts.clone(),
-            downloads: [account.oldest_download, account.newest_download],
+            downloads: [account.oldest_download, account.newest_download].map(|at| at / precision),
             old_period_count: period_starts.partition_point(|start| *start < oldest_kept),
             period_starts,
             spans,

@@ -4,10 +4,11 @@ use serde::{Deserialize, Serialize};
 
 use super::extended::Extension;
 use crate::base::text::format_list;
+use crate::base::time::DurationStyle;
 use crate::sim::scenario::yes;
 use crate::sim::{CommandError, GoDuration};
 
-/// More commands, which need version 2. Each takes a pod name, `zone:NAME` or `group:NAME`.
+/// More commands, which need version 2. `pod` is a pod name, `zone:NAME` or `group:NAME`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
@@ -31,10 +32,13 @@ pub enum Change {
     /// Changes a pod's settings from its next start. With `group:NAME`, pods that the group gains later also
     /// get them.
     Configure { pod: String, set: PodSettings },
+    /// Skips a wait in a cluster in which nothing happens. Log lines arrive, are flushed and get their index as in
+    /// that time, but the run's clock and gossip don't advance.
+    Skip { time: GoDuration },
 }
 
 impl Extension for Change {
-    const NAMES: &[&str] = &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure"];
+    const NAMES: &[&str] = &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure", "skip"];
 }
 
 /// Settings in which a pod differs from `options`. Omitted fields stay unchanged.
@@ -54,13 +58,16 @@ pub struct PodSettings {
     pub flush_on_shutdown: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unregister_on_shutdown: Option<bool>,
+    /// A pod that gains or loses its volume starts with an empty disk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub volume: Option<bool>,
     /// The tokens with which one ingester joins the ring. If the ring still has its entry, it keeps those tokens.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tokens: Option<Vec<u32>>,
 }
 
 impl Change {
-    /// The pod name, `zone:NAME` or `group:NAME`.
+    /// The pod name, `zone:NAME` or `group:NAME`. It is empty if the change is about no pod.
     pub fn selector(&self) -> &str {
         match self {
             Self::LoseDisk { pod }
@@ -68,6 +75,7 @@ impl Change {
             | Self::PrepareShutdown { pod }
             | Self::Shutdown { pod, .. }
             | Self::Configure { pod, .. } => pod,
+            Self::Skip { .. } => "",
         }
     }
 
@@ -88,13 +96,14 @@ impl Change {
             Self::Shutdown { flush: true, .. } => format!("{pods} flushes and leaves the ring"),
             Self::Shutdown { flush: false, .. } => format!("{pods} leaves the ring without a flush"),
             Self::Configure { set, .. } => format!("{pods} gets {} from its next start", set.describe()),
+            Self::Skip { time } => format!("a wait of {} is skipped", DurationStyle::Words.format(time.0)),
         }
     }
 }
 
 impl PodSettings {
     /// These settings, and those of `earlier` where these have none.
-    pub(crate) fn or(self, earlier: Self) -> Self {
+    pub fn or(self, earlier: Self) -> Self {
         Self {
             replication_factor: self.replication_factor.or(earlier.replication_factor),
             zone: self.zone.or(earlier.zone),
@@ -102,7 +111,32 @@ impl PodSettings {
             heartbeat_timeout: self.heartbeat_timeout.or(earlier.heartbeat_timeout),
             flush_on_shutdown: self.flush_on_shutdown.or(earlier.flush_on_shutdown),
             unregister_on_shutdown: self.unregister_on_shutdown.or(earlier.unregister_on_shutdown),
+            volume: self.volume.or(earlier.volume),
             tokens: self.tokens.or(earlier.tokens),
+        }
+    }
+
+    /// The settings that differ from those of `earlier`.
+    pub fn changed_since(self, earlier: &Self) -> Self {
+        fn changed<T: PartialEq>(value: Option<T>, earlier: Option<&T>) -> Option<T> {
+            value.filter(|value| Some(value) != earlier)
+        }
+
+        Self {
+            replication_factor: changed(self.replication_factor, earlier.replication_factor.as_ref()),
+            zone: changed(self.zone, earlier.zone.as_ref()),
+            zone_awareness_enabled: changed(
+                self.zone_awareness_enabled,
+                earlier.zone_awareness_enabled.as_ref(),
+            ),
+            heartbeat_timeout: changed(self.heartbeat_timeout, earlier.heartbeat_timeout.as_ref()),
+            flush_on_shutdown: changed(self.flush_on_shutdown, earlier.flush_on_shutdown.as_ref()),
+            unregister_on_shutdown: changed(
+                self.unregister_on_shutdown,
+                earlier.unregister_on_shutdown.as_ref(),
+            ),
+            volume: changed(self.volume, earlier.volume.as_ref()),
+            tokens: changed(self.tokens, earlier.tokens.as_ref()),
         }
     }
 
@@ -138,6 +172,7 @@ impl PodSettings {
             self.heartbeat_timeout.map(|timeout| format!("a heartbeat timeout of {timeout}")),
             self.flush_on_shutdown.map(|is_on| switch("flush_on_shutdown", is_on)),
             self.unregister_on_shutdown.map(|is_on| switch("unregister_on_shutdown", is_on)),
+            self.volume.map(|has_one| if has_one { "a volume" } else { "no volume" }.to_owned()),
             self.tokens.is_some().then(|| "other tokens".to_owned()),
         ];
         format_list(&parts.into_iter().flatten().collect::<Vec<_>>())

@@ -1,5 +1,7 @@
 //! The settings of a run that `Options` doesn't have.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 
 use crate::sim::{GoDuration, OptionsError};
@@ -29,6 +31,25 @@ pub struct IndexIntervals {
     pub upload_interval: GoDuration,
     /// How often an index gateway or a querier downloads the index (`tsdb_shipper.resync_interval`).
     pub resync_interval: GoDuration,
+    /// Whether every index file just misses each of these timers, and a reader's cached listing of the store.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub worst_case: bool,
+}
+
+impl IndexIntervals {
+    /// The longest time from a flush to the upload of its index, if the process keeps running.
+    pub fn max_upload_delay(&self) -> Duration {
+        // An ingester notices the cut at one tick, and uploads at the next.
+        self.cut_period.0 + 2 * self.upload_interval.0
+    }
+
+    /// The longest time from an upload until every reader has the file.
+    pub fn max_download_delay(&self) -> Duration {
+        // loki pkg/storage/stores/shipper/indexshipper/storage/cached_client.go
+        const LISTING_CACHE: Duration = Duration::from_secs(60);
+
+        self.resync_interval.0 + LISTING_CACHE
+    }
 }
 
 impl Default for RunSettings {
@@ -43,6 +64,7 @@ impl Default for IndexIntervals {
             cut_period: GoDuration::secs(15 * 60),
             upload_interval: GoDuration::secs(60),
             resync_interval: GoDuration::secs(5 * 60),
+            worst_case: false,
         }
     }
 }

@@ -134,9 +134,8 @@ pub(in crate::figure::explainer) fn index(query: &Query, width: f64) -> Result<D
 fn paint_stages(current: IndexStage, layout: Layout, top: f64, scene: &mut Scene) -> f64 {
     const HEIGHT: f64 = 52.0;
 
-    let IndexIntervals { cut_period, upload_interval, resync_interval } = IndexIntervals::default();
-    // An ingester notices the cut at one tick, and uploads at the next.
-    let [upload, download] = [cut_period.0 + 2 * upload_interval.0, resync_interval.0]
+    let index = IndexIntervals::default();
+    let [upload, download] = [index.max_upload_delay(), index.resync_interval.0]
         .map(|time| format!("up to {} min", time.as_secs() / 60));
     let is_destroyed = current == IndexStage::Destroyed;
     let on_disk = match current {

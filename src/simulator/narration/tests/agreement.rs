@@ -17,7 +17,7 @@ use crate::simulator::actions::remedy::offers::offers;
 use crate::simulator::narration::events::{Event, EventKind};
 use crate::simulator::narration::forecast::Forecast;
 use crate::simulator::run::pod_events::PodChange;
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::tests::{finish_pending_work, go_to};
 use crate::simulator::{Branch, Simulator};
 use crate::sweep;

@@ -3,7 +3,7 @@
 use super::*;
 use crate::simulator::actions::remedy::offers::{OfferKind, offers};
 use crate::simulator::narration::chips::usual_push_share;
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::ClusterShape;
 
 fn with_killed(mut simulator: Simulator, numbers: &[u32]) -> Simulator {
     seek_secs(&mut simulator, 60);

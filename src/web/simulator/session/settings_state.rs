@@ -9,11 +9,11 @@ use super::SimulatorSession;
 use crate::base::time::Instant;
 use crate::sim::Scenario;
 use crate::simulator::actions::script;
-use crate::simulator::setup::own_cluster::ClusterShape;
 use crate::simulator::setup::settings;
 use crate::simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
+use crate::simulator::setup::shape::ClusterShape;
 use crate::web::handover::{CarriedCluster, Origin};
 
 /// The settings of the running cluster, and the settings with the draft applied.

@@ -4,7 +4,8 @@ use leptos::prelude::*;
 use ringside_engine::internal::RunSpec;
 
 use crate::sim::{Scenario, ScenarioError};
-use crate::simulator::setup::own_cluster::{ClusterShape, ShapeErrors, cluster_label, keep_settings};
+use crate::simulator::setup::own_cluster::{ShapeErrors, cluster_label, keep_settings};
+use crate::simulator::setup::shape::ClusterShape;
 use crate::web::browser;
 use crate::web::handover::{CarriedCluster, Origin};
 use crate::web::simulator::session::settings_state::SettingsPanelContext;

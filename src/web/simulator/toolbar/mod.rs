@@ -21,7 +21,7 @@ use super::settings::SettingsPanel;
 use super::settings::own_cluster::ClusterForm;
 use super::shortcuts::UiAction;
 use super::widgets::panel::Panel;
-use crate::simulator::setup::own_cluster::ClusterShape;
+use crate::simulator::setup::shape::ClusterShape;
 
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {

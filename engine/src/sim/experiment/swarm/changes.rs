@@ -26,6 +26,7 @@ pub fn generate_run(seed: u64) -> RunSpec {
         cut_period: GoDuration::secs(1 + generator.up_to(30)),
         upload_interval: GoDuration::secs(1 + generator.up_to(5)),
         resync_interval: GoDuration::secs(1 + generator.up_to(20)),
+        worst_case: false,
     };
     spec.settings =
         RunSettings { volumes: !generator.one_in(3), index, query_tries: generator.one_of(&[1, 5]) };
@@ -115,7 +116,7 @@ fn check_run(spec: &RunSpec, simulation: &mut Simulation) -> Result<(), String> 
         return Ok(());
     }
     let seconds = LineAccount::new(simulation).seconds();
-    let IndexIntervals { cut_period, upload_interval, resync_interval } = spec.settings.index;
+    let IndexIntervals { cut_period, upload_interval, resync_interval, .. } = spec.settings.index;
     let longest_life =
         spec.options.ingester.flush_after.0 + cut_period.0 + 2 * upload_interval.0 + resync_interval.0;
     simulation.run_until(simulation.now() + longest_life);

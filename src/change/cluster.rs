@@ -1,0 +1,187 @@
+//! `Cluster`: the pods and settings from which, or to which, a change goes.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use ringside_engine::internal::{
+    Change, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec, pod_name,
+};
+
+use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
+use crate::simulator::setup::shape::Strategy;
+
+/// How long a WAL replay or a last flush is assumed to take.
+pub(crate) const DISK_WORK: GoDuration = GoDuration::secs(30);
+/// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
+/// an image.
+pub(crate) const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
+/// How long a cluster runs before its change, so that a timeline shows the difference.
+const LEAD_TIME: Duration = Duration::from_secs(5);
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Cluster {
+    pub(crate) sets: Vec<PodSet>,
+    /// What all pods have in common. Its groups are empty.
+    pub(crate) options: Options,
+    pub(crate) settings: RunSettings,
+    /// How ingesters get a new template. `None` if they have to be deleted by hand.
+    pub(crate) strategy: Option<Strategy>,
+    /// The pods that are down, and whose entries are UNHEALTHY.
+    pub(crate) lost: BTreeSet<String>,
+}
+
+/// A StatefulSet or a Deployment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct PodSet {
+    pub(crate) group: PodGroup,
+    /// What its new pods start with.
+    pub(crate) template: PodSettings,
+    /// Stands for the rest of the template, such as the image. Pods restart when it changes.
+    pub(crate) revision: usize,
+}
+
+/// Adds the times that no configuration has, and some clients.
+pub(crate) fn with_assumed_times(mut options: Options) -> Options {
+    options.ingester.wal_replay = if options.ingester.wal { DISK_WORK } else { GoDuration::ZERO };
+    options.ingester.flush_duration = DISK_WORK;
+    options.deployment.replacement = POD_REPLACEMENT;
+    options.workload.pushes_per_second = 5;
+    options.workload.queries_per_second = 2;
+    options
+}
+
+impl PodSet {
+    pub(crate) fn pod_names(&self) -> Vec<String> {
+        (0..self.group.count).map(|ordinal| pod_name(&self.group, ordinal)).collect()
+    }
+
+    pub(crate) fn zone_of(&self, ordinal: usize) -> &str {
+        self.group.zones.get(ordinal % self.group.zones.len().max(1)).map_or("", String::as_str)
+    }
+}
+
+impl Cluster {
+    pub(crate) fn new(mut options: Options, strategy: Strategy) -> Self {
+        let to_set = |group| PodSet { group, template: PodSettings::default(), revision: 0 };
+        Self {
+            sets: options.groups.drain(..).map(to_set).collect(),
+            options: Options { settled: true, ..options },
+            settings: RunSettings { query_tries: DEFAULT_TRIES, ..RunSettings::default() },
+            strategy: Some(strategy),
+            lost: BTreeSet::new(),
+        }
+    }
+
+    pub(crate) fn ingester_sets(&self) -> impl Iterator<Item = &PodSet> {
+        self.sets.iter().filter(|set| set.group.target.has_ingester())
+    }
+
+    pub(crate) fn ingester_names(&self) -> Vec<String> {
+        self.ingester_sets().flat_map(PodSet::pod_names).collect()
+    }
+
+    pub(crate) fn set(&self, name: &str) -> Option<&PodSet> {
+        self.sets.iter().find(|set| set.group.name == name)
+    }
+
+    /// The same cluster with a new image for its ingesters.
+    pub(crate) fn restarted(&self) -> Self {
+        let mut cluster = self.clone();
+        for set in cluster.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
+            set.revision += 1;
+        }
+        cluster
+    }
+
+    /// Adds the sets that only `later` has, without pods, because a run can't gain sets.
+    pub(crate) fn make_room_for(&mut self, later: &Self) {
+        for set in &later.sets {
+            if self.set(&set.group.name).is_none() {
+                self.sets.push(PodSet { group: PodGroup { count: 0, ..set.group.clone() }, ..set.clone() });
+            }
+        }
+    }
+
+    pub(crate) fn batch_size(&self) -> usize {
+        let largest = self.ingester_sets().map(|set| set.group.count).max().unwrap_or(0);
+        self.strategy.map_or(1, |strategy| strategy.batch_size(largest))
+    }
+
+    /// The ingesters that restart together, in their order.
+    pub(crate) fn batches(&self) -> Vec<Vec<String>> {
+        let sets: Vec<_> = self.ingester_sets().map(PodSet::pod_names).collect();
+        if self.strategy != Some(Strategy::Rolling) {
+            return sets.iter().flat_map(|pods| pods.chunks(self.batch_size()).map(<[_]>::to_vec)).collect();
+        }
+        let nth_last = |index| sets.iter().filter_map(|pods| pods.iter().nth_back(index).cloned()).collect();
+        (0..sets.iter().map(Vec::len).max().unwrap_or(0)).map(nth_last).collect()
+    }
+
+    /// What Kubernetes does when it is given `next` in place of this cluster.
+    pub(crate) fn actions_to(&self, next: &Self) -> Vec<RunAction> {
+        let scale = |set: &PodSet, count| Command::Scale { group: set.group.name.clone(), count };
+        let mut actions: Vec<RunAction> = Vec::new();
+        for set in &next.sets {
+            let old = self.set(&set.group.name);
+            let changed = old.iter().fold(set.template.clone(), |new, old| new.changed_since(&old.template));
+            if changed != PodSettings::default() {
+                actions.push(
+                    Change::Configure { pod: format!("group:{}", set.group.name), set: changed }.into(),
+                );
+            }
+            if old.map_or(0, |old| old.group.count) != set.group.count {
+                actions.push(scale(set, set.group.count).into());
+            }
+        }
+        let removed = self.sets.iter().filter(|set| next.set(&set.group.name).is_none());
+        actions.extend(removed.map(|set| scale(set, 0).into()));
+        actions.extend(self.rollouts_to(next).into_iter().map(RunAction::from));
+        actions
+    }
+
+    pub(crate) fn rollouts_to(&self, next: &Self) -> Vec<Command> {
+        let is_outdated = |set: &&PodSet| {
+            self.set(&set.group.name)
+                .is_some_and(|old| old.template != set.template || old.revision != set.revision)
+        };
+        let mut commands = Vec::new();
+        let mut groups = Vec::new();
+        for PodSet { group, .. } in next.sets.iter().filter(is_outdated) {
+            if !group.target.has_ingester() || next.strategy == Some(Strategy::Rolling) {
+                commands.push(Command::Rollout { group: group.name.clone() });
+            } else if next.strategy.is_some() {
+                groups.push(group.name.clone());
+            }
+        }
+        if !groups.is_empty() {
+            commands.push(Command::OperatorRollout { groups, max_unavailable: Some(next.batch_size()) });
+        }
+        commands
+    }
+
+    /// The running cluster. Its run ends when a change can begin.
+    pub(crate) fn to_spec(&self) -> RunSpec {
+        const MAX_TIMEOUT: Duration = Duration::from_secs(300);
+
+        let kill = |pod: &String| TimedCommand {
+            at: GoDuration::secs(1),
+            command: Command::Kill { pod: pod.clone(), dark: false },
+            note: String::new(),
+        };
+        let timeout = self.options.lifecycler.heartbeat_timeout.0.min(MAX_TIMEOUT);
+        let groups = self.sets.iter().map(|set| set.group.clone()).collect();
+        let mut spec = RunSpec::from(Scenario {
+            name: "what-if".into(),
+            title: String::new(),
+            about: String::new(),
+            seed: 1,
+            until: GoDuration(if self.lost.is_empty() { LEAD_TIME } else { timeout + 4 * LEAD_TIME }),
+            options: Options { groups, ..self.options.clone() },
+            steps: self.lost.iter().map(kill).collect(),
+            watch: Vec::new(),
+            expect: Vec::new(),
+        });
+        spec.settings = self.settings;
+        spec
+    }
+}

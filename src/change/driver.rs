@@ -1,0 +1,232 @@
+//! Simulates a change. Every page that says what a change does gets it from here.
+
+use std::time::Duration;
+
+use ringside_engine::internal::{Change, RequestMeter, RunAction, RunSpec, RunStep, schedule_step};
+
+use super::harm::Harm;
+use super::recorder::Recorder;
+use super::stage::{Stage, StageEnd};
+use crate::base::time::Instant;
+use crate::draw::rollout::RolloutLanes;
+use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
+use crate::sim::{GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
+
+const SECOND: Duration = Duration::from_secs(1);
+/// The start of each wait is simulated, so that the latest news reach every pod.
+const GOSSIP_TIME: Duration = Duration::from_secs(10);
+
+/// A running cluster, and what is done to it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ChangeScript {
+    /// The first stage begins at the end of this run.
+    pub cluster: RunSpec,
+    pub stages: Vec<Stage>,
+    /// A stage that takes longer is stuck, and ends the change.
+    pub(crate) patience: Duration,
+}
+
+/// All times count from the first stage, and include the waits that were skipped.
+#[derive(Debug, Clone)]
+pub(crate) struct ChangeRun {
+    /// What clients meet.
+    pub(crate) outcome: RolloutOutcome,
+    /// What clients would meet if the query frontend didn't retry.
+    pub(crate) first_tries: RolloutOutcome,
+    pub(crate) stage_starts: Vec<Duration>,
+    /// The same run for the simulator.
+    pub(crate) spec: RunSpec,
+}
+
+/// A run with what became of each pod, and of the log lines.
+#[derive(Debug, Clone)]
+pub(crate) struct RecordedRun {
+    pub(crate) run: ChangeRun,
+    pub(crate) lanes: RolloutLanes,
+    pub(crate) harm: Harm,
+}
+
+impl ChangeRun {
+    /// For how long queries only succeed after a retry.
+    pub(crate) fn slow_queries(&self) -> Duration {
+        let failing = self.outcome.failure_duration(RequestKind::Queries);
+        self.first_tries.failure_duration(RequestKind::Queries).saturating_sub(failing)
+    }
+}
+
+impl ChangeScript {
+    pub(crate) const fn new(cluster: RunSpec, stages: Vec<Stage>) -> Self {
+        Self { cluster, stages, patience: Duration::from_secs(3_600) }
+    }
+
+    /// Only measures the requests, which is faster.
+    pub(crate) fn run(&self) -> Result<ChangeRun, SimulationError> {
+        Driver::new(self, None, &mut |_| {})?.run()
+    }
+
+    /// `report_progress` gets the time that has been simulated so far.
+    pub(crate) fn record(
+        &self,
+        report_progress: &mut dyn FnMut(Duration),
+    ) -> Result<RecordedRun, SimulationError> {
+        let mut recorder = Recorder::new(&self.cluster);
+        let run = Driver::new(self, Some(&mut recorder), report_progress)?.run()?;
+        let (lanes, harm) = recorder.finish(&run.outcome);
+        Ok(RecordedRun { run, lanes, harm })
+    }
+
+    /// The run with the stages whose times are known without a simulation.
+    pub(crate) fn opening(&self) -> RunSpec {
+        let mut spec = self.cluster.clone();
+        for stage in &self.stages {
+            spec.steps.extend(stage.actions.iter().map(|action| RunStep::new(spec.until, action.clone())));
+            let StageEnd::Elapsed(time) = stage.until else { break };
+            spec.until.0 += time;
+        }
+        spec
+    }
+}
+
+struct Driver<'a> {
+    script: &'a ChangeScript,
+    meter: RequestMeter,
+    recorder: Option<&'a mut Recorder>,
+    report_progress: &'a mut dyn FnMut(Duration),
+    spec: RunSpec,
+    /// The simulated time since the first stage.
+    clock: Duration,
+    /// Each skipped time, by the clock at which it was skipped.
+    skips: Vec<(Duration, Duration)>,
+}
+
+impl<'a> Driver<'a> {
+    fn new(
+        script: &'a ChangeScript,
+        recorder: Option<&'a mut Recorder>,
+        report_progress: &'a mut dyn FnMut(Duration),
+    ) -> Result<Self, SimulationError> {
+        let spec = script.cluster.clone();
+        let meter = RequestMeter::new(&spec, spec.until.0)?;
+        Ok(Self { script, meter, recorder, report_progress, spec, clock: Duration::ZERO, skips: Vec::new() })
+    }
+
+    fn run(mut self) -> Result<ChangeRun, SimulationError> {
+        let mut stage_starts = Vec::new();
+        let mut start = Duration::ZERO;
+        let mut finished = true;
+        for stage in &self.script.stages {
+            stage_starts.push(self.with_skips(start));
+            let Some(next_start) = self.run_stage(stage, start)? else {
+                finished = false;
+                break;
+            };
+            start = next_start;
+        }
+        let lasts = self.with_skips(self.clock);
+        // A recording goes on until the hidden lines are back.
+        if let Some(time) = self.recorder.as_ref().and_then(|recorder| recorder.time_until_safe()) {
+            self.wait(time)?;
+        }
+
+        let failures = self.meter.failures()?;
+        let to_outcome = |mut failing: Vec<FailurePeriod>| {
+            for period in &mut failing {
+                period.from = self.with_skips(period.from);
+                period.to = self.with_skips(period.to);
+            }
+            RolloutOutcome { lasts, failing, finished }
+        };
+        let outcome = to_outcome(failures.after_retries);
+        let first_tries = to_outcome(failures.first_tries);
+        self.spec.until.0 += self.clock + GOSSIP_TIME;
+        Ok(ChangeRun { outcome, first_tries, stage_starts, spec: self.spec })
+    }
+
+    /// Returns when the next stage can start, unless this one is stuck.
+    fn run_stage(&mut self, stage: &Stage, start: Duration) -> Result<Option<Duration>, SimulationError> {
+        for action in &stage.actions {
+            self.schedule(start, action.clone())?;
+        }
+        let is_done = match stage.until {
+            StageEnd::Ready => are_all_ready,
+            StageEnd::Stopped => have_all_stopped,
+            StageEnd::Elapsed(time) => {
+                // Commands can only be scheduled for the future.
+                self.run_until((start + time).saturating_sub(SECOND));
+                return Ok(Some(start + time));
+            }
+            StageEnd::Waited(time) => {
+                self.wait(time)?;
+                return Ok(Some(self.clock + SECOND));
+            }
+        };
+        self.run_until(start + SECOND);
+        while !is_done(&self.meter.simulation) {
+            if self.clock >= start + self.script.patience {
+                return Ok(None);
+            }
+            self.run_until(self.clock + SECOND);
+        }
+        Ok(Some(self.clock + SECOND))
+    }
+
+    fn wait(&mut self, time: Duration) -> Result<(), SimulationError> {
+        self.run_until(self.clock + GOSSIP_TIME);
+        let skipped = time.saturating_sub(GOSSIP_TIME);
+        if skipped < SECOND {
+            return Ok(());
+        }
+        if let Some(recorder) = &mut self.recorder {
+            recorder.observe_wait(&self.meter.simulation, skipped);
+        }
+        self.skips.push((self.clock, skipped));
+        self.schedule(self.clock + SECOND, Change::Skip { time: GoDuration(skipped) }.into())?;
+        self.run_until(self.clock + SECOND);
+        Ok(())
+    }
+
+    fn schedule(&mut self, at: Duration, action: RunAction) -> Result<(), SimulationError> {
+        let step = RunStep::new(GoDuration(self.script.cluster.until.0 + at), action);
+        let index = self.spec.steps.len();
+        self.spec.steps.push(step.clone());
+        schedule_step(&mut self.meter.simulation, step)
+            .map_err(|error| SimulationError::Command { index, error })
+    }
+
+    fn run_until(&mut self, clock: Duration) {
+        while self.clock < clock {
+            if let Some(recorder) = &mut self.recorder
+                && self.clock.is_zero()
+            {
+                self.meter
+                    .simulation
+                    .run_until(Instant::START + self.script.cluster.until.0.saturating_sub(SECOND));
+                recorder.observe(&self.meter.simulation);
+            }
+            self.meter.run_second();
+            self.clock += SECOND;
+            if let Some(recorder) = &mut self.recorder {
+                recorder.observe(&self.meter.simulation);
+            }
+            let elapsed = self.with_skips(self.clock);
+            (self.report_progress)(elapsed);
+        }
+    }
+
+    fn with_skips(&self, clock: Duration) -> Duration {
+        self.skips.iter().filter(|(at, _)| *at < clock).fold(clock, |sum, (_, skipped)| sum + *skipped)
+    }
+}
+
+fn are_all_ready(simulation: &Simulation) -> bool {
+    let is_desired = |pod: &&Pod| !pod.foreign && pod.ordinal < simulation.desired_count(pod.group as usize);
+    !simulation.is_rollout_in_progress()
+        && simulation.pods.iter().filter(is_desired).all(|pod| simulation.is_ready(pod.index))
+}
+
+fn have_all_stopped(simulation: &Simulation) -> bool {
+    let is_stopping = |process: &Process| {
+        process.stop_received || process.modules.iter().any(|module| module.state == ServiceState::Stopping)
+    };
+    !simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).any(is_stopping)
+}

@@ -1,0 +1,153 @@
+//! Follows the pods and the log lines through a change.
+
+use std::time::Duration;
+
+use ringside_engine::internal::{IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines};
+
+use super::harm::{Harm, HiddenLines};
+use crate::base::time::Instant;
+use crate::draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
+use crate::draw::timeline::LineLevel;
+use crate::sim::Simulation;
+use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use crate::simulator::health::lines::{level_of, share_at};
+
+/// The lines of a larger ring are counted with fewer tokens for each ingester.
+const MAX_COUNTED_TOKENS: usize = 2_048;
+/// How often a skipped wait is looked at, unless that is more often than `MAX_LOOKS` times.
+const LOOK_INTERVAL_SECS: u64 = 20;
+const MAX_LOOKS: u64 = 75;
+
+pub(super) struct Recorder {
+    lanes: RolloutLanes,
+    harm: Harm,
+    watcher: LineWatcher,
+    start: Instant,
+    skipped_secs: u64,
+    /// When the last hidden line comes back, in seconds of the change.
+    safe_at: Option<u64>,
+    /// The exact share of streams that can't be written. Clients only try some.
+    unwritable: Track<f64>,
+}
+
+impl Recorder {
+    pub(super) fn new(cluster: &RunSpec) -> Self {
+        let sets = cluster.options.groups.iter().filter(|group| group.target.has_ingester());
+        let tokens_each = MAX_COUNTED_TOKENS.div_ceil(sets.map(|set| set.count).sum::<usize>().max(1));
+        let is_large = tokens_each < cluster.options.lifecycler.num_tokens;
+        Self {
+            lanes: RolloutLanes::default(),
+            harm: Harm::default(),
+            watcher: if is_large { LineWatcher::with_tokens(tokens_each) } else { LineWatcher::default() },
+            start: Instant::START + cluster.until.0,
+            skipped_secs: 0,
+            safe_at: None,
+            unwritable: Track::default(),
+        }
+    }
+
+    fn second_at(&self, instant: Instant) -> u64 {
+        instant.max(self.start).since(self.start).as_secs() + self.skipped_secs
+    }
+
+    pub(super) fn observe(&mut self, simulation: &Simulation) {
+        let second = self.second_at(simulation.now());
+        let account = LineAccount::new(simulation);
+        self.lanes.end = second;
+        for (index, pod) in simulation.pods.iter().filter(|pod| pod.is_ingester()).enumerate() {
+            if index == self.lanes.pods.len() {
+                let mut phases = Track::default();
+                phases.set(0, IngesterPhase::Idle);
+                self.lanes.pods.push(PodLane { name: pod.name.to_string(), set: pod.group, phases });
+            }
+            self.lanes.pods[index].phases.set(second, account.phase(pod));
+        }
+
+        let mark = |has_spare| if has_spare { RequestMark::Works } else { RequestMark::NoSpare };
+        let query_spare = account.query_plans().iter().map(|plan| plan.spare).min();
+        self.lanes.pushes.set(second, mark(account.do_pushes_have_spare()));
+        self.lanes.queries.set(second, query_spare.map_or(RequestMark::Retried, |spare| mark(spare > 0)));
+        if self.watcher.has_changed(&account) {
+            self.count_lines(&account, second);
+        }
+    }
+
+    /// Looks ahead at a wait that `simulation` is about to skip.
+    pub(super) fn observe_wait(&mut self, simulation: &Simulation, time: Duration) {
+        let mut simulation = simulation.clone();
+        let mut remaining = time.as_secs();
+        let interval = LOOK_INTERVAL_SECS.max(remaining / MAX_LOOKS);
+        self.lanes.skips.push(self.lanes.end..self.lanes.end + remaining);
+        while remaining > 0 {
+            let seconds = remaining.min(interval);
+            remaining -= seconds;
+            self.skipped_secs += seconds;
+            age_lines(&mut simulation, seconds);
+            self.observe(&simulation);
+        }
+    }
+
+    pub(super) fn time_until_safe(&self) -> Option<Duration> {
+        Some(Duration::from_secs(self.safe_at?.saturating_sub(self.lanes.end) + LOOK_INTERVAL_SECS))
+    }
+
+    fn count_lines(&mut self, account: &LineAccount<'_>, second: u64) {
+        let Some(shares) = self.watcher.shares(account) else {
+            self.harm.is_incomplete = true;
+            return self
+                .lanes
+                .lines
+                .set(second, LineMark { level: LineLevel::Unknown, share: 1.0, has_earlier: true });
+        };
+        let level = level_of(&shares, account);
+        let share = share_at(level, &shares);
+        let first_second = self.start.since(Instant::START).as_secs() as i64 - self.skipped_secs as i64;
+        let has_earlier = shares.gap_seconds.first().is_some_and(|seconds| seconds.start < first_second);
+        self.lanes.lines.set(second, LineMark { level, share, has_earlier });
+        self.unwritable.set(second, shares.waiting);
+        self.harm.unwritable_share = self.harm.unwritable_share.max(shares.waiting);
+
+        // There is no point in waiting if some lines never come back.
+        let last_return =
+            shares.gaps.iter().try_fold(0, |last, gap| Some(self.second_at(gap.safe_at?).max(last)));
+        self.safe_at = if shares.gaps.is_empty() { None } else { last_return };
+        if level == LineLevel::Lost {
+            self.harm.lost_share = self.harm.lost_share.max(share);
+        } else if level == LineLevel::Hidden {
+            let line_count =
+                shares.gap_seconds.iter().map(|seconds| seconds.end.abs_diff(seconds.start)).sum();
+            let hidden = self.harm.hidden.get_or_insert_with(HiddenLines::default);
+            hidden.share = hidden.share.max(share);
+            hidden.sent_within = hidden.sent_within.max(Duration::from_secs(line_count));
+            hidden.has_earlier |= has_earlier;
+        }
+    }
+
+    pub(super) fn finish(self, outcome: &RolloutOutcome) -> (RolloutLanes, Harm) {
+        let Self { mut lanes, mut harm, unwritable, .. } = self;
+        lanes.pods.sort_by_key(|pod| pod.set);
+        lanes.failures.clone_from(&outcome.failing);
+        for period in lanes.failures.iter_mut().filter(|period| period.what == RequestKind::Pushes) {
+            let during = unwritable
+                .spans(period.to.as_secs())
+                .filter(|(seconds, _)| seconds.end > period.from.as_secs());
+            let exact = during.map(|(_, share)| share).fold(0.0, f64::max);
+            if exact > 0.0 {
+                period.share = exact;
+            }
+            harm.unwritable_share = harm.unwritable_share.max(period.share);
+        }
+        harm.pushes_fail = outcome.failure_duration(RequestKind::Pushes);
+        harm.queries_fail = outcome.failure_duration(RequestKind::Queries);
+        harm.is_incomplete |= !outcome.finished;
+        if let Some(hidden) = &mut harm.hidden {
+            for (seconds, mark) in lanes.lines.spans(lanes.end + 1) {
+                hidden.is_lasting = mark.level == LineLevel::Hidden;
+                if hidden.is_lasting {
+                    hidden.lasts += Duration::from_secs(seconds.end - seconds.start);
+                }
+            }
+        }
+        (lanes, harm)
+    }
+}

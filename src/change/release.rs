@@ -1,0 +1,177 @@
+//! `Release`: what Loki's Helm chart has installed, also halfway through a route.
+
+use ringside_engine::internal::PodSettings;
+
+use super::cluster::{Cluster, PodSet, with_assumed_times};
+use crate::sim::{GoDuration, Options, PodGroup, Target};
+use crate::simulator::setup::shape::ClusterShape;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mode {
+    Distributed,
+    SimpleScalable,
+    SingleBinary,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Release {
+    pub(crate) shape: ClusterShape,
+    pub(crate) mode: Mode,
+    /// The replication factors of distributors and of queriers. A flag can override the common one.
+    pub(crate) write_factor: usize,
+    pub(crate) read_factor: usize,
+    /// Whether ingesters only restart when they are deleted by hand.
+    pub(crate) is_manual: bool,
+    pub(crate) migration: Option<Migration>,
+}
+
+/// Ingesters without zones run beside those in zones, and form one more zone.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Migration {
+    pub(crate) unzoned: usize,
+    pub(crate) awareness: Awareness,
+}
+
+/// Who has zone awareness.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Awareness {
+    Nobody,
+    Writers,
+    All,
+}
+
+impl Mode {
+    /// The values of the parameter `mode`, in the order of `ALL`.
+    pub(crate) const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
+    pub(crate) const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
+
+    /// The section of the chart's values for the pods with ingesters.
+    pub(crate) const fn component(self) -> &'static str {
+        match self {
+            Self::Distributed => "ingester",
+            Self::SimpleScalable => "write",
+            Self::SingleBinary => "singleBinary",
+        }
+    }
+}
+
+impl ClusterShape {
+    /// As the chart lays it out in Distributed mode.
+    pub(crate) fn cluster(self) -> Cluster {
+        Release::new(self, Mode::Distributed).cluster(1)
+    }
+}
+
+impl Release {
+    pub(crate) const fn new(shape: ClusterShape, mode: Mode) -> Self {
+        let factor = shape.replication_factor;
+        Self { shape, mode, write_factor: factor, read_factor: factor, is_manual: false, migration: None }
+    }
+
+    pub(crate) fn awareness(self) -> Awareness {
+        match self.migration {
+            Some(migration) => migration.awareness,
+            None if self.shape.is_zone_aware => Awareness::All,
+            None => Awareness::Nobody,
+        }
+    }
+
+    /// The ring as distributors see it.
+    pub(crate) fn write_ring(self) -> ClusterShape {
+        let shape = ClusterShape { replication_factor: self.write_factor, ..self.shape };
+        let Some(Migration { unzoned, awareness }) = self.migration else { return shape };
+        shape.resized(
+            shape.ingesters + unzoned,
+            if awareness == Awareness::Nobody { 1 } else { shape.zones + 1 },
+        )
+    }
+
+    /// `client_count` is the number of distributors, and that of queriers.
+    pub(crate) fn cluster(self, client_count: usize) -> Cluster {
+        let shape = self.shape;
+        let mut options = with_assumed_times(Options::default());
+        options.replication_factor = shape.replication_factor;
+        options.zone_awareness_enabled = shape.is_zone_aware;
+        options.lifecycler.heartbeat_timeout = GoDuration::secs(shape.heartbeat_timeout_secs);
+        options.lifecycler.unregister_on_shutdown = !shape.is_zone_aware;
+        options.lifecycler.persist_tokens = true;
+        options.ingester.flush_on_shutdown = shape.flushes_on_shutdown;
+        options.deployment.restart_backoff = GoDuration::ZERO;
+        if !shape.has_volumes {
+            options.ingester.wal_replay = GoDuration::ZERO;
+        }
+        if self.mode == Mode::SingleBinary {
+            options.deployment.termination_grace_period = GoDuration::secs(30);
+        }
+
+        let mut cluster = Cluster::new(options, shape.strategy);
+        cluster.sets = [self.ingester_sets(), self.client_sets(client_count)].concat();
+        cluster.settings.volumes = shape.has_volumes;
+        if self.is_manual {
+            cluster.strategy = None;
+        }
+        cluster
+    }
+
+    /// What all pods get from their common configuration.
+    fn template(self) -> PodSettings {
+        PodSettings {
+            replication_factor: Some(self.shape.replication_factor),
+            heartbeat_timeout: Some(GoDuration::secs(self.shape.heartbeat_timeout_secs)),
+            flush_on_shutdown: Some(self.shape.flushes_on_shutdown),
+            ..PodSettings::default()
+        }
+    }
+
+    pub(crate) fn ingester_sets(self) -> Vec<PodSet> {
+        let ClusterShape { ingesters, zones, has_volumes, .. } = self.shape;
+        let (name, target) = match self.mode {
+            Mode::Distributed => ("loki-ingester", Target::Ingester),
+            Mode::SimpleScalable => ("loki-write", Target::Write),
+            Mode::SingleBinary => ("loki", Target::All),
+        };
+        let new_set = |zone: Option<String>, count| PodSet {
+            template: PodSettings {
+                volume: Some(has_volumes),
+                unregister_on_shutdown: Some(zone.is_none()),
+                ..self.template()
+            },
+            group: PodGroup {
+                name: zone.as_ref().map_or(name.to_owned(), |zone| format!("{name}-{zone}")),
+                zones: Vec::from_iter(zone),
+                count,
+                target,
+                ..PodGroup::default()
+            },
+            revision: 0,
+        };
+        if zones == 1 {
+            return vec![new_set(None, ingesters)];
+        }
+        let zoned = (0..zones).zip('a'..).map(|(index, letter)| {
+            new_set(Some(format!("zone-{letter}")), ingesters.saturating_sub(index).div_ceil(zones))
+        });
+        zoned.chain(self.migration.map(|migration| new_set(None, migration.unzoned))).collect()
+    }
+
+    fn client_sets(self, count: usize) -> Vec<PodSet> {
+        let new_set = |target: Target, factor, awareness| PodSet {
+            group: PodGroup { name: format!("loki-{}", target.name()), count, target, ..PodGroup::default() },
+            template: PodSettings {
+                replication_factor: Some(factor),
+                zone_awareness_enabled: Some(self.awareness() >= awareness),
+                ..self.template()
+            },
+            // They also restart for a factor that a flag overrides, and when the chart adds its flag for zones.
+            revision: 2 * self.shape.replication_factor + usize::from(self.shape.is_zone_aware),
+        };
+        match self.mode {
+            Mode::Distributed => vec![
+                new_set(Target::Distributor, self.write_factor, Awareness::Writers),
+                new_set(Target::Querier, self.read_factor, Awareness::All),
+            ],
+            Mode::SimpleScalable => vec![new_set(Target::Read, self.read_factor, Awareness::All)],
+            Mode::SingleBinary => Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! A route: the steps from one cluster to another. The same list is simulated, drawn, worded, and carried out on a
+//! real Loki.
+
+mod planner;
+pub(crate) mod rounds;
+pub(crate) mod step;
+#[cfg(test)]
+pub(crate) mod tests;
+
+use std::time::Duration;
+
+use planner::Planner;
+use ringside_engine::internal::IndexIntervals;
+use step::{Action, Purpose, RouteTimers, Step, Wait};
+
+use super::driver::{ChangeScript, RecordedRun};
+use super::harm::Harm;
+use super::release::{Mode, Release};
+use super::upgrade::Upgrade;
+use crate::sim::{GoDuration, SimulationError};
+use crate::simulator::setup::shape::ClusterShape;
+
+/// Loki's `max_chunk_age`: the longest that a line stays unflushed.
+const MAX_CHUNK_AGE: GoDuration = GoDuration::secs(2 * 3_600);
+
+#[derive(Debug, Clone)]
+pub struct ChangeRoute {
+    pub timers: RouteTimers,
+    pub(crate) start: Release,
+    pub(crate) steps: Vec<Step>,
+    lacks_spare: bool,
+}
+
+impl ChangeRoute {
+    /// It has no steps if requests would fail afterwards.
+    pub(crate) fn between(now: ClusterShape, after: ClusterShape, mode: Mode) -> Self {
+        // Only Distributed mode has zones.
+        let mode = if now.is_zone_aware || after.is_zone_aware { Mode::Distributed } else { mode };
+        let start = Release::new(now, mode);
+        let Planner { steps, risk, .. } =
+            Planner::plan(start, if after.spare().is_some() { after } else { now });
+        Self { timers: RouteTimers::default(), start, steps, lacks_spare: risk.stops_without_spare > 0 }
+    }
+
+    pub(crate) fn end(&self) -> Release {
+        self.steps.last().map_or(self.start, |step| step.after)
+    }
+
+    /// The same change in one upgrade. `None` if Kubernetes refuses that, as it does for volumes.
+    pub(crate) fn at_once(&self) -> Option<Self> {
+        let before = self.start;
+        let after = self.end();
+        let keeps_sets = before.shape.is_zone_aware == after.shape.is_zone_aware;
+        if keeps_sets && before.shape.has_volumes != after.shape.has_volumes {
+            return None;
+        }
+        let mut steps =
+            vec![Step { action: Action::Upgrade(Purpose::Everything), before, after, wait: None }];
+        let removed = Upgrade { from: before.cluster(1), to: after.cluster(1) }.removed_ingesters();
+        // In the chart's zones, ingesters leave their entries behind.
+        if before.shape.is_zone_aware && !removed.is_empty() {
+            steps[0].wait = Some(Wait::Alarm);
+            steps.push(Step { action: Action::Forget(removed), before: after, after, wait: None });
+        }
+        let stops_pods = self
+            .steps
+            .iter()
+            .any(|step| !matches!(step.action, Action::Upgrade(Purpose::Grow | Purpose::SetStrategy)));
+        let lacks_spare = stops_pods && before.shape.spare().min(after.shape.spare()) < Some(1);
+        Some(Self { steps, lacks_spare, ..*self })
+    }
+
+    /// Whether distributors, queriers or single binaries restart.
+    pub(crate) fn restarts_clients(&self) -> bool {
+        let clients = |release: Release| {
+            let sets = release.cluster(1).sets.into_iter();
+            let serving =
+                sets.filter(|set| set.group.target.has_distributor() || set.group.target.has_querier());
+            serving.map(|set| (set.template, set.revision)).collect::<Vec<_>>()
+        };
+        self.steps.iter().any(|step| clients(step.before) != clients(step.after))
+    }
+
+    /// The route with the model at its worst.
+    pub fn script(&self) -> ChangeScript {
+        let end = self.end().shape;
+        let mut cluster = self.start.cluster(if self.restarts_clients() { 2 } else { 1 });
+        self.steps.iter().for_each(|step| cluster.make_room_for(&step.after.cluster(1)));
+        if self.start.shape.is_zone_aware != end.is_zone_aware {
+            let groups = cluster.sets.iter_mut().map(|set| &mut set.group);
+            for group in groups.filter(|group| group.target.has_ingester() && group.zones.is_empty()) {
+                group.zones.push("zone-default".into());
+            }
+        }
+        if !end.has_volumes {
+            cluster.options.ingester.wal_replay = GoDuration::ZERO;
+        }
+        cluster.options.lifecycler.rings.clear();
+        cluster.options.ingester.flush_after = MAX_CHUNK_AGE;
+        cluster.settings.index = IndexIntervals { worst_case: true, ..self.timers.index };
+
+        let rounds = self.steps.iter().flat_map(|step| step.rounds(self.timers));
+        let stages = rounds.flat_map(|round| round.stages).collect();
+        let patience = Duration::from_secs(180) * (2 + self.start.shape.ingesters.max(end.ingesters) as u32);
+        ChangeScript { cluster: cluster.to_spec(), stages, patience }
+    }
+
+    pub(crate) fn record(
+        &self,
+        report_progress: &mut dyn FnMut(Duration),
+    ) -> Result<RecordedRun, SimulationError> {
+        let mut recorded = self.script().record(report_progress)?;
+        recorded.harm.lacks_spare = self.lacks_spare;
+        recorded.harm.has_short_timeout =
+            [self.start, self.end()].iter().any(|release| release.shape.short_pause_secs().is_some());
+        Ok(recorded)
+    }
+
+    /// What the page says about this route.
+    pub fn harm(&self) -> Result<Harm, SimulationError> {
+        Ok(self.record(&mut |_| {})?.harm)
+    }
+}

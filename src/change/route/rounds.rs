@@ -1,0 +1,112 @@
+//! Turns a step into the commands for a simulator or for a real Loki.
+
+use std::time::Duration;
+
+use ringside_engine::internal::{Change, RunAction};
+
+use super::step::{Action, Farewell, RouteTimers, Step, Wait};
+use crate::change::cluster::{DISK_WORK, POD_REPLACEMENT};
+use crate::change::release::Release;
+use crate::change::stage::{Stage, StageEnd};
+use crate::sim::{Command, GoDuration};
+
+/// One repetition of a step.
+#[derive(Debug, Clone)]
+pub(crate) struct Round {
+    /// Empty if it is about the whole cluster.
+    pub(crate) pods: Vec<String>,
+    pub(crate) stages: Vec<Stage>,
+}
+
+impl Step {
+    pub(crate) fn rounds(&self, timers: RouteTimers) -> Vec<Round> {
+        let mut rounds = self.rounds_without_waits();
+        // The next step stops drained pods, which makes them upload their index at once.
+        let waiting = rounds.len() - usize::from(matches!(self.action, Action::Drain(_)));
+        for round in &mut rounds[..waiting] {
+            round.stages.extend(self.wait.map(|wait| Stage::pause(StageEnd::Waited(wait.duration(timers)))));
+        }
+        rounds
+    }
+
+    fn rounds_without_waits(&self) -> Vec<Round> {
+        let once = |stages| vec![Round { pods: Vec::new(), stages }];
+        match &self.action {
+            Action::Upgrade(_) if self.wait == Some(Wait::Alarm) => {
+                // Dead entries keep restarted pods from becoming ready.
+                let until = StageEnd::Elapsed(Duration::from_secs(90));
+                once(vec![Stage::new(upgrade_actions(self.before, self.after), until)])
+            }
+            Action::Upgrade(_) => once(upgrade(self.before, self.after)),
+            Action::Flush => {
+                let sets = self.before.ingester_sets().into_iter();
+                let flushes = sets.map(|set| Change::Flush { pod: format!("group:{}", set.group.name) });
+                once(vec![Stage::new(flushes, StageEnd::Elapsed(DISK_WORK.0))])
+            }
+            Action::Remove(farewell) => {
+                let names = self.before.cluster(1).ingester_names();
+                let sized = |count| Release { shape: self.before.shape.resized(count, 1), ..self.before };
+                let remove = |ordinal: usize| {
+                    let pods = vec![names[ordinal].clone()];
+                    let stages =
+                        [farewell.stages(&pods), upgrade(sized(ordinal + 1), sized(ordinal))].concat();
+                    Round { pods, stages }
+                };
+                (self.after.shape.ingesters..names.len()).rev().map(remove).collect()
+            }
+            Action::Drain(batches) => batches
+                .iter()
+                .map(|pods| Round { pods: pods.clone(), stages: Farewell::Drain.stages(pods) })
+                .collect(),
+            Action::Replace(batches, farewell) => {
+                batches.iter().map(|pods| replace(pods, *farewell)).collect()
+            }
+            Action::Forget(pods) => {
+                let via = "loki-distributor-0";
+                let forget = |id: &String| Command::Forget {
+                    via: via.into(),
+                    ring: "ingester".into(),
+                    id: id.clone(),
+                };
+                let forgetting =
+                    Stage::new(pods.iter().map(forget), StageEnd::Elapsed(Duration::from_secs(120)));
+                once(vec![forgetting, Stage::pause(StageEnd::Ready)])
+            }
+        }
+    }
+}
+
+impl Farewell {
+    fn stages(self, pods: &[String]) -> Vec<Stage> {
+        let request = match self {
+            Self::Nothing => return Vec::new(),
+            Self::PrepareShutdown => |pod| Change::PrepareShutdown { pod },
+            Self::Drain => |pod| Change::Shutdown { pod, flush: true, delete_ring_tokens: true },
+        };
+        vec![Stage::new(pods.iter().cloned().map(request), StageEnd::Stopped)]
+    }
+}
+
+fn upgrade(before: Release, after: Release) -> Vec<Stage> {
+    vec![Stage::new(upgrade_actions(before, after), StageEnd::Ready), Stage::pause(StageEnd::Stopped)]
+}
+
+fn upgrade_actions(before: Release, after: Release) -> Vec<RunAction> {
+    let [from, to] = [before, after].map(|release| release.cluster(1));
+    let existing = from.ingester_names();
+    let added = to.ingester_names().into_iter().filter(|pod| !existing.contains(pod));
+    let mut actions = from.actions_to(&to);
+    actions.extend(added.map(|pod| Command::WalReplay { pod, takes: GoDuration::ZERO }.into()));
+    actions
+}
+
+fn replace(pods: &[String], farewell: Farewell) -> Round {
+    let each = || pods.iter().cloned();
+    let mut stages = farewell.stages(pods);
+    stages.extend([
+        Stage::new(each().map(|pod| Command::Terminate { pod }), StageEnd::Stopped),
+        Stage::pause(StageEnd::Elapsed(POD_REPLACEMENT.0)),
+        Stage::new(each().map(|pod| Command::Start { pod, rename: None, address: None }), StageEnd::Ready),
+    ]);
+    Round { pods: pods.to_vec(), stages }
+}

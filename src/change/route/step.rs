@@ -1,0 +1,93 @@
+//! The steps and waits of a route.
+
+use std::time::Duration;
+
+use ringside_engine::internal::IndexIntervals;
+
+use crate::change::release::Release;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Step {
+    pub(crate) action: Action,
+    pub(crate) before: Release,
+    pub(crate) after: Release,
+    /// Follows each round of the action.
+    pub(crate) wait: Option<Wait>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Action {
+    /// One `helm upgrade`.
+    Upgrade(Purpose),
+    Flush,
+    /// Lowers the replicas by one in each round.
+    Remove(Farewell),
+    /// Makes these batches of pods flush and leave the ring, while their processes keep running.
+    Drain(Vec<Vec<String>>),
+    /// Deletes these batches of pods, so that they come back with their new template.
+    Replace(Vec<Vec<String>>, Farewell),
+    Forget(Vec<String>),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Grow,
+    RemoveDrained,
+    SwitchWriters,
+    SwitchReaders,
+    StartMigration,
+    HoldRestarts,
+    Configure,
+    SetStrategy,
+    /// The whole change, without any care.
+    Everything,
+}
+
+/// What a pod is told before it is deleted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Farewell {
+    /// Its lines stay on its volume.
+    Nothing,
+    PrepareShutdown,
+    /// For a pod whose grace period is too short for a flush.
+    Drain,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Wait {
+    /// An ingester uploads its index as it exits, and readers have to download it.
+    IndexAfterExit,
+    /// A running ingester also has to cut and upload its index first.
+    IndexAfterFlush,
+    /// Loki's guide to zones waits until queries no longer ask ingesters for lines from before the switch.
+    QueryWindow,
+    /// For somebody to notice the outage.
+    Alarm,
+}
+
+/// The settings of Loki on which the waits depend.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RouteTimers {
+    pub index: IndexIntervals,
+    pub query_ingesters_within: Duration,
+}
+
+impl Default for RouteTimers {
+    fn default() -> Self {
+        Self { index: IndexIntervals::default(), query_ingesters_within: Duration::from_secs(3 * 3_600) }
+    }
+}
+
+impl Wait {
+    pub(crate) fn duration(self, timers: RouteTimers) -> Duration {
+        let round_up =
+            |time: Duration, minutes: u64| Duration::from_secs(time.as_secs().next_multiple_of(60 * minutes));
+        let download = timers.index.max_download_delay();
+        match self {
+            Self::IndexAfterExit => round_up(download, 1),
+            Self::IndexAfterFlush => round_up(timers.index.max_upload_delay() + download, 5),
+            Self::QueryWindow => timers.query_ingesters_within.max(Self::IndexAfterFlush.duration(timers)),
+            Self::Alarm => Duration::from_secs(5 * 60),
+        }
+    }
+}

@@ -1,0 +1,176 @@
+//! A change that is made at once, as by one `helm upgrade`.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::cluster::{Cluster, PodSet};
+use super::driver::{ChangeRun, ChangeScript};
+use super::stage::{Stage, StageEnd};
+use crate::sim::experiment::rolling_update::{FailurePeriod, RolloutOutcome};
+use crate::sim::{Options, SimulationError};
+
+/// A larger StatefulSet is too slow to watch.
+pub(crate) const MAX_PODS_PER_SET: usize = 30;
+/// A sample has pods of at most this many zones of a set, unless the replication factor needs more.
+const MAX_SAMPLED_ZONES: usize = 9;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Upgrade {
+    pub(crate) from: Cluster,
+    pub(crate) to: Cluster,
+}
+
+impl Upgrade {
+    pub(crate) fn restart(cluster: Cluster) -> Self {
+        Self { to: cluster.restarted(), from: cluster }
+    }
+
+    pub(crate) fn removed_ingesters(&self) -> Vec<String> {
+        let staying = self.to.ingester_names();
+        self.from.ingester_names().into_iter().filter(|name| !staying.contains(name)).collect()
+    }
+
+    pub(crate) fn script(&self) -> ChangeScript {
+        let mut cluster = self.from.clone();
+        cluster.make_room_for(&self.to);
+        let mut stages = vec![Stage::new(self.from.actions_to(&self.to), StageEnd::Ready)];
+        if !self.removed_ingesters().is_empty() {
+            // Those receive requests until they have flushed, even if all others are ready.
+            stages[0].until =
+                StageEnd::Elapsed(cluster.options.ingester.flush_duration.0 + Duration::from_secs(2));
+            stages.push(Stage::pause(StageEnd::Ready));
+        }
+        ChangeScript { cluster: cluster.to_spec(), stages, patience: self.patience() }
+    }
+
+    fn patience(&self) -> Duration {
+        // A batch that takes this much longer than its configured waits counts as stuck.
+        const SLACK: Duration = Duration::from_secs(180);
+        const MAX_WAIT: Duration = Duration::from_secs(3_600);
+
+        let Options { lifecycler, ingester, deployment, .. } = &self.from.options;
+        let waits = [
+            lifecycler.final_sleep,
+            lifecycler.join_after,
+            lifecycler.observe_period,
+            lifecycler.min_ready_duration,
+            ingester.wal_replay,
+            ingester.flush_duration,
+            deployment.readiness_initial_delay,
+            deployment.readiness_period,
+        ];
+        let batch_count = if self.restarts_pods() { self.to.batches().len().max(1) } else { 1 };
+        waits.iter().fold(SLACK, |sum, wait| sum + wait.0.min(MAX_WAIT)) * batch_count as u32
+    }
+
+    /// All batches of a rollout behave alike, so this simulates a sample, and repeats what happens there.
+    pub(crate) fn estimate(&self) -> Result<ChangeRun, SimulationError> {
+        let sample = self.sample();
+        let mut run = sample.script().run()?;
+        let [total, simulated] = [self, &sample].map(|upgrade| upgrade.to.batches().len() as u32);
+        if self.restarts_pods() && total > simulated {
+            extrapolate(&mut run.outcome, total, simulated);
+            extrapolate(&mut run.first_tries, total, simulated);
+        }
+        Ok(run)
+    }
+
+    fn restarts_pods(&self) -> bool {
+        !self.from.rollouts_to(&self.to).is_empty()
+    }
+
+    /// With fewer ingesters than the replication factor and a spare, a restart would fail requests that it doesn't
+    /// fail in the whole cluster.
+    fn min_sample_size(&self) -> usize {
+        self.to.options.replication_factor.max(3) + 1
+    }
+
+    pub(crate) fn sample(&self) -> Self {
+        if !self.restarts_pods() {
+            return self.scaled_down(MAX_PODS_PER_SET);
+        }
+        let zone_count: usize = self.to.ingester_sets().map(|set| ordinals_by_zone(set).len()).sum();
+        self.scaled_down(self.min_sample_size().div_ceil(zone_count.max(1)).max(2))
+    }
+
+    /// The same change with at most `max_pods` running ingesters in each zone of each set.
+    pub(crate) fn scaled_down(&self, max_pods: usize) -> Self {
+        let zones = self.from.ingester_sets().chain(self.to.ingester_sets()).flat_map(ordinals_by_zone);
+        let largest = zones.map(|ordinals| ordinals.len()).fold(max_pods, usize::max);
+        let mut scaled = self.clone();
+        for cluster in [&mut scaled.from, &mut scaled.to] {
+            for set in cluster.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
+                let names = set.pod_names();
+                let is_lost = |ordinal: &usize| cluster.lost.contains(&names[*ordinal]);
+                let mut zones = ordinals_by_zone(set);
+                zones.sort_by_key(|ordinals| !ordinals.iter().any(is_lost));
+                let mut kept = Vec::new();
+                for ordinals in zones.into_iter().take(self.min_sample_size().max(MAX_SAMPLED_ZONES)) {
+                    let count = (ordinals.len() * max_pods).div_ceil(largest);
+                    let (lost, running): (Vec<_>, Vec<_>) = ordinals.into_iter().partition(is_lost);
+                    kept.extend(lost.into_iter().take(self.min_sample_size()));
+                    kept.extend(running.into_iter().take(count));
+                }
+                kept.sort_unstable();
+                keep_pods(set, &kept);
+            }
+            let names = cluster.ingester_names();
+            cluster.lost.retain(|name| names.contains(name));
+            cluster.options.tokens_files.retain(|name, _| names.contains(name));
+        }
+        scaled
+    }
+}
+
+fn ordinals_by_zone(set: &PodSet) -> Vec<Vec<usize>> {
+    let mut zones = BTreeMap::<_, Vec<_>>::new();
+    for ordinal in 0..set.group.count {
+        zones.entry(set.zone_of(ordinal)).or_default().push(ordinal);
+    }
+    zones.into_values().collect()
+}
+
+fn keep_pods(set: &mut PodSet, ordinals: &[usize]) {
+    let names = set.pod_names();
+    if !set.group.names.is_empty() {
+        set.group.names = ordinals.iter().map(|ordinal| names[*ordinal].clone()).collect();
+    }
+    if set.group.zones.len() > 1 {
+        set.group.zones = ordinals.iter().map(|ordinal| set.zone_of(*ordinal).to_owned()).collect();
+    }
+    set.group.count = ordinals.len();
+}
+
+/// Extends an outcome from `simulated_batches` restart batches to `total_batches` by repeating its failures.
+fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batches: u32) {
+    let (cycle_duration, total_duration) = (outcome.lasts, outcome.lasts * total_batches / simulated_batches);
+    let first_cycle_failures = std::mem::take(&mut outcome.failing);
+    let mut offset = Duration::ZERO;
+    while offset < total_duration && !cycle_duration.is_zero() {
+        let shifted = first_cycle_failures.iter().map(|period| FailurePeriod {
+            from: period.from + offset,
+            to: (period.to + offset).min(total_duration),
+            ..*period
+        });
+        outcome.failing.extend(shifted.filter(|period| period.from < period.to));
+        offset += cycle_duration;
+    }
+    outcome.lasts = total_duration;
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::experiment::rolling_update::RequestKind;
+
+    #[test]
+    fn extrapolation_repeats_failure_periods() {
+        let secs = Duration::from_secs;
+        let failure = FailurePeriod { what: RequestKind::Queries, from: secs(5), to: secs(45), share: 1.0 };
+        let mut outcome = RolloutOutcome { lasts: secs(50), failing: vec![failure], finished: true };
+        extrapolate(&mut outcome, 5, 2);
+        assert_eq!(outcome.lasts, secs(125));
+        let periods = outcome.failing.iter().map(|period| (period.from.as_secs(), period.to.as_secs()));
+        assert_eq!(periods.into_iter().collect::<Vec<_>>(), [(5, 45), (55, 95), (105, 125)]);
+    }
+}
