@@ -1,5 +1,5 @@
 //! Holds `check` to real Loki processes: it must not say "act now" while all requests work, nor exit with 0 while
-//! they fail. `make test-loki LOKI=PATH` runs it.
+//! they fail. It also carries out the routes of What if. `make test-loki LOKI=PATH` runs it.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its programs has failed")]
 
@@ -11,6 +11,7 @@ mod plain;
 mod plan;
 mod pods;
 mod referee;
+mod routes;
 
 use std::ffi::{OsStr, OsString};
 use std::process::Command;

@@ -1,0 +1,90 @@
+//! Carries out the routes of What if, and holds their words against what a client meets.
+
+mod numbered_lines;
+mod workloads;
+
+use std::time::Duration;
+
+use numbered_lines::NumberedLines;
+use ringside::internal::{StageEnd, comparison_route};
+use ringside::sim::{Command, GoDuration};
+use ringside::whatif::WhatIfQuery;
+use ringside_engine::internal::RunAction;
+use workloads::Workloads;
+
+/// The real ring has other tokens, and the client only has some streams.
+const SHARE_TOLERANCE: f64 = 0.1;
+
+fn assert_route_is_safe(name: &str, settings: &str) {
+    let query = WhatIfQuery::from_link(&format!("compare.html?{settings}")).unwrap();
+    let mut route = comparison_route(&query).unwrap();
+    route.timers.index.resync_interval = GoDuration::secs(50);
+    // Loki keeps its three hours, so the route only waits for the index, which is the harder test.
+    route.timers.query_ingesters_within = Duration::ZERO;
+    let words = route.harm().unwrap();
+    let script = route.script();
+
+    let mut workloads = Workloads::start(name, &script.cluster);
+    let client = NumberedLines::start(workloads.endpoints());
+    script.stages.iter().for_each(|stage| workloads.carry_out(stage));
+    let seen = client.finish();
+    println!("{name}\n  said {words:?}\n  seen {seen:?}");
+
+    assert!(words.is_safe());
+    assert!(seen.failures.is_empty() && seen.lost_lines == 0 && seen.answers_without_earlier_lines == 0);
+    match words.hidden {
+        Some(hidden) => {
+            assert!(seen.worst_share <= hidden.share + SHARE_TOLERANCE && seen.incomplete_for <= hidden.lasts)
+        }
+        // The page warns of lines that arrive just as a pod stops.
+        None if script.stages.iter().flat_map(|stage| &stage.actions).any(restarts_ingesters) => {
+            assert!(seen.worst_share <= SHARE_TOLERANCE);
+        }
+        None => assert_eq!(seen.most_missing_lines, 0),
+    }
+}
+
+fn restarts_ingesters(action: &RunAction) -> bool {
+    matches!(action, RunAction::Command(Command::Rollout { group }) if group.contains("ingester"))
+}
+
+#[test]
+fn going_from_six_to_three_is_safe() {
+    assert_route_is_safe("six-to-three", "after_ingesters=3");
+}
+
+#[test]
+fn going_from_six_to_three_in_zones_is_safe() {
+    assert_route_is_safe("six-to-three-in-zones", "zones=3&after_ingesters=3");
+}
+
+#[test]
+fn going_from_one_copy_to_three_is_safe() {
+    assert_route_is_safe("one-copy-to-three", "ingesters=4&replication_factor=1&after_replication_factor=3");
+}
+
+#[test]
+fn moving_into_zones_is_safe() {
+    assert_route_is_safe("into-zones", "ingesters=4&after_ingesters=6&after_zones=3");
+}
+
+#[test]
+fn turning_the_flush_on_without_volumes_is_safe() {
+    assert_route_is_safe("flush-on", "ingesters=4&volumes=off&after_flush_on_shutdown=on");
+}
+
+/// This shows that the client would notice.
+#[test]
+fn without_the_waits_earlier_lines_are_hidden() {
+    let route = comparison_route(&WhatIfQuery::from_link("compare.html?after_ingesters=3").unwrap()).unwrap();
+    let script = route.script();
+    let mut workloads = Workloads::start("no-waits", &script.cluster);
+    let client = NumberedLines::start(workloads.endpoints());
+
+    let hurried = script.stages.iter().filter(|stage| !matches!(stage.until, StageEnd::Waited(_)));
+    hurried.for_each(|stage| workloads.carry_out(stage));
+    let seen = client.finish();
+    println!("no-waits\n  seen {seen:?}");
+
+    assert!(seen.answers_without_earlier_lines > 0 && seen.lost_lines == 0);
+}
