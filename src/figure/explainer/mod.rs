@@ -7,6 +7,7 @@ mod bend;
 pub(crate) mod drawing;
 mod gossip;
 pub(crate) mod ideas;
+mod lanes;
 mod lines;
 mod loss;
 mod memo;

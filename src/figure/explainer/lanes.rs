@@ -1,0 +1,230 @@
+//! The figures of the lesson on rollouts, each with a lane for every pod.
+
+use std::time::Duration;
+
+use ringside_engine::internal::IngesterPhase;
+
+use super::SettingsError;
+use super::drawing::Drawing;
+use super::query::Query;
+use crate::base::time::DurationStyle;
+use crate::change::cluster::{Cluster, POD_REPLACEMENT};
+use crate::change::driver::{ChangeScript, RecordedRun};
+use crate::change::release::{Mode, Release};
+use crate::change::stage::{Stage, StageEnd};
+use crate::change::upgrade::Upgrade;
+use crate::draw::geometry::{Point, Size};
+use crate::draw::palette::Role;
+use crate::draw::rollout::StepMark;
+use crate::draw::scene::{Anchor, Scene};
+use crate::draw::timeline::format_share;
+use crate::sim::{Command, GoDuration};
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
+
+const INGESTERS: &str = "loki-ingester";
+const A_WHILE: StageEnd = StageEnd::Elapsed(Duration::from_secs(100));
+
+fn read_cluster(query: &Query, shape: ClusterShape) -> Result<Cluster, SettingsError> {
+    let has_volumes = query.choice("volumes", &[("on", true), ("off", false)])?;
+    let mut cluster = ClusterShape { has_volumes, ..shape }.cluster();
+    cluster.settings.index.worst_case = true;
+    if has_volumes && let Some(seconds) = query.number("replay", 0..=300)? {
+        cluster.options.ingester.wal_replay = GoDuration::secs(seconds);
+    }
+    Ok(cluster)
+}
+
+fn record(query: &Query, cluster: &Cluster, stages: Vec<Stage>) -> Result<RecordedRun, SettingsError> {
+    ChangeScript::new(cluster.to_spec(), stages).record(&mut |_| {}).map_err(|_| query.invalid("idea"))
+}
+
+fn restart(query: &Query, shape: ClusterShape) -> Result<RecordedRun, SettingsError> {
+    let upgrade = Upgrade::restart(read_cluster(query, shape)?);
+    record(query, &upgrade.from, upgrade.script().stages)
+}
+
+/// Puts these words for the first stages on the axis.
+fn name_stages(recorded: &mut RecordedRun, labels: &[&str]) {
+    for (number, (start, label)) in (1..).zip(recorded.run.stage_starts.iter().zip(labels)) {
+        recorded.lanes.steps.push(StepMark {
+            at: Some(start.as_secs()),
+            number,
+            label: (*label).into(),
+            wait: None,
+        });
+    }
+}
+
+fn forget(ordinal: usize) -> Command {
+    Command::Forget {
+        via: "loki-distributor-0".into(),
+        ring: "ingester".into(),
+        id: format!("{INGESTERS}-{ordinal}"),
+    }
+}
+
+fn new_scene() -> Scene {
+    let mut scene = Scene::default();
+    scene.ground = Role::Ground;
+    scene
+}
+
+/// Its answer is whether the requests that failed for `failure_time` did so at all.
+fn draw(recorded: &RecordedRun, width: f64, caption: String, failure_time: Duration) -> Drawing {
+    let mut scene = new_scene();
+    let size = recorded.lanes.paint(width, &mut scene);
+    let mut drawing = Drawing::from_scene(&scene, size, caption);
+    drawing.explanation.answer = if failure_time.is_zero() { "works" } else { "fails" }.into();
+    drawing
+}
+
+fn summarize(RecordedRun { run, harm, .. }: &RecordedRun) -> String {
+    let lasts = DurationStyle::Short.format(run.outcome.lasts);
+    match harm.pushes_fail.max(harm.queries_fail) {
+        Duration::ZERO => format!("{lasts}, and no request fails"),
+        time => format!("{lasts}, with {} of failures", DurationStyle::Short.format(time)),
+    }
+}
+
+pub(super) fn one_by_one(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let recorded = restart(query, ClusterShape::new(4, 1))?;
+    let lines = match recorded.harm.lost_share {
+        0.0 => "Each pod gets its lines back from its volume.".to_owned(),
+        share => format!(
+            "But each pod comes back empty, so {} of streams lose their recent lines.",
+            format_share(share)
+        ),
+    };
+    Ok(draw(&recorded, width, format!("The rollout takes {}. {lines}", summarize(&recorded)), Duration::ZERO))
+}
+
+pub(super) fn startup(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let pod = format!("{INGESTERS}-2");
+    let stages = vec![
+        Stage::new([Command::Terminate { pod: pod.clone() }], StageEnd::Stopped),
+        Stage::pause(StageEnd::Elapsed(POD_REPLACEMENT.0)),
+        Stage::new([Command::Start { pod, rename: None, address: None }], StageEnd::Ready),
+    ];
+    let mut recorded = record(query, &read_cluster(query, ClusterShape::new(3, 1))?, stages)?;
+    let lanes = &mut recorded.lanes;
+    let mut durations = Vec::new();
+    for (seconds, phase) in lanes.pods[2].phases.spans(lanes.end + 1).skip(1) {
+        let (label, activity) = match phase {
+            IngesterPhase::Replaying => ("Running", "replays its WAL"),
+            IngesterPhase::NotReady => ("ACTIVE", "waits for the minimum time and the next probe"),
+            IngesterPhase::Active => ("Ready", ""),
+            _ => continue,
+        };
+        let number = lanes.steps.len() + 1;
+        lanes.steps.push(StepMark { at: Some(seconds.start - 1), number, label: label.into(), wait: None });
+        if phase != IngesterPhase::Active {
+            durations.push(format!("for {}\u{202f}s it {activity}", seconds.end - seconds.start));
+        }
+    }
+    let caption = format!("The new ingester-2 runs, but isn’t ready: {}.", durations.join(", and "));
+    Ok(draw(&recorded, width, caption, Duration::ZERO))
+}
+
+pub(super) fn scale_down(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let mut cluster = read_cluster(query, ClusterShape::new(6, 1))?;
+    cluster.options.lifecycler.unregister_on_shutdown = false;
+    let count = query.choice("replicas", &[("6", 6), ("3", 3)])?;
+    let mut stages = vec![Stage::new([Command::Scale { group: INGESTERS.into(), count }], A_WHILE)];
+    if count == 6 {
+        return Ok(draw(
+            &record(query, &cluster, stages)?,
+            width,
+            "Six ingesters are running.".into(),
+            Duration::ZERO,
+        ));
+    }
+    stages.push(Stage::new((3..6).map(forget), A_WHILE));
+    let mut recorded = record(query, &cluster, stages)?;
+    name_stages(&mut recorded, &["Scale to 3", "Forget 3 entries"]);
+    let caption = format!(
+        "Requests fail until you forget the entries. Then queries succeed, but can lack recent lines of {} of streams.",
+        format_share(recorded.harm.hidden.unwrap_or_default().share)
+    );
+    Ok(draw(&recorded, width, caption, recorded.harm.queries_fail))
+}
+
+pub(super) fn zone_rollouts(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    const HEADING_HEIGHT: f64 = 46.0;
+    const GAP: f64 = 36.0;
+
+    let shape = ClusterShape::replicated(6, 3, 3);
+    let careful = restart(query, ClusterShape { strategy: Strategy::OPERATOR_DEFAULT, ..shape })?;
+    let fast = restart(query, shape)?;
+    let is_wide = width >= 900.0;
+    let mut scene = new_scene();
+    let mut corner = Point::new(0.0, 0.0);
+    let mut height: f64 = 0.0;
+    for (title, recorded, share) in [("One in every zone", &fast, 0.34), ("One at a time", &careful, 0.66)] {
+        let heading = scene.add_text(corner.offset(0.0, 10.0), Role::Ink, Anchor::Start, title);
+        heading.strong = true;
+        heading.size = 14.0;
+        let tone = if recorded.harm.can_fail_requests() { Role::Bad } else { Role::InkSoft };
+        scene.add_text(corner.offset(0.0, 30.0), tone, Anchor::Start, &summarize(recorded));
+        let mut part = new_scene();
+        let part_width = if is_wide { (width - GAP) * share } else { width };
+        let size = recorded.lanes.paint_lanes(part_width, 0.0, &mut part);
+        scene.insert(&part, corner.offset(0.0, HEADING_HEIGHT), size);
+        height = height.max(corner.y + HEADING_HEIGHT + size.height);
+        corner = if is_wide { corner.offset(size.width + GAP, 0.0) } else { Point::new(0.0, height + 16.0) };
+    }
+    let height = fast.lanes.paint_legend(Point::new(1.0, height + 8.0), width, &mut scene);
+    let caption = format!(
+        "Restarting one pod in every zone is faster. But while those pods are away, {} of streams can’t be written, \
+         and no zone can answer a query.",
+        format_share(fast.harm.unwritable_share)
+    );
+    Ok(Drawing::from_scene(&scene, Size { width, height }, caption))
+}
+
+pub(super) fn dead_entry(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let mut cluster = read_cluster(query, ClusterShape::new(4, 1))?;
+    cluster.lost.insert(format!("{INGESTERS}-0"));
+    let forgets = query.choice("entry", &[("stays", false), ("forgotten", true)])?;
+    let stages = vec![
+        Stage::new(
+            [Command::Rollout { group: INGESTERS.into() }],
+            StageEnd::Elapsed(Duration::from_secs(180)),
+        ),
+        if forgets { Stage::new([forget(0)], StageEnd::Ready) } else { Stage::pause(A_WHILE) },
+    ];
+    let mut recorded = record(query, &cluster, stages)?;
+    name_stages(&mut recorded, if forgets { &["Roll out", "Forget ingester-0"] } else { &["Roll out"] });
+    let caption = if forgets {
+        "Without the entry, ingester-3 becomes ready, and the rollout goes on. Each restart can then hide lines that \
+         had a copy on ingester-0."
+    } else {
+        "ingester-3 takes requests, but never becomes ready, so Kubernetes restarts no other pod."
+    };
+    Ok(draw(&recorded, width, caption.into(), Duration::ZERO))
+}
+
+pub(super) fn handover(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let shape = ClusterShape { flushes_on_shutdown: true, ..ClusterShape::new(3, 1) };
+    let mut cluster = read_cluster(query, shape)?;
+    cluster.sets.splice(..0, Release::new(shape, Mode::SimpleScalable).ingester_sets());
+    let counts =
+        query.choice::<&[usize]>("remove", &[("none", &[]), ("all", &[0]), ("slowly", &[2, 1, 0])])?;
+    let wait = Stage::pause(StageEnd::Waited(cluster.settings.index.max_download_delay()));
+    let scale = |count: &usize| {
+        Stage::new([Command::Scale { group: "loki-write".into(), count: *count }], StageEnd::Stopped)
+    };
+    let mut stages: Vec<_> = counts.iter().flat_map(|count| [scale(count), wait.clone()]).collect();
+    stages.push(Stage::pause(if counts.is_empty() { A_WHILE } else { StageEnd::Ready }));
+    let recorded = record(query, &cluster, stages)?;
+    let caption = match recorded.harm {
+        _ if counts.is_empty() => "The old write pods and the new ingesters share one ring.".into(),
+        harm if harm.is_safe() => {
+            "Six minutes apart, no request fails. Queries can only miss lines that arrived during an earlier flush.".into()
+        }
+        harm => format!(
+            "While all three flush, pushes to {} of streams fail. Then their lines are hidden until the index arrives.",
+            format_share(harm.unwritable_share)
+        ),
+    };
+    Ok(draw(&recorded, width, caption, recorded.harm.pushes_fail))
+}
