@@ -1,4 +1,4 @@
-// What the pages of What if have in common: the tab's cluster, the Share dialog, and life in an iframe.
+// What the pages of What if have in common: the tab's cluster, the settings card, the Share dialog, and life in an iframe.
 
 import { all, one } from "./dom.js";
 
@@ -21,6 +21,8 @@ export const updateAddress = (settings) => {
 
 // Simulate and What if hand a cluster to each other within a tab (src/web/handover.rs).
 const CLUSTER_KEY = "ringside-cluster";
+/** What goes along besides a cluster's size, zones and replication factor. */
+export const FURTHER_SETTINGS = ["volumes", "flush_on_shutdown", "heartbeat_timeout", "how", "mode", "megabytes", "per_day", "stream_limit"];
 /** The tab's cluster. It is empty in an iframe, and if storage is blocked. */
 export const storedCluster = () => {
   try {
@@ -33,11 +35,14 @@ export const storedCluster = () => {
  * Stores the numbers that a question has, and keeps the others.
  * @param {Record<string, string | undefined>} settings
  */
-export const storeCluster = ({ ingesters, zones, replication_factor, zone_awareness }) => {
-  if (isEmbedded || !ingesters || zones === "" || replication_factor === "") return;
+export const storeCluster = (settings) => {
+  const { ingesters, zones, zone_awareness } = settings;
   const cluster = storedCluster();
-  cluster.set("ingesters", ingesters);
-  if (replication_factor) cluster.set("replication_factor", replication_factor);
+  if (isEmbedded || !(ingesters || cluster.has("ingesters"))) return;
+  for (const key of ["ingesters", "replication_factor", ...FURTHER_SETTINGS]) {
+    const value = settings[key];
+    if (value !== undefined) cluster.set(key, value);
+  }
   // Most questions count zones only with zone awareness, so "none" also fits a cluster with zones that has it off.
   if (zones && Number(zones) > 1) {
     cluster.set("zones", zones);
@@ -54,6 +59,27 @@ export const storeCluster = ({ ingesters, zones, replication_factor, zone_awaren
     // Without storage, each page has its own numbers.
   }
 };
+
+const card = one(main, ".settings", HTMLFormElement);
+const more = card.querySelector("#more");
+/** @param {boolean} isOpen */
+const showMore = (isOpen) => more && Object.assign(more, { ariaExpanded: String(isOpen), textContent: isOpen ? "Less" : "More" });
+more?.addEventListener("click", () => showMore(more.ariaExpanded !== "true"));
+/** A setting that isn't the usual one must not stay hidden. */
+export const revealSettings = () => {
+  const fields = all(card, ".rare input", HTMLInputElement);
+  if (fields.some((field) => field.checked !== field.defaultChecked || field.value !== field.defaultValue)) showMore(true);
+};
+card.addEventListener("submit", (event) => event.preventDefault());
+for (const button of all(card, ".choices button", HTMLButtonElement)) {
+  button.addEventListener("click", () => {
+    const field = one(button.parentElement ?? card, "input", HTMLInputElement);
+    field.stepUp(Number(button.value));
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+}
+// A daily volume replaces the rate, so it must go when a rate is entered.
+main.querySelector("[name=megabytes]")?.addEventListener("input", () => (one(main, "[name=per_day]", HTMLInputElement).value = ""));
 
 /**
  * Texts to copy name a site whose address is only known here.

@@ -1,6 +1,6 @@
 // "From this cluster to that one". One worker counts, so that a click is answered at once, and another simulates.
 
-import { given, offerSnippets, preload, storeCluster, storedCluster, updateAddress, withSite } from "./answer-page.js";
+import { FURTHER_SETTINGS, given, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress, withSite } from "./answer-page.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { ask, idle, open } from "./workers.js";
 
@@ -104,16 +104,13 @@ const compute = async () => {
   }
 };
 
-/** @param {boolean} isOpen */
-const showMore = (isOpen) => Object.assign(element("more"), { ariaExpanded: String(isOpen), textContent: isOpen ? "Less" : "More" });
-
 /** @param {string} [note] Where the numbers came from. */
 const change = (note = "") => {
   previous = settings();
   isExample = false;
   const changed = KEYS.filter((key) => previous[key] !== previous[`after_${key}`]);
   for (const key of KEYS) inputs(`after_${key}`).forEach((field) => field.classList.toggle("changed", changed.includes(key)));
-  if (all(form, ".rare :checked", HTMLInputElement).some((field) => !field.defaultChecked)) showMore(true);
+  revealSettings();
   element("undo").textContent = changed.length ? `Undo ${changed.length} change${changed.length > 1 ? "s" : ""}` : "No change";
   element("undo").ariaDisabled = String(!changed.length);
   element("streams").textContent = previous.streams_per_push === "1" ? "stream" : "streams";
@@ -124,26 +121,19 @@ const change = (note = "") => {
   markdown = compute();
 };
 
+const keepCluster = () => form.checkValidity() && storeCluster(settings());
+
 /** @param {string} key The setting that the reader changed. */
 const edit = (key) => {
   // The page opens with an example, which must not slip into the reader's own question.
   if (isExample && key !== "after_ingesters" && KEYS.includes(key.replace("after_", ""))) set("after_ingesters", settings().ingesters);
   // What the reader hasn't changed under After follows Now.
   if (KEYS.includes(key) && previous[key] === previous[`after_${key}`]) set(`after_${key}`, settings()[key]);
-  if (KEYS.includes(key) && form.checkValidity()) storeCluster(settings());
+  keepCluster();
   change();
 };
 // A field is empty for a moment while its number is replaced.
-main.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && target.form === form && target.value && edit(target.name));
-form.addEventListener("submit", (event) => event.preventDefault());
-for (const button of all(form, ".choices button", HTMLButtonElement)) {
-  button.addEventListener("click", () => {
-    const field = one(button.parentElement ?? form, "input", HTMLInputElement);
-    field.stepUp(Number(button.value));
-    edit(field.name);
-  });
-}
-element("more").addEventListener("click", () => showMore(element("more").ariaExpanded !== "true"));
+main.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && target.form === form && (target.value || !target.required) && edit(target.name));
 element("undo").addEventListener("click", () => {
   undo();
   change();
@@ -177,6 +167,7 @@ source.addEventListener("click", async ({ target }) => {
     if (target.value === "now") undo();
     source.close();
     element("unread").hidden = "volumes" in read.settings;
+    keepCluster();
     change(read.note);
     if (read.settings.ingesters) return;
     element("carried").classList.add("warn");
@@ -191,6 +182,7 @@ if (given.size) {
   const known = [...given].filter(([key]) => inputs(key).length);
   known.forEach(([key, value]) => value && set(key, value));
   KEYS.forEach((key) => given.get(`after_${key}`) || set(`after_${key}`, settings()[key]));
+  if (given.has("ingesters")) keepCluster();
   change();
   const unknown = [...given.keys()].find((key) => !inputs(key).length);
   if (unknown) element("refused").textContent = `The link has a setting \u201c${unknown}\u201d that this question doesn\u2019t have.`;
@@ -200,8 +192,10 @@ if (given.size) {
   set("ingesters", cluster.get("ingesters") ?? "");
   set("zones", cluster.get("zone_awareness") === "on" && cluster.get("zones") !== "1" ? (cluster.get("zones") ?? "0") : "0");
   set("replication_factor", cluster.get("replication_factor") ?? "3");
+  for (const [key, value] of cluster) if (FURTHER_SETTINGS.includes(key)) set(key, value);
   undo();
   change(`Now is your cluster from ${cluster.get("from") === "what-if" ? "your last question" : "Simulate"}.`);
 } else {
+  inputs("after_ingesters")[0].classList.add("changed");
   preload(() => Promise.all([workerFor("counting"), workerFor("simulating")]));
 }

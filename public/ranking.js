@@ -13,7 +13,7 @@ const FIELD_WEIGHTS = [1, 0.6, 0.25];
 /** For a title that has the text exactly as it was typed. */
 const PHRASE_WEIGHT = 1.3;
 /** @type {Record<string, number>} */
-const KIND_WEIGHTS = { Error: 1.35, Message: 0.75, Manual: 0.8 };
+const KIND_WEIGHTS = { Error: 1.35, Answer: 1.15, Message: 0.75, Manual: 0.8 };
 const STOP_WORDS = new Set(
   "a an and are at be but by can do does for from has have how i if in into is it its my of on or so that the their then there this to up was what when which who why will with level msg ts caller err".split(" "),
 );

@@ -1,11 +1,10 @@
 // Computes a new answer when a setting changes, with the application's program in one worker per free processor. The
 // first answer is part of the page.
 
-import { given, offerSnippets, preload, storeCluster, storedCluster, updateAddress } from "./answer-page.js";
+import { FURTHER_SETTINGS, given, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress } from "./answer-page.js";
 import { ask, open } from "./workers.js";
 
 const element = (id) => document.getElementById(id);
-const words = (tag, text) => Object.assign(document.createElement(tag), { textContent: text });
 const main = element("main");
 const form = element("knobs");
 const name = main.dataset.question;
@@ -121,19 +120,10 @@ const show = (now) => {
   element("progress").textContent = "";
   element("refused").textContent = ignored;
   element("chart").replaceChildren(drawn(now.svg));
-  element("lanes").innerHTML = now.lanes;
   element("watch").hidden = !now.link;
   element("watch").href = `../#/simulate?${now.link}`;
   offerSnippets(now.share);
-  const body = main.querySelector("tbody");
-  const rows = now.rows.map(({ at, says, metrics }) => {
-    const row = document.createElement("tr");
-    row.dataset.says = says;
-    row.append(words("th", at), ...metrics.map(([, value]) => words("td", value.toFixed(4))));
-    return row;
-  });
-  rows[now.marked]?.setAttribute("aria-current", "true");
-  body.replaceChildren(...rows);
+  for (const [id, content] of Object.entries(now.html)) element(id).innerHTML = content;
   look(-1);
 };
 
@@ -160,10 +150,8 @@ element("chart").addEventListener("keydown", (event) => {
   look(at < 0 && step < 0 ? all.length - 1 : Math.max(0, Math.min(all.length - 1, at + step)));
 });
 
-/** The field that a button with a number fills. */
-const numberOf = (size) => size.closest(".sizes").querySelector("input");
-
-const CLUSTER_SETTINGS = ["ingesters", "zones", "replication_factor", "zone_awareness"];
+const CLUSTER_SETTINGS = ["ingesters", "zones", "replication_factor", "zone_awareness", ...FURTHER_SETTINGS];
+const keepCluster = () => !unfit.size && form.checkValidity() && storeCluster(settings());
 /**
  * Sets a field if it allows the value.
  * @param {string} key
@@ -172,14 +160,20 @@ const CLUSTER_SETTINGS = ["ingesters", "zones", "replication_factor", "zone_awar
  */
 const take = (key, value) => {
   const field = form.elements[key];
-  const isAllowed = field instanceof RadioNodeList ? [...field].some((one) => one.value === value) : field && Number(value) >= field.min && Number(value) <= field.max;
-  if (isAllowed) field.value = value;
-  return Boolean(isAllowed);
+  if (!field) return false;
+  const buttons = field instanceof RadioNodeList ? [...field] : [];
+  const { min, max } = buttons[0]?.closest(".choices").dataset ?? field;
+  if (field.type === "text" || buttons.some((one) => one.value === value)) field.value = value;
+  else if (!(Number(value) >= min && Number(value) <= max)) return false;
+  else if (buttons.length) offer(field, value);
+  else field.value = value;
+  return true;
 };
 /** Fills in the tab's cluster, and says which of its numbers this question can't take. */
 const carryCluster = () => {
   const cluster = storedCluster();
   const [ingesters, zones = "1", factor = "3"] = ["ingesters", "zones", "replication_factor"].map((key) => cluster.get(key)?.match(/^\d{1,6}$/)?.[0]);
+  for (const [key, value] of cluster) if (FURTHER_SETTINGS.includes(key)) take(key, value);
   if (!ingesters || !form.elements.ingesters) return;
   const isAware = Number(zones) > 1 && cluster.get("zone_awareness") === "on";
   const zoneWords = Number(zones) > 1 ? `${zones} zones with${isAware ? "" : "out"} zone awareness` : "no zones";
@@ -219,22 +213,22 @@ const edit = (key) => {
   matchZoneSizes(key);
   if ([...CLUSTER_SETTINGS, "zone_sizes"].includes(key)) {
     element("carried").hidden = true;
-    if (CLUSTER_SETTINGS.every((key) => form.elements[key]?.validity?.valid ?? true)) storeCluster(settings());
+    keepCluster();
   }
   change();
 };
 
 /** Compare starts from this question's cluster. */
 const linkComparison = () => {
-  const all = settings();
+  const all = { ...Object.fromEntries(storedCluster()), ...(form.elements.zones && { zone_awareness: "on" }), ...settings() };
   if (all.zone_awareness === "off") all.zones = "0";
-  const keys = ["ingesters", "zones", "replication_factor", "heartbeat_timeout", "how", "megabytes", "streams_per_push", "down_minutes"];
+  if (all.added) all.after_ingesters = Number(all.ingesters) + Number(all.added);
+  const keys = ["ingesters", "after_ingesters", "zones", "replication_factor", "streams", "streams_per_push", "down_minutes", ...FURTHER_SETTINGS];
   element("compare")?.setAttribute("href", `compare.html?${new URLSearchParams(Object.entries(all).filter(([key]) => keys.includes(key)))}`);
 };
 
 const change = () => {
-  for (const slider of form.querySelectorAll("[type=range]")) slider.previousElementSibling.value = slider.value;
-  for (const size of form.querySelectorAll(".sizes button")) size.setAttribute("aria-pressed", size.value === numberOf(size).value);
+  revealSettings();
   updateAddress(settings());
   linkComparison();
   const computing = compute();
@@ -252,12 +246,6 @@ form.addEventListener("input", ({ target }) => {
   if (target.name?.startsWith("vary")) form.elements[target.name.replace("vary", "values")].value = target.selectedOptions[0].dataset.values ?? "";
   edit(target.name);
 });
-form.addEventListener("click", ({ target }) => {
-  if (!target.matches(".sizes button")) return;
-  numberOf(target).value = target.value;
-  edit(numberOf(target).name);
-});
-form.addEventListener("submit", (event) => event.preventDefault());
 
 /** The chart with the colours that it has on this page. */
 const picture = () => {
@@ -297,7 +285,6 @@ for (const [key, value] of given) {
     continue;
   }
   field.value = value;
-  if (value && form.querySelector(`.more [name="${CSS.escape(key)}"]`)) form.querySelector(".more").open = true;
   if (field.value === value) continue;
   if (field.options) field.add(new Option(value.length > 40 ? "Your run from Simulate" : value, value, true, true));
   else if (field instanceof RadioNodeList) offer(field, value);
@@ -305,6 +292,7 @@ for (const [key, value] of given) {
 }
 // What a link leaves out has its default, so only an address without settings takes the tab's cluster.
 if ([...given].length === 0) carryCluster();
+else if (given.has("ingesters")) keepCluster();
 // The page opens with the answer to the usual settings.
 if (ignored || unfit.size || JSON.stringify(settings()) !== usual) change();
 else preload(start);

@@ -35,7 +35,8 @@ pub use crate::simulator::share::run_link::RunLink;
 #[cfg(feature = "web")]
 pub use crate::web::figure::setup::{apply_actions, draw_for_print, read_figure, start_figure};
 pub use crate::whatif::compare::{comparison_as_markdown, comparison_route};
-pub use crate::whatif::questions::restart::draw_restart;
+pub use crate::whatif::notes::AnswerNote;
+pub use crate::whatif::supplement::{AnswerTable, Supplement};
 
 impl FigureSpec {
     /// Like [`Figure::new`].

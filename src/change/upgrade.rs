@@ -64,9 +64,11 @@ impl Upgrade {
     }
 
     /// All batches of a rollout behave alike, so this simulates a sample, and repeats what happens there.
-    pub(crate) fn estimate(&self) -> Result<ChangeRun, SimulationError> {
+    pub(crate) fn estimate(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
         let sample = self.sample();
-        let mut run = sample.script().run()?;
+        let mut script = sample.script();
+        script.cluster.seed = seed;
+        let mut run = script.run()?;
         let [total, simulated] = [self, &sample].map(|upgrade| upgrade.to.batches().len() as u32);
         if self.restarts_pods() && total > simulated {
             extrapolate(&mut run.outcome, total, simulated);

@@ -197,6 +197,16 @@ impl Rings {
         ranges_only_on_selected.fold(0.0, |sum, (_, share)| sum + share)
     }
 
+    /// The ingesters of each of `count` evenly spaced keys.
+    pub(crate) fn sample_replicas(&self, count: u32) -> Vec<Vec<&str>> {
+        let mut buffer = LookupBuffer::default();
+        let replicas_at = |index: u32| {
+            let replicas = push_replicas(&self.ring, u32::MAX / count * index, &mut buffer);
+            replicas.iter().map(|replica| &**self.ring.id(*replica)).collect()
+        };
+        (0..count).map(replicas_at).collect()
+    }
+
     /// The median over rings with random tokens, because a single one can be off by a tenth.
     pub(crate) fn typical_load_change(&self, before: &Self) -> LoadChange {
         let size = self.members.len().max(before.members.len()).max(1);

@@ -3,13 +3,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::RunSpec;
 use serde_json::{Value, json};
 
 use super::failure_sample::FailureSample;
 use super::{Samples, WhatIfQuery};
 use crate::base::time::Instant;
 use crate::sim::Scenario;
-use crate::simulator::share::Permalink;
+use crate::simulator::share::RunLink;
 
 pub(super) const FIRST_STEP_AT: Duration = Duration::from_secs(60);
 /// Some chat and mail clients truncate longer links.
@@ -67,14 +68,14 @@ pub(super) fn steps_link(
         "options": options,
         "steps": std::iter::once((40, &start_workload)).chain(shifted_steps).map(step_json).collect::<Vec<_>>(),
     });
-    scenario_link(Scenario::from_value(&scenario).ok()?, start_secs + open_after_secs)
+    scenario_link(Scenario::from_value(&scenario).ok()?.into(), start_secs + open_after_secs)
 }
 
 /// A link to the first run in which a request failed, just after the failure. If none failed, the link opens
 /// the first run at `fallback_secs`.
 pub(super) fn first_failure_link(
     query: &WhatIfQuery,
-    scenario: Scenario,
+    scenario: impl Into<RunSpec>,
     runs: &Samples,
     fallback_secs: u64,
 ) -> Option<String> {
@@ -85,14 +86,13 @@ pub(super) fn first_failure_link(
     let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, first_failure)| {
         (run_index, FIRST_STEP_AT.as_secs() + first_failure as u64 + 2)
     });
-    scenario_link(Scenario { seed: query.seed.wrapping_add(run_index as u64), ..scenario }, at_secs)
+    let mut spec = scenario.into();
+    spec.seed = query.seed.wrapping_add(run_index as u64);
+    scenario_link(spec, at_secs)
 }
 
 /// The query string of a link that opens `scenario` at `seconds` after its start.
-fn scenario_link(scenario: Scenario, seconds: u64) -> Option<String> {
+fn scenario_link(scenario: RunSpec, seconds: u64) -> Option<String> {
     let at = Instant::START + Duration::from_secs(seconds);
-    Permalink { at, ..Permalink::new(scenario) }
-        .to_query_string()
-        .ok()
-        .filter(|link| link.len() <= MAX_LINK_LEN)
+    RunLink { at, ..RunLink::new(scenario) }.to_query_string().ok().filter(|link| link.len() <= MAX_LINK_LEN)
 }

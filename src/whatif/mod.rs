@@ -12,11 +12,15 @@ pub(crate) mod compare;
 mod counting;
 mod example_runs;
 mod failure_sample;
+mod load;
+mod metrics;
+pub(crate) mod notes;
 mod output;
 mod parameter;
-pub(crate) mod questions;
+mod questions;
 mod request;
 mod share;
+pub(crate) mod supplement;
 #[cfg(test)]
 mod tests;
 mod unit;
@@ -34,10 +38,9 @@ pub use request::{AnswerRow, respond};
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 
-use crate::change::driver::ChangeScript;
 use crate::cluster::endpoints::ring::{PageError, RingPage};
 use crate::sim::SimulationError;
-use crate::simulator::setup::shape::ClusterShape;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 /// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
@@ -66,10 +69,8 @@ pub struct Question {
     pub runs: u32,
     create_jobs: fn(&WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError>,
     build_answer: fn(&WhatIfQuery, &[Samples]) -> WhatIfAnswer,
+    supplement: fn(&WhatIfQuery) -> supplement::Supplement,
 }
-
-/// The replication factor for questions that don't have it as a parameter.
-const DEFAULT_REPLICATION_FACTOR: usize = 3;
 
 /// The raw results for one data point: one list of measurements per run.
 pub type Samples = Vec<Vec<f64>>;
@@ -83,10 +84,10 @@ pub struct WhatIfJob {
 #[derive(Debug)]
 enum JobKind {
     Scenario(Box<questions::store_outage::ScenarioJob>),
-    RollingRestart(Box<ChangeScript>),
+    RollingRestart(Box<questions::restart::RestartPlan>),
     GossipSpread { nodes: usize },
     Growth([ClusterShape; 2]),
-    Load(questions::hot_stream::LoadModel),
+    Load(load::uneven::LoadModel),
 }
 
 /// The answer to a question: a summary in prose, and the data points behind it.
@@ -317,11 +318,47 @@ impl WhatIfQuery {
         self.text_value(name).parse().unwrap_or_default()
     }
 
+    /// The cluster that the settings describe. Those that the question lacks have their defaults. A setting whose
+    /// name starts with `prefix` replaces the one without it, unless it is empty.
+    fn shape(&self, prefix: &str) -> ClusterShape {
+        let text = |name: &str| match self.text_value(&format!("{prefix}{name}")) {
+            "" => self.text_value(name),
+            given => given,
+        };
+        let defaults = ClusterShape::new(1, 1)
+            .resized(text("ingesters").parse().unwrap_or(1), text("zones").parse().unwrap_or(1));
+        ClusterShape {
+            replication_factor: text("replication_factor").parse().unwrap_or(defaults.replication_factor),
+            heartbeat_timeout_secs: text("heartbeat_timeout")
+                .parse()
+                .unwrap_or(defaults.heartbeat_timeout_secs),
+            strategy: Strategy::named(text("how")),
+            has_volumes: text("volumes") != "off",
+            flushes_on_shutdown: text("flush_on_shutdown") == "on",
+            ..defaults
+        }
+    }
+
+    fn bytes_per_second(&self) -> f64 {
+        parameter::parse_daily_volume(self.text_value("per_day"))
+            .unwrap_or(self.number_value("megabytes") as f64 * 1e6)
+    }
+
+    fn tenant(&self) -> load::streams::Tenant {
+        load::streams::Tenant {
+            streams: self.number_value("streams"),
+            limit: self.number_value("stream_limit"),
+        }
+    }
+
     /// Returns the values for an axis, and the index of the chosen value among them. The values are the
     /// parameter's suggestions plus the chosen value, sorted.
     fn axis_values(&self, name: &str) -> (Vec<String>, usize) {
+        self.axis_through(name, self.number_value(name))
+    }
+
+    fn axis_through(&self, name: &str, chosen: usize) -> (Vec<String>, usize) {
         let suggestions = self.setting(name).map_or(&[][..], |(parameter, _)| parameter.offered);
-        let chosen = self.number_value(name);
         let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
         let axis: BTreeSet<usize> = numbers.into_iter().collect();
         (axis.iter().map(ToString::to_string).collect(), axis.range(..chosen).count())
@@ -363,14 +400,12 @@ impl WhatIfJob {
     pub fn run(&self, seed: u64, run_indices: Range<u32>) -> Result<Samples, WhatifError> {
         let run = |run_index: u32| match &self.kind {
             JobKind::Scenario(job) => job.run(seed, run_index),
-            JobKind::RollingRestart(rollout) => {
-                questions::restart::simulate_rollout(rollout, seed, run_index)
-            }
+            JobKind::RollingRestart(rollout) => rollout.sample(seed, run_index),
             JobKind::GossipSpread { nodes } => {
                 Ok(questions::timing::measure_gossip_spread(*nodes, seed, run_index))
             }
             JobKind::Growth(shapes) => Ok(questions::growth::sample(shapes, seed, run_index)),
-            JobKind::Load(load) => Ok(load.sample(seed, run_index)),
+            JobKind::Load(load) => Ok(load.measure(seed, run_index).0.encode()),
         };
         run_indices.map(run).collect()
     }

@@ -1,6 +1,7 @@
 //! The input parameters of what-if questions: their allowed values, suggestions and validation.
 
 use super::WhatifError;
+use crate::simulator::setup::shape::Strategy;
 use crate::simulator::share::MAX_LINK_BYTES;
 
 /// An input parameter of a question.
@@ -43,24 +44,47 @@ pub struct SuggestedValue {
 
 /// The parameter for the whole cluster's ingestion rate in MB/s, used by the questions about load.
 pub(super) const INGEST_RATE_MB: Parameter =
-    Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10")
-        .with_suggestions(&["1", "10", "100", "1000"]);
+    Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10");
+/// Replaces the rate with a daily volume, such as `5 TB`.
+pub(super) const PER_DAY: Parameter = Parameter::text("per_day", "or GB or TB a day", Vec::new, "");
+pub(super) const STREAMS: Parameter =
+    Parameter::new("streams", "active streams", AllowedValues::Number(1, 100_000_000), "4000");
+/// Loki's `max_global_streams_per_user`.
+pub(super) const STREAM_LIMIT: Parameter =
+    Parameter::new("stream_limit", "stream limit", AllowedValues::Number(0, 100_000_000), "5000");
 
-pub(super) const DOWN_MINUTES: Parameter = Parameter::new(
-    "down_minutes",
-    "minutes a month that one ingester is down",
-    AllowedValues::Number(1, 1440),
+pub(super) const FACTOR: Parameter =
+    Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
+        .with_suggestions(&["1", "2", "3", "4", "5"]);
+pub(super) const HEARTBEAT_TIMEOUT: Parameter = Parameter::new(
+    "heartbeat_timeout",
+    "heartbeat timeout in seconds",
+    AllowedValues::Number(10, 3600),
     "60",
 )
-.with_suggestions(&["10", "60", "600"]);
+.with_suggestions(&["10", "30", "60", "120", "300"]);
+pub(super) const HOW: Parameter =
+    Parameter::new("how", "zones restart", AllowedValues::OneOf(Strategy::NAMES), Strategy::NAMES[0]);
+
+pub(super) const DOWN_MINUTES: Parameter =
+    Parameter::new("down_minutes", "minutes down a month, each", AllowedValues::Number(1, 1440), "60")
+        .with_suggestions(&["10", "60", "600"]);
 
 const SWITCH: AllowedValues = AllowedValues::OneOf(&["off", "on"]);
 pub(super) const VOLUMES: Parameter = Parameter::new("volumes", "Volumes", SWITCH, "on");
 pub(super) const FLUSH_ON_SHUTDOWN: Parameter =
     Parameter::new("flush_on_shutdown", "Flush on shutdown", SWITCH, "off");
 
-pub(super) const fn switch_name(is_on: bool) -> &'static str {
-    if is_on { "on" } else { "off" }
+/// The bytes per second of a daily volume.
+pub(super) fn parse_daily_volume(text: &str) -> Option<f64> {
+    const SECONDS_PER_DAY: f64 = 86_400.0;
+
+    let text = text.to_ascii_uppercase();
+    let (number, unit) = [("GB", 1e9), ("TB", 1e12)]
+        .into_iter()
+        .find_map(|(name, unit)| Some((text.strip_suffix(name)?, unit)))?;
+    let bytes = number.trim().parse::<f64>().ok()? * unit;
+    (1e8..=1e16).contains(&bytes).then_some(bytes / SECONDS_PER_DAY)
 }
 
 impl Parameter {
@@ -104,6 +128,9 @@ impl Parameter {
             }
             AllowedValues::OneOf(values) if values.contains(&text) => return Ok(text.to_owned()),
             AllowedValues::OneOf(values) => crate::base::text::format_list(values),
+            AllowedValues::Text { .. } if self.name == PER_DAY.name && parse_daily_volume(text).is_none() => {
+                "a number with GB or TB, from 0.1 GB to 10000 TB".into()
+            }
             AllowedValues::Text { .. } if text.len() <= MAX_LINK_BYTES => return Ok(text.to_owned()),
             AllowedValues::Text { .. } => format!("at most {MAX_LINK_BYTES} characters"),
         };

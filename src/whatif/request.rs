@@ -19,7 +19,7 @@ use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
 use super::compare::{self, Depth, source};
 use super::output::QueryJson;
-use super::questions::restart::draw_restart;
+use super::supplement::{AnswerTable, Supplement};
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
@@ -155,12 +155,13 @@ impl WhatIfAnswer {
                 metrics.map(|(name, estimate)| json!([name, estimate.value, estimate.low, estimate.high]));
             json!({ "at": row.label, "says": row.tooltip, "metrics": values.collect::<Vec<_>>() })
         };
+        let supplement = Supplement::of(query);
         json!({
             "headline": self.headline,
             "detail": self.detail,
             "method": self.method,
             "svg": self.to_svg(width),
-            "lanes": draw_restart(query),
+            "html": { "picture": supplement.picture.0, "notes": supplement.notes_html().0, "table": AnswerTable::to_html(self).0 },
             "axis": self.axis_words,
             "rows": self.table_rows().iter().map(row).collect::<Vec<_>>(),
             "marked": self.marked,

@@ -116,7 +116,7 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     page.fill("#source textarea", "ingester: {replicas: 6}");
     page.click("#source [value=now]");
     page.wait_for_text("#carried", "Assumed: deploymentMode Distributed, 3 zones");
-    page.click("[aria-label='After: one ingester fewer']");
+    page.click("[aria-label='After: Ingesters: one fewer']");
     page.wait_for_text("#headline", "You still get 6 ingesters, 2 in each zone.");
     page.navigate("whatif/compare.html?ingesters=5&after_ingesters=3");
     page.wait_for_text("#route", "Remove ingester-4");
@@ -124,6 +124,21 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     page.wait_for_text("#route .heading", "Queries lack recent logs");
     page.click("#watch");
     page.wait_for_text("main", "loki-ingester-4 is prepared for shutdown");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_cluster_goes_along_through_the_list_of_questions() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("whatif/compare.html?ingesters=4&replication_factor=2&volumes=off&per_day=5TB");
+    page.wait_for_text("#size", "TB a day, that makes 7 to 17");
+    page.click("main nav [href='restart.html']");
+    page.wait_for_text("#headline", "All unflushed logs are lost");
+    page.click("main nav [href='lose-ingesters.html']");
+    page.wait_for_text("#notes", "The unflushed lines of about 17");
+    page.click("#compare");
+    page.wait_for_text("#size", "TB a day, that makes 7 to 17");
     page.assert_console_is_clean();
 }
 
@@ -191,9 +206,9 @@ fn arrow_keys_on_the_chart_announce_the_numbers_of_a_group() {
 #[test]
 fn computing_can_be_stopped_and_the_first_estimate_stays() {
     let site = Site::start();
-    let page = Page::open(&format!("{}whatif/restart.html", site.address), Screen::DESKTOP);
+    let page =
+        Page::open(&format!("{}whatif/restart.html?pace=30&ingesters=12", site.address), Screen::DESKTOP);
     // With 12 ingesters, the simulations run long enough for the test to stop them.
-    set_knob(&page, "ingesters", "12");
     page.wait_for_text("#method", "First estimate");
     page.click("#stop");
     page.wait_for_text("#progress", "first estimate from one run of each point");
@@ -209,14 +224,14 @@ fn the_index_leads_to_every_question_with_its_answer() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.click("#nav-whatif");
-    page.click("#others a");
+    page.click(".crumbs a");
     page.wait_for_text("h1", "What if");
     page.wait_for_text(
         ".questions li:has([href='lose-ingesters.html'])",
         "Lose 2 of 10 ingesters, and every query",
     );
     page.click(".questions [href='lose-ingesters.html']");
-    page.wait_for_text(".whatif nav [aria-current]", "I lose ingesters?");
+    page.wait_for_text(".whatif nav [aria-current]", "Lose ingesters");
     page.assert_console_is_clean();
 }
 

@@ -7,7 +7,7 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::internal::comparison_as_markdown;
+use ringside::internal::{AnswerTable, Supplement, comparison_as_markdown};
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
 
 use crate::input::{self, InputError};
@@ -91,17 +91,12 @@ impl WhatifCommand {
             let mut document = Document::default();
             document.heading(&answer.headline);
             document.paragraph(&answer.detail);
-            document.blank_line();
-            for point in &answer.points {
-                let metrics =
-                    point.metrics.iter().map(|(name, estimate)| format!("{name} {:.4}", estimate.value));
-                document.verbatim(format!(
-                    "{} {:>6}  {}\n",
-                    answer.axis,
-                    point.at,
-                    metrics.into_iter().collect::<Vec<_>>().join("  ")
-                ));
+            for note in Supplement::of(&query).notes {
+                document.blank_line();
+                document.paragraph(&format!("{}: {}", note.title, note.text));
             }
+            document.blank_line();
+            document.verbatim(AnswerTable::of(&answer).to_text());
             document.blank_line();
             document.paragraph(&answer.method);
             document

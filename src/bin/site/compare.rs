@@ -1,11 +1,12 @@
 //! Renders "From this cluster to that one". The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{AnswerSnippets, SITE_PLACEHOLDER, respond};
+use ringside::whatif::{AllowedValues, AnswerSnippets, Parameter, SITE_PLACEHOLDER, WhatIfQuery, respond};
 use serde_json::Value;
 
+use crate::fields::{CLUSTER_SETTINGS, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout};
-use crate::questions::Preview;
+use crate::questions::{self, Preview};
 
 pub(crate) const NAME: &str = "compare";
 const EXAMPLE: &str = r#"{"name": "compare", "settings": {"after_ingesters": 4}}"#;
@@ -18,48 +19,35 @@ pub(crate) fn build_page(
     let text = |pointer: &str| answer.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
     let part = |id: &str| PreEscaped(text(&format!("/html/{id}")));
     let [link, frame, element] = ["link", "frame", "element"].map(|form| text(&format!("/share/{form}")));
-    let assumed = |name: &str, label: &str, value: u32, max: u32| {
-        html! {
-            input type="number" form="clusters" name=(name) aria-label=(label) value=(value) min="1" max=(max) required;
-        }
-    };
     let main_html = html! {
-        main class="compare" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-markdown=(text("/markdown")) {
-            nav aria-label="Questions" {
-                a href="index.html" { "What if" } strong { "From this cluster to that one" }
-                button type="button" class="line" id="open-share" { "Share…" }
-            }
-            form id="clusters" {
-                (cluster_fields("Now", "", 6, &html! { button type="button" class="line" id="open-source" { "Paste Helm values or a ring" } }))
-                (cluster_fields("After", "after_", 4, &html! { button type="button" class="line" id="undo" { "Undo 1 change" } }))
-                button type="button" class="line" id="more" aria-expanded="false" { "More" }
-            }
-            p class="note" role="status" id="carried" {}
-            p class="error" role="alert" id="refused" {}
-            header {
-                h1 id="headline" aria-live="polite" { (part("headline")) }
-                p class="lead" id="detail" { (part("detail")) }
-                p class="row" {
-                    button type="button" id="copy" aria-live="polite" { "Copy as Markdown" }
-                    a class="button primary" id="watch" href={ "../#/simulate?" (text("/link")) } { "Watch it happen" }
-                    a class="button" id="whole" href="compare.html" { "Open in Ringside" }
+        main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-markdown=(text("/markdown")) {
+            (questions::render_list(NAME))
+            section class="compare" {
+                (questions::render_crumbs(NAME))
+                form id="clusters" class="settings" {
+                    (cluster_fields("Now", "", "6", &html! { button type="button" class="line" id="open-source" { "Paste Helm values or a ring" } }))
+                    (cluster_fields("After", "after_", "4", &html! { button type="button" class="line" id="undo" { "Undo 1 change" } (more_button()) }))
                 }
-            }
-            div id="rings" { (part("rings")) }
-            div class="numbers" {
+                p class="note" role="status" id="carried" {}
+                p class="error" role="alert" id="refused" {}
+                header {
+                    h1 id="headline" aria-live="polite" { (part("headline")) }
+                    p class="lead" id="detail" { (part("detail")) }
+                    p class="row" {
+                        button type="button" id="copy" aria-live="polite" { "Copy as Markdown" }
+                        a class="button primary" id="watch" href={ "../#/simulate?" (text("/link")) } { "Watch it happen" }
+                        a class="button" id="whole" href="compare.html" { "Open in Ringside" }
+                    }
+                }
+                div id="rings" { (part("rings")) }
                 table {
                     thead { tr { td {} @for title in ["Now", "After", "Change"] { th scope="col" { (title) } } } }
                     tbody id="rows" { (part("rows")) }
                 }
-                p class="assumed" {
-                    "Assumes " (assumed("megabytes", "MB/s of logs", 10, 100_000)) " MB/s of logs, pushes of "
-                    (assumed("streams_per_push", "Streams in a push", 1, 10_000)) " " span id="streams" { "stream" } ", and each ingester down "
-                    (assumed("down_minutes", "Minutes a month that each ingester is down", 60, 1_440)) " min a month."
-                    span id="unread" { " Check Volumes and the flush: in Distributed mode, the Helm chart’s ingesters have no volumes by default." }
-                }
+                (assumptions())
+                div id="size" class="notes" { (part("size")) }
+                section id="route" { (part("route")) }
             }
-            section id="route" { (part("route")) }
-            p class="note" id="others" { a href="index.html" { "All questions" } }
             (source_dialog())
             (share_dialog(&AnswerSnippets { link, frame, element, picture: String::new() }))
         }
@@ -73,51 +61,42 @@ pub(crate) fn build_page(
     (layout.render_page(&head, &main_html), Preview { headline: text("/headline"), picture: part("rings") })
 }
 
+fn parameter(name: &str) -> Option<&'static Parameter> {
+    WhatIfQuery::new(NAME).ok()?.question.knobs.iter().find(|parameter| parameter.name == name)
+}
+
 /// `prefix` starts the names of this cluster's settings.
-fn cluster_fields(title: &str, prefix: &str, ingesters: u32, aside: &Markup) -> Markup {
-    let choices = |name: &str, label: &str, options: &[(&str, &str)], chosen: &str| {
-        html! {
-            div role="radiogroup" aria-label={ (title) ": " (label) } class=(name) {
-                span { (label) }
-                div class="choices" {
-                    @for (value, text) in options {
-                        label { input type="radio" name={ (prefix) (name) } value=(value) checked[*value == chosen]; span { (text) } }
-                    }
-                }
-            }
-        }
+fn cluster_fields(title: &str, prefix: &str, ingesters: &str, aside: &Markup) -> Markup {
+    let field_of = |name: &str| {
+        let value = if name == "ingesters" { ingesters } else { parameter(name)?.default };
+        Some(field(parameter(&format!("{prefix}{name}"))?, value, &format!("{title}: ")))
     };
-    let modes = [
-        ("distributed", "Distributed"),
-        ("simple-scalable", "Simple scalable"),
-        ("single-binary", "Single binaries"),
-    ];
-    let strategies = [
-        ("one-in-each-zone", "All at once"),
-        ("zone-after-zone", "Zone after zone"),
-        ("one-at-a-time", "Pod after pod"),
-    ];
     html! {
         div role="group" aria-label=(title) {
             strong { (title) }
-            div {
-                span { "Ingesters" }
-                div class="choices" {
-                    button type="button" value="-1" aria-label={ (title) ": one ingester fewer" } { "−" }
-                    input type="number" name={ (prefix) "ingesters" } value=(ingesters) min="1" max="100" required aria-label={ (title) ": Ingesters" } class=[(!prefix.is_empty()).then_some("changed")];
-                    button type="button" value="1" aria-label={ (title) ": one ingester more" } { "+" }
-                }
+            @for field in CLUSTER_SETTINGS.into_iter().filter_map(field_of) { (field) }
+            p { (aside) }
+            div class="rare" { @for field in ["heartbeat_timeout", "how", "mode"].into_iter().filter_map(field_of) { (field) } }
+        }
+    }
+}
+
+fn assumptions() -> Markup {
+    let number = |name: &str| {
+        html! {
+            @if let Some(Parameter { label, default, choice: AllowedValues::Number(min, max), .. }) = parameter(name) {
+                input type="number" form="clusters" name=(name) aria-label=(label) value=(default) min=(min) max=(max) required;
             }
-            (choices("zones", "Zones", &[("0", "None"), ("2", "2"), ("3", "3")], "0"))
-            (choices("replication_factor", "Replication factor", &["1", "2", "3", "4", "5"].map(|factor| (factor, factor)), "3"))
-            (choices("volumes", "Volumes", &[("off", "Off"), ("on", "On")], "on"))
-            (choices("flush_on_shutdown", "Flush on shutdown", &[("off", "Off"), ("on", "On")], "off"))
-            (aside)
-            div class="rare" {
-                (choices("heartbeat_timeout", "Heartbeat timeout", &[("10", "10 s"), ("30", "30 s"), ("60", "60 s"), ("120", "2 min"), ("300", "5 min")], "60"))
-                (choices("how", "Zones restart", &strategies, strategies[0].0))
-                @if prefix.is_empty() { (choices("mode", "Mode", &modes, modes[0].0)) }
-            }
+        }
+    };
+    html! {
+        p class="assumed" id="assumed" {
+            "Assumes " (number("megabytes")) " MB/s of logs (or "
+            input type="text" form="clusters" name="per_day" aria-label="GB or TB a day" placeholder="… GB or TB" size="9";
+            " a day) in " (number("streams")) " streams, a stream limit of " (number("stream_limit")) ", pushes of "
+            (number("streams_per_push")) " " span id="streams" { "stream" } ", and each ingester down " (number("down_minutes"))
+            " min a month."
+            span id="unread" { " Check Volumes and the flush: in Distributed mode, the Helm chart’s ingesters have no volumes by default." }
         }
     }
 }

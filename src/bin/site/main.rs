@@ -5,6 +5,7 @@
 
 mod cache_busting;
 mod compare;
+mod fields;
 mod hashed;
 mod learn;
 mod order;

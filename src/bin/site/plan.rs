@@ -7,11 +7,7 @@ use ringside::plan::{Gate, PlanError, PlanHtml, PlanRequest};
 use ringside::whatif::SITE_PLACEHOLDER;
 
 use crate::learn::page_layout::{PageHead, PageLayout};
-
-/// The name of this page in the list of "What if" questions, and its file stem.
-pub(crate) const NAME: &str = "plan";
-/// The page's title, without the leading "What if".
-pub(crate) const TITLE: &str = "I merge this change?";
+use crate::questions::{self, PLAN};
 
 /// The current Helm values of the example. The example's new values differ only in the image tag.
 const EXAMPLE_VALUES: &str = include_str!("../../../content/values.yaml");
@@ -28,9 +24,12 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<(String, String), PlanEr
     let review = request.review(&Gate::default())?;
     let plan_html = PlanContext::render(&review, SITE_PLACEHOLDER);
     let main_html = html! {
-        main class="upgrade" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) {
-            (files_section(&request, &plan_html))
-            (answer_section(&plan_html))
+        main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) {
+            (questions::render_list(PLAN))
+            section {
+                (questions::render_crumbs(PLAN))
+                div class="upgrade" { (files_section(&request, &plan_html)) (answer_section(&plan_html)) }
+            }
         }
     };
     let head = PageHead {
@@ -67,7 +66,6 @@ fn files_section(request: &PlanRequest, plan_html: &PlanHtml) -> Markup {
     };
     html! {
         section class="asked" aria-label="Your files" {
-            nav class="note" aria-label="Questions" { a href="index.html" { "What if…" } " Before you merge" }
             p class="lead" { "Your current values and your new values" }
             (old)
             (new)

@@ -6,30 +6,54 @@ use maud::{Markup, html};
 use ringside::whatif::{DataPoint, WhatIfAnswer, WhatIfQuery};
 
 use crate::learn::page_layout::{PageHead, PageLayout};
-use crate::plan;
 
-/// The heading of each group, and the names of its questions.
-const GROUPS: [(&str, &[&str]); 4] = [
-    ("Making a change", &["compare", plan::NAME, "restart"]),
-    ("Something is down", &["lose-ingesters", "lose-a-zone", "store"]),
-    ("Growing", &["add-ingesters", "size", "hot-stream"]),
-    ("Settings", &["replication-factor", "heartbeats", "custom"]),
+/// The heading of each group, and the name and short title of each of its questions.
+const GROUPS: [(&str, &[(&str, &str)]); 3] = [
+    (
+        "Plan a change",
+        &[
+            ("compare", "Compare two clusters"),
+            (PLAN, "Before you merge"),
+            ("add-ingesters", "Add ingesters"),
+            ("restart", "Restart them all"),
+        ],
+    ),
+    (
+        "Lose something",
+        &[
+            ("lose-ingesters", "Lose ingesters"),
+            ("lose-a-zone", "Lose a zone"),
+            ("store", "Lose Consul or etcd"),
+        ],
+    ),
+    (
+        "Tune it",
+        &[
+            ("replication-factor", "Replication factor"),
+            ("heartbeats", "Heartbeat timeout"),
+            ("hot-stream", "Uneven load"),
+            ("size", "Hundreds of pods"),
+            ("custom", "Something else"),
+        ],
+    ),
 ];
+/// The page that takes files in place of settings.
+pub(crate) const PLAN: &str = "plan";
 
 /// The names of all questions, in the order in which they are shown.
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {
-    GROUPS.iter().flat_map(|(_, names)| names.iter().copied())
+    GROUPS.iter().flat_map(|(_, names)| names.iter().map(|(name, _)| *name))
 }
 
 /// The title of the question called `name`, without the leading "What if".
 pub(crate) fn title(name: &str) -> &'static str {
-    WhatIfQuery::new(name).map_or(plan::TITLE, |query| query.question.title)
+    WhatIfQuery::new(name).map_or("I merge this change?", |query| query.question.title)
 }
 
 /// Words by which people look for the question called `name`, besides those of its title.
 pub(crate) fn search_words(name: &str) -> &'static str {
     match name {
-        plan::NAME => "before you merge helm values upgrade plan diff manifests",
+        PLAN => "before you merge helm values upgrade plan diff manifests",
         "compare" => "compare scale down remove fewer shrink migrate zones now after",
         "restart" => "rolling rollout upgrade",
         "add-ingesters" => "scale scaling grow",
@@ -38,21 +62,39 @@ pub(crate) fn search_words(name: &str) -> &'static str {
     }
 }
 
-/// Renders the sidebar's links to all questions. `current` is the name of the question to highlight.
-pub(crate) fn render_sidebar_links(current: &str) -> Markup {
-    html! {
+pub(crate) fn short_title(name: &str) -> &'static str {
+    GROUPS
+        .iter()
+        .flat_map(|(_, questions)| *questions)
+        .find(|(other, _)| *other == name)
+        .map_or("", |(_, title)| title)
+}
+
+/// The list of all questions, beside the page or folded above it.
+pub(crate) fn render_list(current: &str) -> Markup {
+    let links = html! {
         ul {
-            @for (group, names) in GROUPS {
+            @for (group, questions) in GROUPS {
                 li {
                     span { (group) }
                     ul {
-                        @for name in names {
-                            @let aria_current = (*name == current).then_some("page");
-                            li { a href={ (name) ".html" } aria-current=[aria_current] { (title(name)) } }
+                        @for (name, title) in questions {
+                            li { a href={ (name) ".html" } aria-current=[(*name == current).then_some("page")] { (title) } }
                         }
                     }
                 }
             }
+        }
+    };
+    html! { nav aria-label="Questions" { (links) details { summary { (short_title(current)) } (links) } } }
+}
+
+pub(crate) fn render_crumbs(current: &str) -> Markup {
+    html! {
+        p class="crumbs" {
+            a href="index.html" { "What if" } strong { (short_title(current)) }
+            // A plan has its own buttons, because its link holds the user's files.
+            @if current != PLAN { button type="button" class="line" id="open-share" { "Share…" } }
         }
     }
 }
@@ -105,7 +147,7 @@ pub(crate) fn render_index_page(layout: &PageLayout, previews: &BTreeMap<&str, P
                 section {
                     h2 { (group) }
                     ul {
-                        @for (name, preview) in names.iter().filter_map(|name| previews.get_key_value(name)) {
+                        @for (name, preview) in names.iter().filter_map(|(name, _)| previews.get_key_value(name)) {
                             li {
                                 div aria-hidden="true" { (preview.picture) }
                                 a href={ (name) ".html" } { (title(name)) }

@@ -6,12 +6,12 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::internal::draw_restart;
+use ringside::internal::{AnswerTable, Supplement};
 use ringside::whatif::{
-    AllowedValues, AnswerRow, AnswerSnippets, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER,
-    SuggestedValue, WhatIfAnswer, WhatIfQuery, WhatifError,
+    AnswerSnippets, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 
+use crate::fields::{CLUSTER_SETTINGS, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, SiteError};
 use crate::questions::Preview;
@@ -40,7 +40,7 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
             })
         });
         let (page, headline) = plan::build_page(layout)?;
-        save(plan::NAME, page)?;
+        save(questions::PLAN, page)?;
         let (page, comparison) = compare::build_page(layout, share_dialog);
         save(compare::NAME, page)?;
         let join = |handle: thread::ScopedJoinHandle<'_, _>| {
@@ -49,7 +49,7 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
         let results = handles
             .into_iter()
             .map(join)
-            .chain([Ok((plan::NAME, Preview::of_diff(headline))), Ok((compare::NAME, comparison))]);
+            .chain([Ok((questions::PLAN, Preview::of_diff(headline))), Ok((compare::NAME, comparison))]);
         results.collect::<Result<BTreeMap<_, _>, SiteError>>()
     })?;
     save("index", questions::render_index_page(&layout, &previews))
@@ -63,14 +63,9 @@ fn render_page(
     let query = WhatIfQuery::new(question.name)?;
     let answer = query.answer()?;
     let (file, title) = (format!("{}.html", question.name), format!("What if {}", question.title));
-    let links = questions::render_sidebar_links(question.name);
     let main_html = html! {
         main class="whatif" id="main" tabindex="-1" data-question=(question.name) data-site=(SITE_PLACEHOLDER) {
-            nav aria-label="Questions" {
-                h2 { a href="index.html" { "What if…" } }
-                (links)
-                details { summary { (title) } (links) }
-            }
+            (questions::render_list(question.name))
             (answer_section(&query, &answer, &file))
             (share_dialog(&answer.share_snippets(&query)))
         }
@@ -82,14 +77,30 @@ fn render_page(
 fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Markup {
     let rows = answer.table_rows();
     let watch_url = answer.link_from_start().map(|link| format!("../#/simulate?{link}"));
+    let supplement = Supplement::of(query);
     html! {
         section {
-            h1 id="headline" aria-live="polite" { (answer.headline) }
-            p class="lead" id="detail" { (answer.detail) }
+            (questions::render_crumbs(query.question.name))
             (settings_form(query))
             p class="note" id="carried" hidden {}
             p class="error" role="alert" id="refused" {}
-            div id="lanes" { (PreEscaped(draw_restart(query))) }
+            header {
+                h1 id="headline" aria-live="polite" { (answer.headline) }
+                p class="lead" id="detail" { (answer.detail) }
+                p class="row" {
+                    @if query.settings().any(|(parameter, _)| matches!(parameter.name, "ingesters" | "heartbeat_timeout")) {
+                        a class="button" id="compare" href="compare.html" { "Compare" }
+                    }
+                    a class="button primary" id="watch" href=[&watch_url] hidden[watch_url.is_none()] { "Watch it happen" }
+                    a class="button" id="whole" href=(file) { "Open in Ringside" }
+                }
+            }
+            p class="row progress" {
+                span class="note" role="status" id="progress" {}
+                button type="button" class="line" id="stop" hidden { "Stop" }
+            }
+            div id="picture" { (supplement.picture) }
+            div id="notes" class="notes" { (supplement.notes_html()) }
             div id="chart" tabindex="0" role="group" aria-describedby="group"
                 aria-label="Chart: arrow keys go from group to group"
             {
@@ -99,25 +110,13 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
             p class="note" id="group" aria-live="polite" {
                 @if let Some(row) = rows.get(answer.marked) { (row.tooltip) }
             }
-            p class="row actions" {
-                a class="button primary" id="watch" href=[&watch_url] hidden[watch_url.is_none()] { "Watch it happen" }
-                @if query.settings().any(|(parameter, _)| matches!(parameter.name, "ingesters" | "heartbeat_timeout")) {
-                    a class="button" id="compare" href="compare.html" { "Compare" }
-                }
-                button type="button" id="open-share" { "Share…" }
-                a class="button" id="whole" href=(file) { "Open in Ringside" }
-                span class="note" id="method" { (answer.method) }
-            }
-            p class="row" {
-                span class="note" role="status" id="progress" {}
-                button type="button" id="stop" hidden { "Stop" }
-            }
+            p class="note" id="method" { (answer.method) }
             details id="numbers" {
                 summary { "Numbers and files" }
                 p class="row" id="files" {
                     @for format in DOWNLOAD_FORMATS { button type="button" value=(format.to_lowercase()) { (format) } }
                 }
-                div class="scroller" tabindex="0" role="region" aria-label="Numbers" { (metrics_table(answer, &rows)) }
+                div class="scroller" tabindex="0" role="region" aria-label="Numbers" { table id="table" { (AnswerTable::to_html(answer)) } }
             }
         }
     }
@@ -170,139 +169,31 @@ fn share_dialog(snippets: &AnswerSnippets) -> Markup {
 }
 
 fn settings_form(query: &WhatIfQuery) -> Markup {
-    let (advanced, basic): (Vec<_>, Vec<_>) =
-        query.settings().partition(|(parameter, _)| is_advanced(parameter));
+    let mut settings: Vec<_> = query.settings().collect();
+    settings.sort_by_key(|(parameter, _)| {
+        CLUSTER_SETTINGS.iter().position(|name| *name == parameter.name).unwrap_or(usize::MAX)
+    });
+    let (rare, usual): (Vec<_>, Vec<_>) =
+        settings.into_iter().partition(|(parameter, _)| is_rare(parameter, query));
     html! {
-        form id="knobs" class="knobs" {
-            @for (parameter, value) in basic { (parameter_field(parameter, value)) }
-            @if !advanced.is_empty() {
-                details class="more" {
-                    summary { "More settings" }
-                    div { @for (parameter, value) in advanced { (parameter_field(parameter, value)) } }
+        form id="knobs" class="settings" {
+            div {
+                @for (parameter, value) in usual { (field(parameter, value, "")) }
+                @if !rare.is_empty() {
+                    (more_button())
+                    div class="rare" { @for (parameter, value) in rare { (field(parameter, value, "")) } }
                 }
             }
         }
     }
 }
 
-/// Whether a setting goes under "More settings". Free-text settings that are empty by default are rarely
-/// needed.
-fn is_advanced(parameter: &Parameter) -> bool {
-    matches!(parameter.choice, AllowedValues::Text { .. }) && parameter.default.is_empty()
-}
-
-/// The maximum number of steps on a slider. A larger range gets a number field, because its steps would be
-/// too small to hit.
-const MAX_SLIDER_STEPS: usize = 20;
-/// Unless a question suggests others, each of these ingester counts gets a button. Other counts can be typed in.
-const INGESTER_PRESETS: [&str; 5] = ["3", "6", "10", "30", "100"];
-/// The numbers that describe a reader's own cluster. They can always be typed in.
-const CLUSTER_NUMBERS: [&str; 4] = ["ingesters", "nodes", "zones", "replication_factor"];
-
-fn parameter_field(parameter: &Parameter, value: &str) -> Markup {
-    let Parameter { name, label, offered, .. } = *parameter;
-    match parameter.choice {
-        AllowedValues::Number(min, max) if !offered.is_empty() && CLUSTER_NUMBERS.contains(&name) => {
-            number_field(parameter, min, max, value)
-        }
-        _ if !offered.is_empty() => radio_buttons(parameter, offered, value),
-        AllowedValues::OneOf(choices) => radio_buttons(parameter, choices, value),
-        AllowedValues::Number(min, max) if max - min > MAX_SLIDER_STEPS => {
-            number_field(parameter, min, max, value)
-        }
-        AllowedValues::Number(min, max) => html! {
-            label class="slider" {
-                (label) " " output { (value) }
-                input type="range" name=(name) min=(min) max=(max) value=(value);
-            }
-        },
-        AllowedValues::Text { offers: suggestions } => text_field(parameter, &suggestions(), value),
-    }
-}
-
-fn radio_buttons(parameter: &Parameter, choices: &[&str], value: &str) -> Markup {
-    html! {
-        fieldset {
-            legend { (parameter.label) }
-            div class="segments" {
-                @for &choice in choices {
-                    label {
-                        input type="radio" name=(parameter.name) value=(choice) checked[choice == value];
-                        span { (choice_label(parameter, choice)) }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn choice_label(parameter: &Parameter, choice: &str) -> String {
-    if parameter.name == "zones" && choice == "0" { "none".to_owned() } else { choice.replace('_', " ") }
-}
-
-fn number_field(parameter: &Parameter, min: usize, max: usize, value: &str) -> Markup {
-    let Parameter { name, label, offered, .. } = *parameter;
-    let presets = if offered.is_empty() && name == "ingesters" { &INGESTER_PRESETS } else { offered };
-    let is_allowed = |preset: &&&str| preset.parse().is_ok_and(|number| (min..=max).contains(&number));
-    html! {
-        fieldset class="sizes" {
-            legend { (label) }
-            div class="row" {
-                @if !presets.is_empty() {
-                    div class="segments" {
-                        @for &preset in presets.iter().filter(is_allowed) {
-                            button type="button" value=(preset) aria-pressed=(preset == value) { (choice_label(parameter, preset)) }
-                        }
-                    }
-                    span class="note" { "other" }
-                }
-                input type="number" name=(name) min=(min) max=(max) value=(value) aria-label=(label) title={ (min) " to " (max) };
-            }
-        }
-    }
-}
-
-/// Renders a text input, or a drop-down list if there are suggestions.
-fn text_field(parameter: &Parameter, suggestions: &[SuggestedValue], value: &str) -> Markup {
-    html! {
-        label {
-            (parameter.label)
-            @if suggestions.is_empty() {
-                input type="text" class="mono" name=(parameter.name) value=(value) spellcheck="false";
-            } @else {
-                select name=(parameter.name) {
-                    @for suggestion in suggestions {
-                        option value=(suggestion.value) data-values=(suggestion.values) selected[suggestion.value == value] {
-                            (suggestion.words)
-                        }
-                    }
-                }
-            }
-        }
-    }
-}
-
-fn metrics_table(answer: &WhatIfAnswer, rows: &[AnswerRow<'_>]) -> Markup {
-    // Some metrics only exist in rows where something failed, so the header comes from the row with the most
-    // metrics.
-    let columns = rows.iter().map(|row| row.metrics).max_by_key(|metrics| metrics.len()).unwrap_or_default();
-    html! {
-        table {
-            thead {
-                tr {
-                    th scope="col" { (answer.axis_words) }
-                    @for (name, _) in columns { th scope="col" { (name.replace('_', " ")) } }
-                }
-            }
-            tbody {
-                @for (index, row) in rows.iter().enumerate() {
-                    tr data-says=(row.tooltip) aria-current=[(index == answer.marked).then_some("true")] {
-                        th scope="row" { (row.label) }
-                        @for (_, estimate) in row.metrics { td { (format!("{:.4}", estimate.value)) } }
-                    }
-                }
-            }
-        }
+fn is_rare(parameter: &Parameter, query: &WhatIfQuery) -> bool {
+    match parameter.name {
+        "tokens" | "split" | "shards" | "pace" | "unregister_on_shutdown" => true,
+        "heartbeat_timeout" => query.question.name == "restart",
+        "per_day" => false,
+        _ => parameter.default.is_empty(),
     }
 }
 
@@ -315,6 +206,6 @@ mod tests {
         let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::WhatIf);
         let (page, _) = render_page(QUESTIONS[0], &layout).unwrap();
         assert!(page.contains("1 stream in 15"), "{page}");
-        assert!(page.contains("<svg") && page.contains("aria-current=\"page\">I lose ingesters?"), "{page}");
+        assert!(page.contains("<svg") && page.contains("aria-current=\"page\">Lose ingesters"), "{page}");
     }
 }

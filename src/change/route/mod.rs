@@ -46,6 +46,10 @@ impl ChangeRoute {
         self.steps.last().map_or(self.start, |step| step.after)
     }
 
+    pub(crate) fn releases(&self) -> Vec<Release> {
+        [self.start].into_iter().chain(self.steps.iter().map(|step| step.after)).collect()
+    }
+
     /// The same change in one upgrade. `None` if Kubernetes refuses that, as it does for volumes.
     pub(crate) fn at_once(&self) -> Option<Self> {
         let before = self.start;

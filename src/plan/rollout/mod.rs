@@ -71,7 +71,7 @@ impl ClusterComparison {
 
     pub(super) fn run_rollout(&self) -> Option<SimulatedUpgrade> {
         let upgrade = self.upgrade()?;
-        let mut run = upgrade.estimate().ok()?;
+        let mut run = upgrade.estimate(1).ok()?;
         if upgrade.sample().to.ingester_names().len() < self.new.ingester_count() {
             let unwritable_share = self.worst_impact_during_upgrade(&self.new).unwritable_share;
             let push_failures =

@@ -1,13 +1,14 @@
 //! A running cluster from the few numbers that a user knows by heart.
 
+use ringside_engine::internal::RunSpec;
 use serde_json::json;
 
 use super::settings::{self, MAX_ZONES, SettingValues};
-use super::shape::ClusterShape;
+use super::shape::{ClusterShape, Strategy, switch_name};
 use crate::base::query;
 use crate::base::text::{format_count, plural};
 use crate::sim::experiment::catalog;
-use crate::sim::{Scenario, ScenarioError, StoreKind};
+use crate::sim::{GoDuration, Scenario, ScenarioError, StoreKind};
 use crate::simulator::story::DEFAULT_SCENARIO;
 
 const SCENARIO_NAME: &str = "my-own-cluster";
@@ -84,6 +85,25 @@ impl ClusterShape {
         }
     }
 
+    /// Like [`Self::of`], with the settings that What if also has.
+    pub(crate) fn of_run(spec: &RunSpec) -> Self {
+        Self {
+            heartbeat_timeout_secs: spec.options.lifecycler.heartbeat_timeout.0.as_secs(),
+            has_volumes: spec.settings.volumes,
+            flushes_on_shutdown: spec.options.ingester.flush_on_shutdown,
+            ..Self::of(&spec.base())
+        }
+    }
+
+    /// Like [`Self::scenario`], with those settings.
+    pub(crate) fn to_run(self) -> Result<RunSpec, ScenarioError> {
+        let mut spec = RunSpec::from(self.scenario()?);
+        spec.options.lifecycler.heartbeat_timeout = GoDuration::secs(self.heartbeat_timeout_secs);
+        spec.options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
+        spec.settings.volumes = self.has_volumes;
+        Ok(spec)
+    }
+
     /// The query string that What if's pages read and write.
     pub(crate) fn to_query_string(self) -> String {
         let [ingesters, zones, replication_factor] = self.texts();
@@ -91,7 +111,11 @@ impl ClusterShape {
             ("ingesters", &*ingesters),
             ("zones", &*zones),
             ("replication_factor", &*replication_factor),
-            ("zone_awareness", if self.is_zone_aware { "on" } else { "off" }),
+            ("zone_awareness", switch_name(self.is_zone_aware)),
+            ("volumes", switch_name(self.has_volumes)),
+            ("flush_on_shutdown", switch_name(self.flushes_on_shutdown)),
+            ("heartbeat_timeout", &self.heartbeat_timeout_secs.to_string()),
+            ("how", self.strategy.name()),
         ])
     }
 
@@ -105,6 +129,11 @@ impl ClusterShape {
             zones: number_or("zones", defaults.zones)?,
             replication_factor: number_or("replication_factor", defaults.replication_factor)?,
             is_zone_aware: value("zone_awareness").as_deref() == Some("on"),
+            has_volumes: value("volumes").as_deref() != Some("off"),
+            flushes_on_shutdown: value("flush_on_shutdown").as_deref() == Some("on"),
+            heartbeat_timeout_secs: number_or("heartbeat_timeout", defaults.heartbeat_timeout_secs as usize)?
+                as u64,
+            strategy: Strategy::named(&value("how").unwrap_or_default()),
             ..defaults
         })
     }
@@ -233,7 +262,7 @@ mod tests {
 
     use super::*;
     use crate::base::time::Instant;
-    use crate::sim::{GoDuration, Simulation, TimedCommand};
+    use crate::sim::{Simulation, TimedCommand};
     use crate::simulator::story::opening_time;
 
     const TWELVE: ClusterShape = ClusterShape { is_zone_aware: true, ..ClusterShape::new(12, 3) };
@@ -301,6 +330,14 @@ mod tests {
     #[test]
     fn a_shape_round_trips_through_its_query_string() {
         assert_eq!(ClusterShape::from_query_string(&TWELVE.to_query_string()), Some(TWELVE));
+        let fragile = ClusterShape {
+            has_volumes: false,
+            flushes_on_shutdown: true,
+            heartbeat_timeout_secs: 30,
+            ..TWELVE
+        };
+        let carried = ClusterShape::from_query_string(&fragile.to_query_string()).unwrap();
+        assert_eq!(ClusterShape::of_run(&carried.to_run().unwrap()), fragile);
         assert_eq!(ClusterShape::from_query_string("ingesters=9"), Some(ClusterShape::new(9, 1)));
         for broken in ["", "zones=3", "ingesters=many", "ingesters=9&zones=-1"] {
             assert_eq!(ClusterShape::from_query_string(broken), None, "{broken}");

@@ -123,3 +123,8 @@ impl Strategy {
         }
     }
 }
+
+/// How links and settings write a switch.
+pub(crate) const fn switch_name(is_on: bool) -> &'static str {
+    if is_on { "on" } else { "off" }
+}

@@ -18,7 +18,7 @@ use crate::sim::{Command, GoDuration, TimedCommand};
 use crate::simulator::setup::from_ring::{
     FromRingError, RealIngester, ScenarioAt, by_group, list_ingesters, scenario_from_ingesters,
 };
-use crate::simulator::setup::shape::Strategy;
+use crate::simulator::setup::shape::{Strategy, switch_name};
 use crate::simulator::share::RunLink;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
@@ -157,7 +157,7 @@ impl RealCluster {
             options.replication_factor,
             options.lifecycler.heartbeat_timeout.0.as_secs(),
             self.settings.strategy.unwrap_or(Strategy::Rolling).name(),
-            if options.ingester.flush_on_shutdown { "on" } else { "off" },
+            switch_name(options.ingester.flush_on_shutdown),
         )
     }
 

@@ -138,7 +138,7 @@ fn describe_estimate(time: Duration) -> String {
 
 /// `None` if the simulator rejects the cluster.
 fn simulate(upgrade: &Upgrade) -> Option<Cost> {
-    let run = upgrade.estimate().ok()?;
+    let run = upgrade.estimate(1).ok()?;
     let outcome = &run.outcome;
     let first_gap = run.first_tries.failing.first();
     let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);

@@ -3,8 +3,9 @@
 //! `model` decides with types, `words`, `steps`, `keys` and `verdict` phrase the result, and `views` lays it out.
 
 mod keys;
+mod links;
 mod model;
-mod picture;
+mod size;
 pub(super) mod source;
 mod steps;
 #[cfg(test)]
@@ -20,19 +21,17 @@ use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::parameter::{DOWN_MINUTES, FLUSH_ON_SHUTDOWN, INGEST_RATE_MB, VOLUMES};
+use super::notes::text;
+use super::parameter::{
+    DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STREAM_LIMIT,
+    STREAMS, VOLUMES,
+};
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
-use crate::change::release::Mode;
+use crate::change::release::{Mode, Release};
 use crate::change::route::ChangeRoute;
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::whatif::supplement::Supplement;
 
 const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
-const FACTOR: Parameter =
-    Parameter::new("replication_factor", "Replication factor", AllowedValues::Number(1, 7), "3");
-const TIMEOUT: Parameter =
-    Parameter::new("heartbeat_timeout", "Heartbeat timeout", AllowedValues::Number(10, 3600), "60");
-const HOW: Parameter =
-    Parameter::new("how", "Zones restart", AllowedValues::OneOf(Strategy::NAMES), Strategy::NAMES[0]);
 const MODE: Parameter = Parameter::new("mode", "Mode", AllowedValues::OneOf(Mode::NAMES), Mode::NAMES[0]);
 
 /// The same parameter for the second cluster. If it is empty, that has the value of the first.
@@ -47,12 +46,12 @@ pub(super) static COMPARE: Question = Question {
         INGESTERS,
         ZONES,
         FACTOR,
-        TIMEOUT,
+        HEARTBEAT_TIMEOUT,
         HOW,
         after("after_ingesters", INGESTERS),
         after("after_zones", ZONES),
         after("after_replication_factor", FACTOR),
-        after("after_heartbeat_timeout", TIMEOUT),
+        after("after_heartbeat_timeout", HEARTBEAT_TIMEOUT),
         after("after_how", HOW),
         INGEST_RATE_MB,
         STREAMS_PER_PUSH,
@@ -62,37 +61,26 @@ pub(super) static COMPARE: Question = Question {
         after("after_volumes", VOLUMES),
         after("after_flush_on_shutdown", FLUSH_ON_SHUTDOWN),
         MODE,
+        PER_DAY,
+        STREAMS,
+        STREAM_LIMIT,
     ],
     runs: 0,
+    supplement: |_| Supplement::default(),
     create_jobs: |_| Ok(Vec::new()),
     build_answer: |query, _| to_answer(&compare(query).simulated(&mut |_| {})),
 };
 
 /// The comparison without the parts that need a simulation.
 fn compare(query: &WhatIfQuery) -> Comparison {
-    let shape = |prefix: &str| {
-        let key = |name: &str| {
-            let given = Some(format!("{prefix}{name}")).filter(|key| !query.text_value(key).is_empty());
-            given.unwrap_or_else(|| name.to_owned())
-        };
-        let [ingesters, zones, factor, timeout] =
-            [INGESTERS, ZONES, FACTOR, TIMEOUT].map(|parameter| query.number_value(&key(parameter.name)));
-        let strategy = Strategy::named(query.text_value(&key(HOW.name)));
-        ClusterShape {
-            heartbeat_timeout_secs: timeout as u64,
-            strategy,
-            has_volumes: query.text_value(&key(VOLUMES.name)) == "on",
-            flushes_on_shutdown: query.text_value(&key(FLUSH_ON_SHUTDOWN.name)) == "on",
-            ..ClusterShape::replicated(ingesters, zones, factor)
-        }
+    let assumptions = Assumptions {
+        bytes_per_second: query.bytes_per_second(),
+        tenant: query.tenant(),
+        streams_per_push: query.number_value(STREAMS_PER_PUSH.name),
+        down_minutes: query.number_value(DOWN_MINUTES.name),
+        mode: Mode::ALL[query.choice_index(MODE.name)],
     };
-    let [megabytes, streams_per_push, down_minutes] =
-        [INGEST_RATE_MB, STREAMS_PER_PUSH, DOWN_MINUTES].map(|parameter| query.number_value(parameter.name));
-    let mode = Mode::ALL[query.choice_index(MODE.name)];
-    Comparison::new(
-        [shape(""), shape("after_")],
-        Assumptions { megabytes, streams_per_push, down_minutes, mode },
-    )
+    Comparison::new([query.shape(""), query.shape("after_")], assumptions)
 }
 
 /// The name in JSON and CSV.
@@ -157,13 +145,15 @@ pub(super) fn to_web_json(
         Depth::Route => compare(query).simulated(report_progress),
     };
     let answer = to_answer(&comparison);
+    let releases = comparison.shapes.map(|shape| Release::new(shape, Mode::Distributed));
     let share = answer.share_snippets(query);
     json!({
         "html": {
-            "headline": views::text(&answer.headline).0,
-            "detail": views::text(&answer.detail).0,
-            "rings": picture::rings(&comparison).0,
-            "rows": views::rows(&comparison).0,
+            "headline": text(&answer.headline).0,
+            "detail": text(&answer.detail).0,
+            "rings": comparison.assumptions.tenant.draw(releases).0,
+            "size": size::to_html(&comparison).0,
+            "rows": views::rows(&comparison, query).0,
             "route": views::route(&comparison).0,
         },
         "headline": answer.headline,

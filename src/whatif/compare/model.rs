@@ -8,11 +8,11 @@ use ringside_engine::internal::IndexIntervals;
 use crate::change::driver::RecordedRun;
 use crate::change::release::Mode;
 use crate::change::route::ChangeRoute;
-use crate::change::upgrade::Upgrade;
-use crate::sim::experiment::rolling_update::RequestKind;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::zone_sizes::even_zone_sizes;
+use crate::whatif::load::streams::{LimitOutlook, Tenant};
+use crate::whatif::questions::restart::{rollout_minutes, typical_restart};
 use crate::whatif::unit::MINUTES_PER_MONTH;
 
 /// Values within this factor of each other count as the same, because random tokens differ as much.
@@ -20,7 +20,8 @@ const NOISE: f64 = 1.05;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Assumptions {
-    pub(super) megabytes: usize,
+    pub(super) bytes_per_second: f64,
+    pub(super) tenant: Tenant,
     pub(super) streams_per_push: usize,
     /// For how long each ingester is down in a month.
     pub(super) down_minutes: usize,
@@ -71,6 +72,7 @@ pub(super) struct Comparison {
     pub(super) rows: Vec<Row>,
     pub(super) has_restart_costs: bool,
     pub(super) route: ChangeRoute,
+    pub(super) limit: LimitOutlook,
     /// `None` until it is simulated.
     pub(super) runs: Option<Runs>,
 }
@@ -145,11 +147,7 @@ impl Comparison {
             || now.spare().is_some() != after.spare().is_some();
         let mut rows = vec![
             Row::of_spare(Metric::SpareIngesters, shapes.map(ClusterShape::spare)),
-            Row::of_cost(
-                Metric::Load,
-                load.busiest.map(|share| share * assumptions.megabytes as f64 * 1e6),
-                0.0,
-            ),
+            Row::of_cost(Metric::Load, load.busiest.map(|share| share * assumptions.bytes_per_second), 0.0),
             Row {
                 metric: Metric::MovedStreams,
                 values: [None, Some(load.moved_streams)],
@@ -198,25 +196,22 @@ impl Comparison {
         rows.sort_by_key(|row| (row.trend, row.metric));
         rows[1..].sort_by_key(|row| (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric));
         let route = ChangeRoute::between(now, after, assumptions.mode);
-        Self { asked, shapes, assumptions, rows, has_restart_costs: false, route, runs: None }
+        let limit = assumptions.tenant.outlook(&route.releases());
+        Self { limit, asked, shapes, assumptions, rows, has_restart_costs: false, route, runs: None }
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {
         let costs = self.shapes.map(|shape| {
             shape.spare()?;
-            let outcome = Upgrade::restart(shape.cluster()).estimate().ok()?.outcome;
-            outcome.finished.then_some(outcome)
+            typical_restart(shape)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {
-                let minutes = |time: Duration| time.as_secs_f64() / 60.0;
                 *value = match (row.metric, cost) {
-                    // The time is scaled up from a few pods, so seconds would look too exact.
-                    (Metric::RestartTime, Some(cost)) => Some(minutes(cost.lasts).round()),
-                    (Metric::RestartFailures, Some(cost)) => Some(minutes(
-                        cost.failure_duration(RequestKind::Pushes)
-                            .max(cost.failure_duration(RequestKind::Queries)),
-                    )),
+                    (Metric::RestartTime, Some(cost)) => Some(rollout_minutes(cost)),
+                    (Metric::RestartFailures, Some(cost)) => {
+                        Some(cost.value("pushes_fail_for").max(cost.value("queries_fail_for")) / 60.0)
+                    }
                     _ => *value,
                 };
             }

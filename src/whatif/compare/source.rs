@@ -6,9 +6,8 @@ use crate::base::text::{format_list, plural_without_separators as plural};
 use crate::change::release::Mode;
 use crate::cluster::endpoints::ring;
 use crate::doctor::config::{self, ChartValues, ConfigFlavour, ConfigReport, EffectiveValue};
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::simulator::setup::shape::{ClusterShape, Strategy, switch_name};
 use crate::whatif::WhatIfQuery;
-use crate::whatif::parameter::switch_name;
 
 const NO_COUNT: &str = "Enter the number of ingesters: none was found in this text.";
 

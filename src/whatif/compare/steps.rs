@@ -52,17 +52,12 @@ impl Comparison {
                 format_ratio(ratio)
             ));
         }
-        // An ingester works out its share of the limit from its own factor and the size of the ring.
-        let lowers_limit = |Step { before, after, .. }: &Step| {
-            after.write_ring().ingesters > before.write_ring().ingesters
-                || after.shape.replication_factor < before.write_factor.max(after.write_factor)
-        };
-        if route.steps.iter().any(lowers_limit) {
-            sentences.push(
-                "Raise `max_global_streams_per_user` in the runtime overrides, or ingesters can refuse new streams \
-                 on the way. Without `use_owned_stream_count`, they still count the streams that have moved away."
-                    .into(),
-            );
+        let tenant = self.assumptions.tenant;
+        // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
+        if self.limit.refused_share > 0.0
+            || self.limit.needed_limit > 1.05 * tenant.outlook(&[route.start]).needed_limit
+        {
+            sentences.extend(tenant.advise(self.limit));
         }
         (!sentences.is_empty()).then(|| StepText { title: PREPARATION.into(), text: sentences.join(" ") })
     }

@@ -1,3 +1,5 @@
+use std::collections::BTreeMap;
+
 use serde_json::json;
 
 use super::model::{Metric, Trend};
@@ -7,13 +9,20 @@ use crate::base::time::Instant;
 use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
 use crate::plan::PlanRequest;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::{Permalink, RunLink};
 use crate::snapshots::assert_snapshots;
 use crate::sweep;
+use crate::whatif::load::streams::Tenant;
 use crate::whatif::respond;
 
-const ASSUMED: Assumptions =
-    Assumptions { megabytes: 10, streams_per_push: 1, down_minutes: 60, mode: Mode::Distributed };
+const ASSUMED: Assumptions = Assumptions {
+    bytes_per_second: 10e6,
+    tenant: Tenant { streams: 4_000, limit: 5_000 },
+    streams_per_push: 1,
+    down_minutes: 60,
+    mode: Mode::Distributed,
+};
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
     WhatIfQuery::from_link(&format!("{name}.html?{settings}")).unwrap()
@@ -87,37 +96,65 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
 }
 
 #[test]
-fn all_pages_agree_on_the_same_cluster() {
+fn the_page_behind_a_row_shows_that_rows_number() {
+    let asked = query("compare", "");
+    for case in sweep::seeds(3, 40) {
+        let mut prng = Prng::stream(1, "links", case);
+        let now = random_shape(&mut prng, 9);
+        let after = if case % 3 == 0 {
+            now.resized(now.ingesters + 3, now.zones)
+        } else {
+            random_shape(&mut prng, 14)
+        };
+        let comparison = Comparison::new([now, after], ASSUMED).with_restart_costs();
+        let mut pages = BTreeMap::new();
+        for row in &comparison.rows {
+            let Some(linked) = links::question_behind(row.metric, &comparison, &asked) else { continue };
+            let page = pages.entry(linked.question.name).or_insert_with(|| {
+                let opened = query(linked.question.name, &linked.to_query_string());
+                let answer = opened.answer().unwrap();
+                let notes: String = Supplement::of(&opened).notes.into_iter().map(|note| note.text).collect();
+                [answer.headline, answer.detail, notes].join("\n")
+            });
+            let headline = page.lines().next().unwrap();
+            let value = row.values[1].unwrap();
+            let is_shown = match (row.metric, value) {
+                (Metric::LostLines, _) => headline.contains("logs are lost") == (value > 0.0),
+                (Metric::HiddenLines, 0.0) => !headline.contains("hidden"),
+                (Metric::RestartFailures, 0.0) => {
+                    headline.contains("no request fails") || headline.contains("a moment")
+                }
+                (Metric::SpareIngesters | Metric::SpareZones, 0.0) => headline.contains("can’t lose any"),
+                (Metric::SpareIngesters, _) => {
+                    headline.contains(&format!("Lose {value} of")) && headline.contains("nothing fails")
+                }
+                (Metric::SpareZones, 1.0) => headline.starts_with("Lose a zone, and nothing fails"),
+                (Metric::FailedPushes | Metric::FailedQueries, ..0.02) => page.contains("practically never"),
+                (metric, _) => page.contains(&metric.format(value)),
+            };
+            assert!(is_shown, "{case}: {now:?} {after:?} {row:?}\n{page}");
+        }
+    }
+}
+
+#[test]
+fn five_terabytes_a_day_suggest_10_to_25_ingesters_and_twice_that_traffic_between_zones() {
+    let [size, traffic, _] = size::describe(&compare(&query("compare", "zones=3&per_day=5tb")));
+
+    assert!(size.text.contains("10 to 25") && traffic.text.contains("10\u{202f}TB"), "{size:?} {traffic:?}");
+    for volume in ["5", "-1 TB", "NaN GB", "1e9 TB", "5 PB"] {
+        assert!(query("compare", "").set("per_day", volume).unwrap_err().to_string().contains("GB or TB"));
+    }
+}
+
+#[test]
+fn before_you_merge_has_the_same_load() {
     for zones in [0, 3] {
         let (small, large) = if zones == 0 { (4, 6) } else { (3, 6) };
         let answer = |name: &str, settings: String| {
             query(name, &format!("zones={zones}&{settings}")).answer().unwrap()
         };
         let compared = answer("compare", format!("ingesters={small}&after_ingesters={large}"));
-        let value = |metric: &str| compared.points[1].value(metric);
-        let marked = |answer: &WhatIfAnswer, metric: &str| answer.points[answer.marked].value(metric);
-
-        let growth = answer("add-ingesters", format!("ingesters={small}&added={}", large - small));
-        for metric in ["busiest_bytes_per_second", "streams_moved"] {
-            assert!((marked(&growth, metric) / value(metric) - 1.0).abs() < 1e-9, "{metric}");
-        }
-        let factor = answer("replication-factor", format!("ingesters={large}"));
-        for metric in ["push_minutes", "query_minutes"] {
-            assert_eq!(marked(&factor, metric), value(metric));
-        }
-        assert_eq!(marked(&factor, "pushes_may_lose"), value("ingesters_may_lose"));
-
-        // Both simulate, but with other seeds.
-        let mut restart = query("restart", &format!("zones={zones}&ingesters={large}"));
-        restart.runs = 1;
-        let restart = restart.answer().unwrap();
-        assert_eq!((marked(&restart, "lasts") / 60.0).round(), value("restart_minutes").round());
-        let failure_secs = marked(&restart, "pushes_fail_for").max(marked(&restart, "queries_fail_for"));
-        assert!(
-            (failure_secs - value("restart_failure_minutes") * 60.0).abs() <= 2.0,
-            "{failure_secs} {compared:?}"
-        );
-
         let values = |count: usize| {
             let values = include_str!("../../../content/values.yaml")
                 .replace("replicas: 6", &format!("replicas: {count}"));
@@ -155,7 +192,7 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
         ("after_ingesters=3", &["6 minutes", "`ingester.replicas: 3`"][..]),
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
-        ("after_ingesters=9", &["use_owned_stream_count"]),
+        ("after_ingesters=9", &["max_global_streams_per_user"]),
         ("volumes=off&after_heartbeat_timeout=120", &["prepare_shutdown", "OnDelete", "RollingUpdate"]),
         (
             "after_zones=3&after_how=zone-after-zone",

@@ -9,7 +9,7 @@ use crate::change::driver::RecordedRun;
 use crate::change::harm::{Harm, HiddenLines};
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::{Action, Purpose, Wait};
-use crate::draw::timeline::format_share;
+use crate::whatif::notes::describe_streams;
 
 /// Texts that don't apply are empty.
 #[derive(Default)]
@@ -33,7 +33,13 @@ impl Verdict {
         };
         let route = &comparison.route;
         let at_once = match &runs.at_once {
-            Some((route, run)) => describe_harm("All at once", &run.harm, route),
+            Some((route, run)) => {
+                let mut text = describe_harm("All at once", &run.harm, route);
+                if comparison.assumptions.tenant.outlook(&route.releases()).refused_share > 0.0 {
+                    text += " The stream limit refuses new streams.";
+                }
+                text
+            }
             None if route.at_once().is_none() => {
                 "Kubernetes refuses to change volumes in one upgrade.".into()
             }
@@ -127,15 +133,6 @@ fn describe_new_lines(hidden: Option<HiddenLines>, route: &ChangeRoute) -> Strin
             "A line that arrives just as a pod stops gets one copy fewer, so queries can miss it while another pod restarts.".into()
         }
         None => String::new(),
-    }
-}
-
-/// Shares vary with the tokens.
-fn describe_streams(share: f64) -> String {
-    match share {
-        0.995.. => "all streams".into(),
-        0.01.. => format!("about {} of streams", format_share(share)),
-        _ => "a few streams".into(),
     }
 }
 

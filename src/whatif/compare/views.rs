@@ -2,36 +2,29 @@
 
 use maud::{Markup, PreEscaped, html};
 
-use super::model::{Comparison, Metric, Row, Trend};
+use super::links::question_behind;
+use super::model::{Comparison, Row, Trend};
+use super::size;
 use super::steps::mark_steps;
 use super::verdict::Verdict;
 use super::words::{describe_size, describe_strategy};
-use crate::base::markdown::{TextSpan, parse_spans};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::change::driver::RecordedRun;
 use crate::change::route::ChangeRoute;
 use crate::draw::rollout::RolloutLanes;
+use crate::simulator::setup::shape::switch_name;
 use crate::simulator::share::{Permalink, RunLink};
-use crate::whatif::WhatIfQuery;
-use crate::whatif::parameter::switch_name;
+use crate::whatif::notes::text;
+use crate::whatif::{ChartUnit, WhatIfQuery};
 
-pub(super) fn text(text: &str) -> Markup {
-    html! {
-        @for span in parse_spans(text) {
-            @match span {
-                TextSpan::Words(words) => (words),
-                TextSpan::Code(code) => code { (code) },
-            }
-        }
-    }
-}
-
-pub(super) fn rows(comparison: &Comparison) -> Markup {
+pub(super) fn rows(comparison: &Comparison, query: &WhatIfQuery) -> Markup {
     html! {
         @for row in &comparison.rows {
             @let (label, note) = row.metric.label();
             tr class=(trend_class(row)) data-far-worse[row.is_far_worse()] {
-                th scope="row" { a href=(question_link(comparison, row.metric)) { (label) } small { (note) } }
+                @let question = question_behind(row.metric, comparison, query);
+                @let link = question.map(|query| format!("{}.html?{}", query.question.name, query.to_query_string()));
+                th scope="row" { a href=[link] { (label) } small { (note) } }
                 @for cell in row.cells(comparison.has_restart_costs) { td { (cell) } }
             }
         }
@@ -45,38 +38,6 @@ fn trend_class(row: &Row) -> &'static str {
         Trend::Different => "different",
         Trend::Same => "same",
     }
-}
-
-/// Asks the question that explains `metric` about the second cluster, with the numbers that it can take.
-fn question_link(comparison: &Comparison, metric: Metric) -> String {
-    let question = match metric {
-        Metric::SpareIngesters => "lose-ingesters",
-        Metric::SpareZones => "lose-a-zone",
-        Metric::RestartFailures | Metric::RestartTime | Metric::LostLines | Metric::HiddenLines => "restart",
-        Metric::HeartbeatTimeout => "heartbeats",
-        Metric::Load | Metric::MovedStreams => "add-ingesters",
-        Metric::FailedPushes | Metric::FailedQueries => "replication-factor",
-    };
-    let ([now, after], assumed) = (comparison.shapes, comparison.assumptions);
-    let Ok(mut query) = WhatIfQuery::new(question) else { return "index.html".into() };
-    // That question only grows a cluster.
-    let is_growth = matches!(metric, Metric::Load | Metric::MovedStreams);
-    for (name, value) in [
-        ("ingesters", if is_growth { now.ingesters.min(after.ingesters) } else { after.ingesters }),
-        ("added", now.ingesters.abs_diff(after.ingesters)),
-        ("lost", after.spare().map_or(0, |spare| spare + 1)),
-        ("zones", after.aware_zones()),
-        ("replication_factor", after.replication_factor),
-        ("heartbeat_timeout", after.heartbeat_timeout_secs as usize),
-        ("megabytes", assumed.megabytes),
-        ("streams_per_push", assumed.streams_per_push),
-        ("down_minutes", assumed.down_minutes),
-    ] {
-        _ = query.set(name, &value.to_string());
-    }
-    _ = query.set("zone_awareness", if after.is_zone_aware { "on" } else { "off" });
-    _ = query.set("how", after.strategy.name());
-    format!("{question}.html?{}", query.to_query_string())
 }
 
 pub(super) fn route(comparison: &Comparison) -> Markup {
@@ -170,11 +131,15 @@ pub(super) fn markdown(comparison: &Comparison) -> String {
     }
     let assumed = comparison.assumptions;
     text += &format!(
-        "\nAssumes {} MB/s of logs, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL.\n",
-        assumed.megabytes,
+        "\nAssumes {} of logs in {}, a stream limit of {}, {} in a push, each ingester down {} a month, and 30 s to flush or to replay the WAL.\n",
+        ChartUnit::BytesPerSecond.format(assumed.bytes_per_second),
+        plural(assumed.tenant.streams, "stream"),
+        assumed.tenant.limit,
         plural(assumed.streams_per_push, "stream"),
         plural(assumed.down_minutes, "minute"),
     );
+    text.push('\n');
+    text.extend(size::describe(comparison).map(|note| format!("- **{}** {}\n", note.title, note.text)));
     if comparison.route.steps.is_empty() {
         return text;
     }

@@ -6,6 +6,7 @@ use super::model::{Comparison, Metric, Row, Trend};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::base::time::DurationStyle;
 use crate::change::route::step::{Action, Purpose};
+use crate::draw::timeline::format_share;
 use crate::dskit::ring::push_quorum;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::ChartUnit;
@@ -26,13 +27,13 @@ impl Metric {
             Self::HeartbeatTimeout => ("Time until UNHEALTHY", "for a dead or a hung ingester, at most"),
             Self::Load => ("Load on the busiest ingester", "copies included"),
             Self::MovedStreams => ("Streams that move", "their set of ingesters changes"),
-            Self::FailedPushes => ("Failed pushes a month", "the time in which a stream lacks a quorum"),
-            Self::FailedQueries => ("Failed queries a month", "the time in which too many are down"),
+            Self::FailedPushes => ("Failed pushes a month", "without restarts"),
+            Self::FailedQueries => ("Failed queries a month", "without restarts"),
             Self::RestartTime => ("A restart of all pods", "until the last one is Ready"),
         }
     }
 
-    fn format(self, value: f64) -> String {
+    pub(super) fn format(self, value: f64) -> String {
         match self {
             Self::SpareIngesters | Self::SpareZones => format_short_number(value),
             Self::LostLines => if value > 0.0 { "all" } else { "none" }.into(),
@@ -230,10 +231,16 @@ impl Comparison {
     /// A sentence on how to change the size; empty unless that is the whole route.
     fn describe_way(&self) -> String {
         let Some(first) = self.route.steps.first() else { return String::new() };
+        if self.limit.refused_share > 0.0 {
+            return format!(
+                "Raise the stream limit first, or up to {} of new streams are refused.",
+                format_share(self.limit.refused_share)
+            );
+        }
         let wait = DurationStyle::Words
             .format(first.wait.map(|wait| wait.duration(self.route.timers)).unwrap_or_default());
         let way = match (&first.action, self.route.steps.len()) {
-            (Action::Upgrade(Purpose::Grow), 1) => "Add them once the stream limit has room".into(),
+            (Action::Upgrade(Purpose::Grow), 1) => "Add them all at once".into(),
             (Action::Remove(_), 1) if first.rounds(self.route.timers).len() == 1 => {
                 "Let it flush its logs first".into()
             }

@@ -1,7 +1,9 @@
 //! Builds rings from generated tokens, and lists their replica sets.
 
+use crate::change::release::{Mode, Release};
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig};
 use crate::plan::tolerance::{RingMember, Rings};
+use crate::sim::LifecyclerOptions;
 use crate::simulator::setup::shape::ClusterShape;
 
 /// Builds a ring with one ACTIVE ingester for each list of tokens, in the same order. `zones` holds each
@@ -40,15 +42,23 @@ pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
 
 impl ClusterShape {
     pub(crate) fn rings(self) -> Rings {
-        let cluster = self.cluster();
-        let members = cluster.ingester_sets().flat_map(|set| {
-            set.pod_names().into_iter().map(|name| RingMember::new(name, set.zone_of(0).to_owned()))
-        });
+        Release::new(self, Mode::Distributed).rings()
+    }
+}
+
+impl Release {
+    /// With random tokens, as distributors see it.
+    pub(crate) fn rings(self) -> Rings {
+        let mut members = Vec::new();
+        for set in self.ingester_sets() {
+            let zone = set.group.zones.first().map_or("zone-default", String::as_str);
+            members.extend(set.pod_names().into_iter().map(|name| RingMember::new(name, zone.to_owned())));
+        }
         let config = RingConfig {
-            replication_factor: self.replication_factor,
-            zone_awareness_enabled: self.is_zone_aware,
+            replication_factor: self.write_factor,
+            zone_awareness_enabled: self.write_ring().is_zone_aware,
             ..RingConfig::default()
         };
-        Rings::new(&members.collect::<Vec<_>>(), config, cluster.options.lifecycler.num_tokens)
+        Rings::new(&members, config, LifecyclerOptions::default().num_tokens)
     }
 }

@@ -136,6 +136,26 @@ impl ReplicaMap {
         self.loss_impact(lost).0
     }
 
+    /// The share of streams that have at most `copies` left. `None` if no tokens could make a stream so unlucky.
+    pub(crate) fn share_with_copies_up_to(&self, copies: usize, lost: u128) -> Option<f64> {
+        let zones_hit = self.zones.iter().filter(|zone| *zone & lost != 0).count();
+        let most_lost = if self.zones.is_empty() { lost.count_ones() as usize } else { zones_hit };
+        let thin = self
+            .replica_sets
+            .iter()
+            .filter(|(replicas, _)| (replicas & !lost).count_ones() as usize <= copies);
+        (self.replicas_per_stream() <= copies + most_lost).then(|| thin.map(|(_, share)| share).sum())
+    }
+
+    /// How many ingesters or zones a query leaves out once these are forgotten. `None` if queries fail then.
+    pub(crate) fn query_spare_without(&self, forgotten: u128) -> Option<usize> {
+        let count = self.ingester_count - forgotten.count_ones() as usize;
+        match self.zones.iter().filter(|zone| *zone & !forgotten != 0).count() {
+            0 => count.checked_sub(query_quorum(count, self.replication_factor)),
+            zones => Some(query_spare_zones(zones, self.replication_factor)),
+        }
+    }
+
     /// Whether queries of recent logs fail without the `lost` ingesters.
     pub(crate) fn queries_fail(&self, lost: u128) -> bool {
         let lost = lost | self.already_down;

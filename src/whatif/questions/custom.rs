@@ -10,6 +10,7 @@ use crate::sim::{Scenario, ScenarioError};
 use crate::simulator::setup::settings;
 use crate::simulator::share::Permalink;
 use crate::whatif::example_runs::FIRST_STEP_AT;
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Parameter, Question, Samples, SecondAxis, SuggestedValue,
     WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, example_runs,
@@ -68,6 +69,7 @@ pub(crate) static CUSTOM: Question = Question {
         ),
     ],
     runs: 5,
+    supplement: |_| Supplement::default(),
     create_jobs,
     build_answer,
 };

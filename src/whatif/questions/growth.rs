@@ -3,10 +3,13 @@
 
 use serde_json::json;
 
+use crate::change::release::{Mode, Release};
 use crate::plan::tolerance::{LoadChange, TYPICAL_RING_COUNT};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
-use crate::whatif::parameter::INGEST_RATE_MB;
+use crate::whatif::notes::AnswerNote;
+use crate::whatif::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAM_LIMIT, STREAMS};
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, example_runs,
@@ -18,14 +21,17 @@ pub(crate) static ADD_INGESTERS: Question = Question {
     name: "add-ingesters",
     title: "I add ingesters?",
     knobs: &[
-        Parameter::new("ingesters", "ingesters now", AllowedValues::Number(3, 60), "6"),
+        Parameter::new("ingesters", "ingesters now", AllowedValues::Number(1, 100), "6"),
         Parameter::new("added", "added", AllowedValues::Number(1, MAX_ADDED_INGESTERS), "1"),
-        Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
-            .with_suggestions(&["1", "3", "5"]),
+        FACTOR,
         ZONES,
         INGEST_RATE_MB,
+        PER_DAY,
+        STREAMS,
+        STREAM_LIMIT,
     ],
     runs: TYPICAL_RING_COUNT,
+    supplement,
     create_jobs: |query| {
         let [count, zones, factor] =
             ["ingesters", ZONES.name, "replication_factor"].map(|name| query.number_value(name));
@@ -38,6 +44,20 @@ pub(crate) static ADD_INGESTERS: Question = Question {
     },
     build_answer: |query, samples| build_answer(query, samples),
 };
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    let now = query.shape("");
+    let after = now.resized(now.ingesters + query.number_value("added"), now.zones);
+    let releases = [now, after].map(|shape| Release::new(shape, Mode::Distributed));
+    let tenant = query.tenant();
+    let text = match tenant.advise(tenant.outlook(&releases)) {
+        Some(advice) => format!(
+            "{advice} With `use_owned_stream_count: true`, moved streams stop counting within a minute."
+        ),
+        None => "It has room for these streams, although each ingester’s share of it falls.".into(),
+    };
+    Supplement { notes: vec![AnswerNote { title: "The stream limit", text }], picture: tenant.draw(releases) }
+}
 
 /// Compares one random ring before and after it grows. Returns the share of streams with a moved replica, the
 /// share of replicas that move, and the busiest ingester's share of streams before and after.
@@ -66,7 +86,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (old_count, added) = (query.number_value("ingesters"), query.number_value("added"));
     let (replication_factor, zone_count) =
         (query.number_value("replication_factor"), query.number_value(ZONES.name));
-    let bytes_per_second = query.number_value(INGEST_RATE_MB.name) as f64 * 1e6;
+    let bytes_per_second = query.bytes_per_second();
     let busiest_load = |runs: &Samples, metric: usize| {
         Estimate::median(runs.iter().map(|run| run[metric] * bytes_per_second))
     };
@@ -87,7 +107,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_point = &points[added - 1];
     let moved_share = selected_point.estimate("copies_moved");
     let noun = if added == 1 { "ingester" } else { "ingesters" };
-    let format_load = |estimate: Estimate| ChartUnit::BytesPerSecond.format(estimate.rounded(estimate.value));
+    let format_load = |estimate: Estimate| ChartUnit::BytesPerSecond.format(estimate.value);
     let [load_before, load_after] =
         [2, 3].map(|metric| format_load(busiest_load(&samples[added - 1], metric)));
     let load_clause = if load_before == load_after {
@@ -98,7 +118,10 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let zone_names: Vec<_> = (0..zone_count).map(|zone| format!("zone-{zone}")).collect();
     let second_sentence = match format_unequal_sizes(&even_zone_sizes(old_count + added, zone_count)) {
         Some(sizes) => format!("The zones then have {sizes} ingesters, so add the same number to each."),
-        None => "Existing logs stay where they are.".to_owned(),
+        None => format!(
+            "{} of streams get another set of ingesters, but existing logs stay where they are.",
+            ChartUnit::Share.format(selected_point.value("streams_moved"))
+        ),
     };
     WhatIfAnswer {
         headline: format!(

@@ -1,25 +1,26 @@
 //! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
 //! generates a new random ring.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-
-use crate::base::prng::Prng;
-use crate::dskit::ring::{
-    LookupBuffer, Operation, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
-};
-use crate::whatif::counting::random_ring;
-use crate::whatif::parameter::INGEST_RATE_MB;
+use crate::base::text::{format_count, plural};
+use crate::whatif::counting::zone_sizes::ZONES;
+use crate::whatif::load::bars::{BarGroup, Line, LoadBar, draw_bars};
+use crate::whatif::load::uneven::{Cause, LoadModel, LoadSample, TokenStrategy};
+use crate::whatif::notes::AnswerNote;
+use crate::whatif::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAMS};
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
-    AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, Estimate, JobKind, Parameter, Question, Samples,
-    WhatIfAnswer, WhatIfJob, WhatIfQuery, build_points,
+    AllowedValues, ChartUnit, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer, WhatIfJob,
+    WhatIfQuery, WhatifError, build_points,
 };
+
+/// More shards of one stream spread no better.
+const MAX_SHARDS: usize = 1_024;
 
 pub(crate) static HOT_STREAM: Question = Question {
     name: "hot-stream",
     title: "one stream is much hotter?",
     knobs: &[
-        Parameter::new("shards", "the hottest stream is split into", AllowedValues::Number(1, 64), "1")
+        Parameter::new("shards", "fewest shards of the hottest stream", AllowedValues::Number(1, 64), "1")
             .with_suggestions(&["1", "2", "4", "8", "16", "32", "64"]),
         Parameter::new(
             "split",
@@ -27,7 +28,7 @@ pub(crate) static HOT_STREAM: Question = Question {
             AllowedValues::OneOf(&[SPLIT_ALL_LARGE, "only_the_hottest"]),
             SPLIT_ALL_LARGE,
         ),
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 60), "30")
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "30")
             .with_suggestions(&["9", "30", "60"]),
         Parameter::new(
             "tokens",
@@ -36,27 +37,27 @@ pub(crate) static HOT_STREAM: Question = Question {
             "128",
         ),
         INGEST_RATE_MB,
+        PER_DAY,
+        Parameter { default: "3", ..ZONES },
+        FACTOR,
+        Parameter { choice: AllowedValues::Number(1, 10_000), default: "1000", ..STREAMS },
+        Parameter::new(
+            "desired_rate",
+            "desired_rate in KB/s (0: off)",
+            AllowedValues::Number(0, 1_000_000),
+            "1536",
+        ),
     ],
     runs: 40,
+    supplement: |query| read_model(query).map(|model| supplement(query, &model)).unwrap_or_default(),
     create_jobs: |query| {
-        let ingester_count = query.number_value("ingesters");
-        let tokens = match query.text_value("tokens") {
-            SPREAD_MINIMIZING => {
-                TokenStrategy::SpreadMinimizing(Arc::new(spread_minimizing_ring(ingester_count)?))
-            }
-            _ => TokenStrategy::Random(query.number_value("tokens")),
-        };
+        let model = read_model(query)?;
         let job = |shards: &String| WhatIfJob {
-            kind: JobKind::Load(LoadModel {
-                ingester_count,
-                tokens: tokens.clone(),
-                shard_count: shards.parse().unwrap_or(1),
-                splits_all_large: query.text_value("split") == SPLIT_ALL_LARGE,
-            }),
+            kind: JobKind::Load(LoadModel { shard_count: shards.parse().unwrap_or(1), ..model.clone() }),
         };
-        Ok(query.axis_values("shards").0.iter().map(job).collect())
+        Ok(query.axis_through("shards", model.shard_count).0.iter().map(job).collect())
     },
-    build_answer: |query, samples| build_answer(query, samples),
+    build_answer,
 };
 
 /// The value of the `split` parameter that shards every large stream, as Loki's `shard_streams` does.
@@ -65,136 +66,133 @@ const SPLIT_ALL_LARGE: &str = "all_large_ones";
 /// ingester 512 of them, so there is no count to choose.
 const SPREAD_MINIMIZING: &str = "spread-minimizing";
 
-/// A ring with one zone per replica, loaded with streams whose sizes follow Zipf's law.
-#[derive(Debug)]
-pub(crate) struct LoadModel {
-    ingester_count: usize,
-    tokens: TokenStrategy,
-    /// The number of shards of the largest stream.
-    shard_count: usize,
-    /// Whether the other large streams are also split.
-    splits_all_large: bool,
-}
-
-#[derive(Debug, Clone)]
-enum TokenStrategy {
-    /// The number of random tokens per ingester. Every run generates new tokens.
-    Random(usize),
-    /// Spread-minimizing tokens are deterministic, so all runs share one ring.
-    SpreadMinimizing(Arc<Ring>),
-}
-
-fn zone_aware_ring(tokens: impl IntoIterator<Item = Vec<u32>>) -> Ring {
-    let config = RingConfig {
-        replication_factor: DEFAULT_REPLICATION_FACTOR,
-        zone_awareness_enabled: true,
-        ..RingConfig::default()
+fn read_model(query: &WhatIfQuery) -> Result<LoadModel, WhatifError> {
+    let shape = query.shape("");
+    let tokens = match query.text_value("tokens") {
+        SPREAD_MINIMIZING => TokenStrategy::spread_minimizing(shape)?,
+        _ => TokenStrategy::Random(query.number_value("tokens")),
     };
-    let tokens: Vec<_> = tokens.into_iter().collect();
-    let zones: Vec<_> = (0..tokens.len()).map(|index| index % DEFAULT_REPLICATION_FACTOR).collect();
-    random_ring::build_ring(tokens, &zones, config)
+    Ok(LoadModel {
+        shape,
+        tokens,
+        stream_count: query.number_value(STREAMS.name),
+        shard_count: shard_count(query),
+        splits_all_large: query.text_value("split") == SPLIT_ALL_LARGE,
+    })
 }
 
-fn spread_minimizing_ring(ingester_count: usize) -> Result<Ring, SpreadMinimizingError> {
-    const ZONES: [&str; DEFAULT_REPLICATION_FACTOR] = ["zone-0", "zone-1", "zone-2"];
+/// In bytes per second.
+fn hottest_rate(query: &WhatIfQuery) -> f64 {
+    query.bytes_per_second()
+        / (1..=query.number_value(STREAMS.name)).map(|rank| 1.0 / rank as f64).sum::<f64>()
+}
 
-    let tokens_for = |index: usize| {
-        let name = format!("ingester-{}", index / DEFAULT_REPLICATION_FACTOR);
-        let zone = ZONES[index % DEFAULT_REPLICATION_FACTOR];
-        let generator = SpreadMinimizingTokenGenerator::new(&name, zone, &ZONES, false)?;
-        Ok(generator.generate_tokens(usize::MAX, &BTreeSet::new())?.to_vec())
+/// Loki makes one shard for each `desired_rate` of a stream's traffic.
+fn shard_count(query: &WhatIfQuery) -> usize {
+    let by_rate = match query.number_value("desired_rate") {
+        0 => 1,
+        kilobytes => (hottest_rate(query) / (1_024.0 * kilobytes as f64)).ceil() as usize,
     };
-    Ok(zone_aware_ring((0..ingester_count).map(tokens_for).collect::<Result<Vec<_>, _>>()?))
+    by_rate.clamp(query.number_value("shards"), MAX_SHARDS)
 }
 
-impl LoadModel {
-    /// Returns two ratios for one run: the largest share of the ring to the mean share, and the highest load
-    /// to the mean load.
-    pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Vec<f64> {
-        const STREAM_COUNT: usize = 1000;
+fn supplement(query: &WhatIfQuery, model: &LoadModel) -> Supplement {
+    let mut runs: Vec<_> =
+        (0..query.runs.clamp(1, HOT_STREAM.runs)).map(|index| model.measure(query.seed, index)).collect();
+    let sample = LoadSample::median(&runs.iter().map(|(sample, _)| *sample).collect::<Vec<_>>());
+    runs.sort_by(|(a, _), (b, _)| a.load_peak.total_cmp(&b.load_peak));
+    let (_, shares) = &runs[runs.len() / 2];
 
-        let ring = match &self.tokens {
-            TokenStrategy::SpreadMinimizing(ring) => ring.clone(),
-            TokenStrategy::Random(count) => {
-                let mut prng = Prng::stream(seed, "tokens", u64::from(run_index));
-                let tokens =
-                    (0..self.ingester_count).map(|_| (0..*count).map(|_| prng.next_u64() as u32).collect());
-                Arc::new(zone_aware_ring(tokens))
-            }
-        };
-        let owned_keys = ring.topology().owned_key_counts().into_iter().map(|keys| keys as f64);
-        let mut load = vec![0.0; self.ingester_count];
-        let mut buffer = LookupBuffer::default();
-        for stream in 0..STREAM_COUNT {
-            // Each stream has its own random generator, so its first shards keep their keys when the shard
-            // count changes.
-            let mut key_prng = Prng::stream(seed, "stream", u64::from(run_index) << 16 | stream as u64);
-            // Loki creates one shard for each `desired_rate` of a stream's traffic. The second stream has
-            // half the traffic of the first, so it gets half as many shards, and so on.
-            let shard_count = match stream {
-                0 => self.shard_count,
-                _ if self.splits_all_large => self.shard_count.div_ceil(stream + 1),
-                _ => 1,
-            };
-            let weight = 1.0 / ((stream + 1) * shard_count) as f64;
-            for _ in 0..shard_count {
-                let replicas =
-                    ring.trace(key_prng.next_u64() as u32, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
-                replicas.iter().for_each(|owner| load[*owner as usize] += weight);
-            }
+    let zones = model.shape.zones;
+    let rate = query.bytes_per_second();
+    let mut bars = Vec::new();
+    for (zone, set) in model.shape.cluster().ingester_sets().enumerate() {
+        let pods = set.pod_names().into_iter().zip(shares.iter().skip(zone).step_by(zones));
+        bars.extend(pods.map(|(pod, share)| LoadBar { pod, zone, load: share * rate, stale: 0.0 }));
+    }
+    let mean = rate * shares.iter().sum::<f64>() / shares.len() as f64;
+    let mut caption = plural(bars.len() as u64, "ingester");
+    if let idle @ 1.. = bars.iter().filter(|bar| bar.load == 0.0).count() {
+        caption += &format!(", {idle} of them idle");
+    }
+    let picture = draw_bars(
+        "Load on each ingester",
+        "In a typical ring. A stream’s labels decide where it goes, whatever the load there is.",
+        &[BarGroup { caption, bars, line: Some(Line::Mean(mean)) }],
+        |rate| ChartUnit::BytesPerSecond.format(rate),
+    );
+    let remedy = sample.cause(model.shape).map(|cause| describe_remedy(cause, query, model));
+    Supplement {
+        notes: remedy.map(|text| AnswerNote { title: "What helps", text }).into_iter().collect(),
+        picture,
+    }
+}
+
+fn describe_remedy(cause: Cause, query: &WhatIfQuery, model: &LoadModel) -> String {
+    const MIN_DESIRED_KILOBYTES: f64 = 16.0;
+
+    // With this many, the hottest stream's shards reach most ingesters a few times.
+    let shard_count =
+        (4 * model.shape.ingesters / model.shape.replica_count()).max(4 * model.shard_count).min(MAX_SHARDS);
+    let kilobytes = (hottest_rate(query) / 1_024.0 / shard_count as f64).ceil();
+    match cause {
+        Cause::UnequalZones => "Give every zone the same number of ingesters: each zone gets the same share of the logs.".into(),
+        Cause::Tokens => "Raise `num_tokens`, so that the ingesters’ shares of the ring differ less. More shards won’t help.".into(),
+        Cause::FewStreams | Cause::HotStream if kilobytes < MIN_DESIRED_KILOBYTES => {
+            "These streams are too small to be worth more shards. A label with more values spreads them.".into()
         }
-        let peak_to_mean = |values: &[f64]| {
-            let sum: f64 = values.iter().sum();
-            values.iter().copied().fold(0.0, f64::max) * self.ingester_count as f64 / sum.max(1e-12)
-        };
-        vec![peak_to_mean(&owned_keys.into_iter().collect::<Vec<_>>()), peak_to_mean(&load)]
+        Cause::FewStreams | Cause::HotStream => {
+            let split = LoadModel { shard_count, splits_all_large: true, ..model.clone() };
+            let peak = Estimate::median((0..9).map(|index| split.measure(query.seed, index).0.load_peak)).value;
+            format!(
+                "With `shard_streams.desired_rate: {kilobytes}KB`, the hottest stream gets about {shard_count} shards, and \
+                 the busiest ingester {peak:.1} times the mean. Each shard counts as a stream, and makes smaller chunks. \
+                 More ingesters don’t split a stream."
+            )
+        }
     }
 }
 
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
-    let bytes_per_second = query.number_value(INGEST_RATE_MB.name) as f64 * 1e6;
-    // The load of each ingester if the load were spread evenly.
+    let shape = query.shape("");
     let mean_load =
-        bytes_per_second * DEFAULT_REPLICATION_FACTOR as f64 / query.number_value("ingesters") as f64;
+        query.bytes_per_second() * shape.replica_count().min(shape.ingesters) as f64 / shape.ingesters as f64;
+    let decode = |runs: &Samples| runs.iter().map(|run| LoadSample::decode(run)).collect::<Vec<_>>();
     let metrics = |runs: &Samples| {
-        let median_of = |metric: usize| Estimate::median(runs.iter().map(|run| run[metric]));
-        let Estimate { value, low, high, runs } = median_of(1);
-        let busiest =
-            Estimate { value: value * mean_load, low: low * mean_load, high: high * mean_load, runs };
+        let runs = decode(runs);
         vec![
-            ("ownership_peak", median_of(0)),
-            ("load_peak", median_of(1)),
-            ("busiest_bytes_per_second", busiest),
+            ("ownership_peak", Estimate::median(runs.iter().map(|run| run.ownership_peak))),
+            ("load_peak", Estimate::median(runs.iter().map(|run| run.load_peak))),
+            ("busiest_bytes_per_second", Estimate::median(runs.iter().map(|run| run.load_peak * mean_load))),
         ]
     };
-    let (shard_counts, selected_index) = query.axis_values("shards");
+    let (shard_counts, selected_index) = query.axis_through("shards", shard_count(query));
     let points = build_points(shard_counts.iter().map(String::as_str), samples, metrics);
-    let load_peak = |index: usize| points[index].value("load_peak");
-    let last_index = points.len() - 1;
-    // Without shards, the text shows what the most shards would do.
-    let split_index = if selected_index == 0 { last_index } else { selected_index };
-    let (whole_peak, split_peak, shard_count) =
-        (load_peak(0), load_peak(split_index), &shard_counts[split_index]);
-    let headline = match selected_index {
-        0 => format!(
-            "With one hot stream, the busiest ingester gets {whole_peak:.1} times the mean load. With {shard_count} shards, it gets {split_peak:.1} times."
-        ),
-        _ => format!(
-            "Split the hot stream into {shard_count} shards, and the busiest ingester gets {split_peak:.1} times the mean load instead of {whole_peak:.1} times."
-        ),
+    let typical = LoadSample::median(&decode(&samples[selected_index]));
+    let reason = match typical.cause(shape) {
+        None => ", which is about even",
+        Some(Cause::UnequalZones) => ", mostly because the zones differ in size",
+        Some(Cause::Tokens) => ", mostly because of its tokens",
+        Some(Cause::FewStreams) => ", mostly because there are too few streams",
+        Some(Cause::HotStream) => ", mostly because of one hot stream",
     };
-    let tokens_note = match query.text_value("tokens") {
-        SPREAD_MINIMIZING => "Loki only has spread-minimizing tokens for partitions, not for ingesters.",
-        _ => "A stream always goes to the same 3 ingesters, unless shard_streams splits it.",
-    };
-    let [busiest, mean] = [points[selected_index].value("busiest_bytes_per_second"), mean_load]
+    let [busiest, mean, hottest] = [typical.load_peak * mean_load, mean_load, hottest_rate(query)]
         .map(|rate| ChartUnit::BytesPerSecond.format(rate));
+    let owners = plural(shape.replica_count() as u64, "ingester");
+    let placement = match shard_count(query) {
+        _ if query.text_value("tokens") == SPREAD_MINIMIZING => {
+            "Loki only has spread-minimizing tokens for partitions, not for ingesters.".into()
+        }
+        1 => format!("The hottest stream has {hottest} and isn’t sharded, so all of it goes to {owners}."),
+        count => format!("The hottest stream has {hottest} in {count} shards, and each goes to {owners}."),
+    };
     WhatIfAnswer {
-        headline,
-        detail: format!("The busiest ingester receives {busiest}, and the mean is {mean}. {tokens_note}"),
+        headline: format!("The busiest ingester gets {:.1} times the mean load{reason}.", typical.load_peak),
+        detail: format!("It receives {busiest}, and the mean is {mean}. {placement}"),
         method: format!(
-            "Median of {} runs on rings in 3 zones; 1,000 streams, the second half as large as the first, the third a third, and so on",
-            query.runs
+            "Median of {} random rings; of {} streams, the second is half as large as the first, the third a third, and so on",
+            query.runs,
+            format_count(query.number_value(STREAMS.name) as u64)
         ),
         axis: "shards",
         axis_words: "shards of the hottest stream",

@@ -16,6 +16,9 @@ use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, sha
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::counting::{loss_cases, zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
+use crate::whatif::notes::describe_lost_lines;
+use crate::whatif::parameter::FACTOR;
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
     WhatifError,
@@ -42,14 +45,14 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
     knobs: &[
         Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "10"),
         Parameter::new("lost", "lost", AllowedValues::Number(0, MAX_LOST_INGESTERS), "2"),
-        Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
-            .with_suggestions(&["1", "3", "5"]),
+        FACTOR,
         ZONES,
         STREAMS_PER_PUSH,
         Parameter::new("which", "exactly these ingesters", AllowedValues::Text { offers: Vec::new }, ""),
         ZONE_SIZES,
     ],
     runs: 0,
+    supplement,
     create_jobs: |query| {
         chosen_ingesters(query).and_then(|_| zone_sizes::parse_zone_sizes(query)).map(|_| Vec::new())
     },
@@ -163,6 +166,19 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         unit: ChartUnit::Share,
         link: can_simulate.then(|| cluster.loss_link(&title, &pods)).flatten(),
     }
+}
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    let model = LossModel::new(query);
+    let map = &model.replica_map;
+    let count = model.selected_lost_count;
+    if !model.is_generic_loss {
+        return describe_lost_lines(map, model.evaluate(count).worst_loss, None).into();
+    }
+    // The first pods are in different zones, as in the headline.
+    let mean = (!model.is_zone_aware)
+        .then(|| share_without_replicas(map.ingester_count, count, map.replicas_per_stream()));
+    describe_lost_lines(map, (1 << count) - 1, mean).into()
 }
 
 fn describe_method(query: &WhatIfQuery, has_chosen_ingesters: bool, is_exact: bool) -> String {

@@ -5,7 +5,7 @@ pub(super) mod growth;
 pub(super) mod hot_stream;
 pub(super) mod ingester_loss;
 pub(super) mod replication_factor;
-pub(crate) mod restart;
+pub(super) mod restart;
 pub(super) mod store_outage;
 pub(super) mod timing;
 pub(super) mod zone_loss;

@@ -5,7 +5,9 @@ use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::parameter::DOWN_MINUTES;
+use crate::whatif::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST};
+use crate::whatif::parameter::{DOWN_MINUTES, FACTOR};
+use crate::whatif::supplement::Supplement;
 use crate::whatif::unit::MINUTES_PER_MONTH;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
@@ -15,13 +17,14 @@ pub(crate) static REPLICATION_FACTOR: Question = Question {
     name: "replication-factor",
     title: "I change the replication factor?",
     knobs: &[
-        Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3"),
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 100), "10"),
+        FACTOR,
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "10"),
         ZONES,
         DOWN_MINUTES,
         STREAMS_PER_PUSH,
     ],
     runs: 0,
+    supplement,
     create_jobs: |_| Ok(Vec::new()),
     build_answer: |query, _| build_answer(query),
 };
@@ -98,6 +101,25 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
             &lost_targets,
         ),
     }
+}
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    let shape = query.shape("");
+    let Some(spare) = shape.spare() else { return Supplement::default() };
+    let kept = if spare == 0 {
+        "None is lost. But while one ingester is out of the ring, even for a restart, queries can fail or lack its recent lines."
+    } else {
+        "None is lost: each pod replays its WAL when it returns."
+    };
+    let lost = match shape.replica_count() {
+        1 => "Each lost disk takes its unflushed lines with it.".into(),
+        copies => format!(
+            "A line is lost if all its {copies} disks go before its flush, even one after the other. One that arrived \
+             while an ingester was down has fewer copies."
+        ),
+    };
+    vec![AnswerNote { title: DISKS_KEPT, text: kept.into() }, AnswerNote { title: DISKS_LOST, text: lost }]
+        .into()
 }
 
 fn data_point(model: &DowntimeModel<'_>, stream_count: usize) -> DataPoint {

@@ -3,24 +3,33 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use maud::{PreEscaped, html};
+use ringside_engine::internal::{IndexIntervals, RunSpec};
+
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::text::capitalize;
+use crate::base::time::DurationStyle;
 use crate::change::cluster::{Cluster, PodSet};
-use crate::change::driver::ChangeScript;
+use crate::change::driver::{ChangeRun, ChangeScript};
+use crate::change::harm::Harm;
 use crate::change::stage::{Stage, StageEnd};
-use crate::change::upgrade::Upgrade;
+use crate::change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
-use crate::sim::{Command, GoDuration, Scenario};
+use crate::sim::{Command, GoDuration, SimulationError};
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::breaking_points::describe_pushes;
 use crate::whatif::counting::replica_sets::share_without_replicas;
+use crate::whatif::counting::zone_sizes::ZONES;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
+use crate::whatif::notes::{AnswerNote, describe_streams};
+use crate::whatif::parameter::{FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, VOLUMES};
+use crate::whatif::supplement::Supplement;
 use crate::whatif::unit::describe_share;
 use crate::whatif::{
-    AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, DataPoint, Estimate, JobKind, Parameter, Question,
-    Samples, WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
+    AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
+    WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };
 
 /// The values of the `pace` parameter. The next pods restart as soon as the previous ones are Ready, or after
@@ -36,20 +45,10 @@ pub(crate) static RESTART: Question = Question {
     name: "restart",
     title: "I restart them all?",
     knobs: &[
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 30), "6"),
-        Parameter::new("zones", "zones", AllowedValues::OneOf(ZONE_COUNTS), "0"),
-        Parameter::new(
-            "how",
-            "with zones, they restart",
-            AllowedValues::OneOf(Strategy::NAMES),
-            "one-in-each-zone",
-        ),
-        Parameter::new(
-            "pace",
-            "seconds between restarts, or wait until Ready",
-            AllowedValues::OneOf(PACES),
-            "ready",
-        ),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "6"),
+        ZONES,
+        HOW,
+        Parameter::new("pace", "seconds to the next restart", AllowedValues::OneOf(PACES), "ready"),
         Parameter::new("wal_replay", "seconds to replay the WAL", AllowedValues::Number(0, 600), "30"),
         Parameter::new(
             "unregister_on_shutdown",
@@ -57,12 +56,25 @@ pub(crate) static RESTART: Question = Question {
             AllowedValues::OneOf(&["default", "true", "false"]),
             "default",
         ),
+        FACTOR,
+        VOLUMES,
+        FLUSH_ON_SHUTDOWN,
+        HEARTBEAT_TIMEOUT,
     ],
     runs: 5,
+    supplement,
     create_jobs: |query| {
-        let job = |axis_value: &&str| {
-            let rollout = RestartPlan::from_query(query, axis_value).script();
-            WhatIfJob { kind: JobKind::RollingRestart(Box::new(rollout)) }
+        if query.text_value("pace") != "ready" && query.number_value("ingesters") > MAX_PODS_PER_SET {
+            let allowed =
+                format!("at most {MAX_PODS_PER_SET}, unless each restart waits until the last pod is ready");
+            return Err(WhatifError::Value {
+                name: "ingesters".into(),
+                value: query.text_value("ingesters").into(),
+                allowed,
+            });
+        }
+        let job = |axis_value: &&str| WhatIfJob {
+            kind: JobKind::RollingRestart(Box::new(RestartPlan::from_query(query, axis_value))),
         };
         Ok(choose_axis(query).2.iter().map(job).collect())
     },
@@ -72,7 +84,7 @@ pub(crate) static RESTART: Question = Question {
 /// The name, the label and the values of the parameter that the chart compares.
 fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'static str]) {
     match query.text_value("pace") {
-        "ready" if query.number_value("zones") == 0 => ("zones", "zones", ZONE_COUNTS),
+        "ready" if query.number_value("zones") <= 1 => ("zones", "zones", ZONE_COUNTS),
         "ready" => ("how", "how they restart", Strategy::NAMES),
         _ => ("pace", "seconds to the next one", PACES),
     }
@@ -99,31 +111,67 @@ impl RolloutSample {
     }
 }
 
-pub(crate) fn simulate_rollout(
-    script: &ChangeScript,
-    seed: u64,
-    run_index: u32,
-) -> Result<Vec<f64>, WhatifError> {
-    let mut script = script.clone();
-    script.cluster.seed = seed.wrapping_add(u64::from(run_index));
-    let run = script.run()?;
-    let outcome = &run.outcome;
-    let lasts = outcome.lasts.as_secs_f64().max(1.0);
-    let weighted_secs = |kind: RequestKind| {
-        let add =
-            |sum: f64, period: &FailurePeriod| sum + period.share * (period.to - period.from).as_secs_f64();
-        outcome.failing.iter().filter(|period| period.what == kind).fold(0.0, add)
-    };
-    let failures = FailureSample {
-        pushes_failed: weighted_secs(RequestKind::Pushes) / lasts,
-        queries_failed: weighted_secs(RequestKind::Queries) / lasts,
-        first_failure: outcome.failing.first().map(|period| period.from.as_secs_f64()),
-        pushes_fail_for: outcome.failure_duration(RequestKind::Pushes).as_secs_f64(),
-        queries_fail_for: outcome.failure_duration(RequestKind::Queries).as_secs_f64(),
-    };
-    let streams_refused = weighted_secs(RequestKind::Pushes) / failures.pushes_fail_for.max(1.0);
-    Ok(RolloutSample { failures, lasts, streams_refused, queries_slow_for: run.slow_queries().as_secs_f64() }
+impl RestartPlan {
+    pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Result<Vec<f64>, WhatifError> {
+        let run = self.run(seed.wrapping_add(u64::from(run_index)))?;
+        let outcome = &run.outcome;
+        let lasts = outcome.lasts.as_secs_f64().max(1.0);
+        let weighted_secs = |kind: RequestKind| {
+            let add = |sum: f64, period: &FailurePeriod| {
+                sum + period.share * (period.to - period.from).as_secs_f64()
+            };
+            outcome.failing.iter().filter(|period| period.what == kind).fold(0.0, add)
+        };
+        let failures = FailureSample {
+            pushes_failed: weighted_secs(RequestKind::Pushes) / lasts,
+            queries_failed: weighted_secs(RequestKind::Queries) / lasts,
+            first_failure: outcome.failing.first().map(|period| period.from.as_secs_f64()),
+            pushes_fail_for: outcome.failure_duration(RequestKind::Pushes).as_secs_f64(),
+            queries_fail_for: outcome.failure_duration(RequestKind::Queries).as_secs_f64(),
+        };
+        let streams_refused = weighted_secs(RequestKind::Pushes) / failures.pushes_fail_for.max(1.0);
+        Ok(RolloutSample {
+            failures,
+            lasts,
+            streams_refused,
+            queries_slow_for: run.slow_queries().as_secs_f64(),
+        }
         .encode())
+    }
+
+    fn run(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
+        if self.interval_secs.is_some() {
+            let mut script = self.script();
+            script.cluster.seed = seed;
+            return script.run();
+        }
+        let mut run = Upgrade::restart(self.cluster.clone()).estimate(seed)?;
+        // The run may only have had some of the pods.
+        let batch = self.cluster.batches().swap_remove(0);
+        let share = self
+            .shape
+            .rings()
+            .impact_of_losing(|name, _| batch.iter().any(|pod| pod == name))
+            .unwritable_share;
+        for period in
+            run.outcome.failing.iter_mut().filter(|period| period.what == RequestKind::Pushes && share > 0.0)
+        {
+            period.share = share;
+        }
+        Ok(run)
+    }
+}
+
+/// What this question answers for `shape`, with the defaults for all else.
+pub(crate) fn typical_restart(shape: ClusterShape) -> Option<DataPoint> {
+    let plan = RestartPlan { shape, cluster: shape.cluster(), interval_secs: None, down_secs: 0 };
+    let runs = (0..RESTART.runs).map(|index| plan.sample(1, index).ok()).collect::<Option<_>>()?;
+    Some(DataPoint { at: String::new(), metrics: rollout_metrics(&runs) })
+}
+
+/// The time is scaled up from a few pods, so seconds would look too exact.
+pub(crate) fn rollout_minutes(point: &DataPoint) -> f64 {
+    (point.value("lasts") / 60.0).round().max(1.0)
 }
 
 fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
@@ -140,20 +188,54 @@ fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
     metrics
 }
 
-/// One run of the chosen rollout as HTML. It is empty for other questions.
-pub fn draw_restart(query: &WhatIfQuery) -> String {
-    if query.question.name != RESTART.name {
-        return String::new();
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    const MAX_DRAWN_INGESTERS: usize = 12;
+
+    let asked = query.shape("").deployed();
+    // With a fixed pace, the number of pods decides what happens.
+    let is_paced = query.text_value("pace") != "ready";
+    let count = if is_paced { asked.ingesters } else { asked.ingesters.min(MAX_DRAWN_INGESTERS) };
+    let mut supplement = Supplement::default();
+    for (has_volumes, title) in [(true, "Log lines, with volumes"), (false, "Log lines, without volumes")] {
+        let plan = RestartPlan::new(
+            query,
+            ClusterShape { has_volumes, ..asked.resized(count, asked.zones) },
+            query.text_value("pace"),
+        );
+        let mut script = plan.script();
+        script.cluster.settings.index.worst_case = true;
+        let Ok(recorded) = script.record(&mut |_| {}) else { continue };
+        supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.shape) });
+        if has_volumes == asked.has_volumes {
+            supplement.picture = html! {
+                (PreEscaped(recorded.lanes.to_html(&plan.describe())))
+                @if plan.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.shape.ingesters) " ingesters." } }
+            };
+        }
     }
-    let plan = RestartPlan::from_query(query, query.text_value(choose_axis(query).0));
-    plan.script()
-        .record(&mut |_| {})
-        .map(|recorded| recorded.lanes.to_html(&plan.describe()))
-        .unwrap_or_default()
+    supplement
+}
+
+fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
+    match harm.hidden {
+        _ if shape.spare().is_none() => "This cluster accepts none.".into(),
+        _ if harm.lost_share > 0.0 => format!(
+            "The unflushed lines of {} are lost. In Distributed mode, the Helm chart has no volumes by default.",
+            describe_streams(harm.lost_share)
+        ),
+        _ if harm.is_incomplete => "The simulator couldn’t follow them to the end.".into(),
+        _ if shape.hides_lines_in_restart() => format!(
+            "None is lost, but queries lack recent lines until their index arrives, up to {} after the last flush.",
+            DurationStyle::Short.format(IndexIntervals::default().max_download_delay())
+        ),
+        Some(hidden) if hidden.has_earlier => "None is lost, but queries can lack recent lines while pods are out of the ring.".into(),
+        _ => "None is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
+    }
 }
 
 /// A rolling restart of all ingesters of a cluster.
-struct RestartPlan {
+#[derive(Debug)]
+pub(crate) struct RestartPlan {
     shape: ClusterShape,
     cluster: Cluster,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
@@ -167,27 +249,25 @@ impl RestartPlan {
     fn from_query(query: &WhatIfQuery, axis_value: &str) -> Self {
         let axis = choose_axis(query).0;
         let value = |name: &str| if name == axis { axis_value } else { query.text_value(name) };
-        let shape = ClusterShape::replicated(
-            query.number_value("ingesters"),
-            value("zones").parse().unwrap_or(0),
-            DEFAULT_REPLICATION_FACTOR,
-        );
+        let asked = query.shape("");
         // A chart of zones shows what Kubernetes does by itself.
         let strategy = if axis == "zones" { Strategy::Rolling } else { Strategy::named(value("how")) };
-        let shape = ClusterShape { strategy, ..shape }.deployed();
-        let (mut cluster, replay_secs) = (shape.cluster(), query.number_value("wal_replay") as u64);
+        let shape =
+            ClusterShape { strategy, ..asked.resized(asked.ingesters, value("zones").parse().unwrap_or(0)) };
+        Self::new(query, shape, value("pace"))
+    }
+
+    fn new(query: &WhatIfQuery, shape: ClusterShape, pace: &str) -> Self {
+        let shape = shape.deployed();
+        let mut cluster = shape.cluster();
+        let replay_secs = if shape.has_volumes { query.number_value("wal_replay") as u64 } else { 0 };
         let options = &mut cluster.options;
         options.ingester.wal_replay = GoDuration::secs(replay_secs);
         options.workload.streams_per_push = 20;
-        if let Ok(unregisters) = value("unregister_on_shutdown").parse() {
+        if let Ok(unregisters) = query.text_value("unregister_on_shutdown").parse() {
             options.lifecycler.unregister_on_shutdown = unregisters;
         }
-        Self {
-            shape,
-            cluster,
-            interval_secs: value("pace").parse().ok(),
-            down_secs: RESTART_GAP_SECS + replay_secs,
-        }
+        Self { shape, cluster, interval_secs: pace.parse().ok(), down_secs: RESTART_GAP_SECS + replay_secs }
     }
 
     /// The number of batches whose pods are down at the same time.
@@ -208,7 +288,7 @@ impl RestartPlan {
         };
         match shape.aware_zones() {
             _ if !self.cluster.options.lifecycler.unregister_on_shutdown => 0.0,
-            0 => share_without_replicas(shape.ingesters, overlap, DEFAULT_REPLICATION_FACTOR),
+            0 => share_without_replicas(shape.ingesters, overlap, shape.replica_count()),
             _ => self.cluster.batches().windows(overlap).map(missing_share).fold(0.0, f64::max),
         }
     }
@@ -241,16 +321,17 @@ impl RestartPlan {
         commands.values().zip(ends).map(|(commands, until)| Stage::new(commands.clone(), until)).collect()
     }
 
-    fn scenario(&self) -> Scenario {
+    fn scenario(&self) -> RunSpec {
         // A pod is Ready about 45 seconds after its write-ahead log is replayed.
         let batch_secs = self.interval_secs.unwrap_or(self.down_secs + 45);
         let until =
             FIRST_STEP_AT.as_secs() + self.cluster.batches().len() as u64 * batch_secs + self.down_secs + 60;
-        Scenario {
-            title: format!("{} ingesters restart", self.shape.ingesters),
-            until: GoDuration::secs(until),
-            ..self.script().opening().base()
-        }
+        let mut spec = self.script().opening();
+        spec.title = format!("{} ingesters restart", self.shape.ingesters);
+        spec.until = GoDuration::secs(until);
+        // The link opens at the first try that fails.
+        spec.settings.query_tries = 1;
+        spec
     }
 
     /// For example, `Restart one ingester every 30 s`.
@@ -269,7 +350,9 @@ impl RestartPlan {
 /// The clauses about what fails, the most important first. For example, `queries fail for 76 s`.
 fn describe_failures(point: &DataPoint) -> (String, Option<String>) {
     let time = |metric| {
-        Some(point.value(metric)).filter(|secs| *secs > 0.0).map(|secs| ChartUnit::Seconds.format(secs))
+        Some(point.value(metric))
+            .filter(|secs| *secs > 0.0)
+            .map(|secs| ChartUnit::Minutes.format(secs / 60.0))
     };
     let pushes = time("pushes_fail_for")
         .map(|time| format!("{} fail for {time}", describe_pushes(point.value("streams_refused"))));
@@ -281,7 +364,7 @@ fn describe_failures(point: &DataPoint) -> (String, Option<String>) {
             (format!("requests fail for a moment in {runs}"), None)
         }
         (None, None, slow) => {
-            ("nothing fails".into(), slow.map(|time| format!("queries are slow for {time}")))
+            ("no request fails".into(), slow.map(|time| format!("queries are slow for {time}")))
         }
     }
 }
@@ -297,9 +380,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
     let missing_logs_note = match selected_point.value("streams_missing") {
-        0.0 if selected_point.value("runs_with_failures") == 0.0 => {
-            ". Without disks, recent logs can be lost".into()
-        }
+        _ if plan.shape.loses_lines_in_restart() => ". All unflushed logs are lost".into(),
+        _ if plan.shape.hides_lines_in_restart() => ". Recent logs are hidden for minutes".into(),
         0.0 => String::new(),
         share => {
             format!(", but queries silently miss logs of {}", describe_share(share, "stream", "streams"))
@@ -309,9 +391,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let headline = format!("{}, and {main_failure}{missing_logs_note}.", plan.describe());
     let duration = match selected_point.value("lasts") {
         // A simulated rollout stops after an hour, so longer times aren't measured.
-        3_600.0.. => "more than an hour".into(),
-        secs @ ..90.0 => ChartUnit::Seconds.format(secs),
-        secs => format!("about {}", ChartUnit::Minutes.format((secs / 60.0).round())),
+        3_600.0.. if plan.interval_secs.is_some() => "more than an hour".into(),
+        _ => format!("about {}", ChartUnit::Minutes.format(rollout_minutes(selected_point))),
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
     let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
@@ -337,8 +418,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         headline,
         detail,
         method: format!(
-            "Median of {} simulated rollouts for each point, with continuous requests and with disks, which the \
-             chart’s Distributed mode lacks by default; lines show 9 of 10 runs",
+            "Median of {} simulated rollouts for each point, with a few pods that stand for all unless the pace is fixed; lines show 9 of 10 runs",
             query.runs
         ),
         axis,

@@ -8,6 +8,8 @@ use crate::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulatio
 use crate::simulator::view::snapshot;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
+use crate::whatif::notes::AnswerNote;
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
@@ -179,6 +181,7 @@ pub(crate) static STORE: Question = Question {
             .with_suggestions(&["3", "6", "12"]),
     ],
     runs: 5,
+    supplement,
     create_jobs: |query| {
         let job =
             |outage: &String| Ok(ScenarioJob::without_ring_check(store_outage_scenario(query, outage)?));
@@ -232,6 +235,20 @@ pub(crate) static STORE: Question = Question {
         }
     },
 };
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    if query.text_value("store") == "memberlist" {
+        return Supplement::default();
+    }
+    let accepted = "None is lost, with or without disks, because no ingester stops. Don’t restart any meanwhile: without \
+                    a volume or a flush, that destroys its copies.";
+    let refused =
+        "Clients send them again. Promtail and Alloy give up after 4 to 9 minutes, and then drop them.";
+    Supplement::from(vec![
+        AnswerNote { title: "Log lines that were accepted", text: accepted.into() },
+        AnswerNote { title: "Log lines that are refused", text: refused.into() },
+    ])
+}
 
 fn store_outage_scenario(query: &WhatIfQuery, outage_text: &str) -> Result<Scenario, ScenarioError> {
     let (ingester_count, store) = (query.number_value("ingesters"), query.text_value("store"));

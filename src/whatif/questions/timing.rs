@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use crate::base::text::format_short_percent;
 use crate::dskit::memberlist::Config;
 use crate::sim::experiment::convergence::{self, ConvergenceMetric};
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, build_points, example_runs,
@@ -31,6 +32,7 @@ pub(crate) static HEARTBEATS: Question = Question {
             .with_suggestions(&["10", "30", "90"]),
     ],
     runs: 0,
+    supplement: |_| Supplement::default(),
     create_jobs: |_| Ok(Vec::new()),
     build_answer: |query, _| answer_heartbeats(query),
 };
@@ -41,6 +43,7 @@ pub(crate) static CLUSTER_SIZE: Question = Question {
     knobs: &[Parameter::new("nodes", "nodes", AllowedValues::Number(3, 1000), "200")
         .with_suggestions(&["3", "10", "30", "100", "200", "1000"])],
     runs: 20,
+    supplement: |_| Supplement::default(),
     create_jobs: |query| {
         let job =
             |nodes: &String| WhatIfJob { kind: JobKind::GossipSpread { nodes: nodes.parse().unwrap_or(3) } };
@@ -102,7 +105,8 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
             format_time(selected_point.value("noticed_after"))
         ),
         detail: format!(
-            "Until then, requests still go to it and fail. A pause of {} {pause_outcome}.",
+            "Until then, for at most {}, requests still go to it and fail. A pause of {} {pause_outcome}.",
+            ChartUnit::Minutes.format(selected_point.estimate("noticed_after").high / 60.0),
             format_time(pause_secs)
         ),
         method:

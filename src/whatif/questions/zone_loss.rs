@@ -12,25 +12,30 @@ use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::whatif::counting::zone_sizes;
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::example_runs::LinkedCluster;
+use crate::whatif::notes::{AnswerNote, describe_lost_lines};
+use crate::whatif::parameter::FACTOR;
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{
-    AllowedValues, ChartUnit, DEFAULT_REPLICATION_FACTOR, DataPoint, Estimate, Parameter, Question,
-    WhatIfAnswer, WhatIfQuery,
+    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
 };
 
 pub(crate) static LOSE_A_ZONE: Question = Question {
     name: "lose-a-zone",
     title: "a zone goes down?",
     knobs: &[
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(3, 100), "9")
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(2, 100), "9")
             .with_suggestions(&["3", "6", "9", "12", "30"]),
-        Parameter::new("zone_awareness", "zone awareness", AllowedValues::OneOf(&["on", "off"]), "on"),
-        Parameter::new(ZONES.name, "zones", AllowedValues::Number(2, 7), "3").with_suggestions(&["2", "3"]),
+        Parameter::new("zone_awareness", "zone awareness", AllowedValues::OneOf(&["off", "on"]), "on"),
+        Parameter::new(ZONES.name, "zones", AllowedValues::Number(2, 7), "3")
+            .with_suggestions(&["2", "3", "4", "5"]),
         Parameter::new("more", "plus pods lost in other zones", AllowedValues::Number(0, 2), "0")
             .with_suggestions(&["0", "1", "2"]),
         STREAMS_PER_PUSH,
         ZONE_SIZES,
+        FACTOR,
     ],
     runs: 0,
+    supplement,
     create_jobs: |query| zone_sizes::parse_zone_sizes(query).map(|_| Vec::new()),
     build_answer: |query, _| build_answer(query),
 };
@@ -41,8 +46,13 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let is_zone_aware = query.text_value("zone_awareness") == "on";
     // `create_jobs` has already rejected invalid zone sizes.
     let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
-    let replica_map =
-        ReplicaMap::random(ingester_count, DEFAULT_REPLICATION_FACTOR, &sizes, is_zone_aware, query.seed);
+    let replica_map = ReplicaMap::random(
+        ingester_count,
+        query.number_value(FACTOR.name),
+        &sizes,
+        is_zone_aware,
+        query.seed,
+    );
     let (points, outcomes): (Vec<_>, Vec<_>) = (0..=2)
         .map(|extra_pods| evaluate_loss(query, &replica_map, &sizes, is_zone_aware, extra_pods))
         .unzip();
@@ -63,10 +73,15 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     {
         headline += " Lose one more pod, and every query for recent logs fails.";
     }
-    let rule = match (is_zone_aware, sizes.len()) {
-        (true, 2) => "A stream has only 1 copy in each zone, and pushes need both.",
-        (true, _) => "The 3 copies of a stream are in different zones, so a whole zone counts as one loss.",
-        (false, _) => "A stream may have 2 copies in one zone, and each lost ingester counts as a loss.",
+    let rule = match replica_map.replicas_per_stream() {
+        1 => "A stream has only 1 copy.".to_owned(),
+        _ if !is_zone_aware => {
+            "A stream may have 2 copies in one zone, and each lost ingester counts as a loss.".into()
+        }
+        2 => "A stream has only 1 copy in each of 2 zones, and pushes need both.".into(),
+        copies => format!(
+            "The {copies} copies of a stream are in different zones, so a whole zone counts as one loss."
+        ),
     };
     let sizes_note = zone_sizes::format_unequal_sizes(&sizes)
         .map(|list| format!("Of the zones with {list} ingesters, the first goes down."));
@@ -74,10 +89,10 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let typical_note = (stream_count == 1).then(|| typical_push_note(*typical_failure_rate, worst_rate));
     let note =
         [Some(milder_cases), sizes_note, typical_note].into_iter().flatten().find(|note| !note.is_empty());
-    let detail = join_sentences([rule, &note.unwrap_or_default()]);
+    let detail = join_sentences([&*rule, &note.unwrap_or_default()]);
     let cluster = LinkedCluster {
         ingester_count,
-        replication_factor: DEFAULT_REPLICATION_FACTOR,
+        replication_factor: query.number_value(FACTOR.name),
         zone_count: query.number_value(ZONES.name),
         is_zone_aware,
         streams_per_push: stream_count,
@@ -100,6 +115,22 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         unit: ChartUnit::Share,
         link: can_simulate.then(|| cluster.loss_link("A zone goes down", &lost_targets)).flatten(),
     }
+}
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    let sizes = zone_sizes::parse_zone_sizes(query).unwrap_or_default();
+    let [count, factor, extra_pods] = ["ingesters", FACTOR.name, "more"].map(|name| query.number_value(name));
+    let map =
+        ReplicaMap::random(count, factor, &sizes, query.text_value("zone_awareness") == "on", query.seed);
+    let zone_of = zone_sizes::assign_zones(&sizes);
+    let (mut lost, others): (Vec<_>, Vec<_>) =
+        (0..zone_of.len()).partition(|ingester| zone_of[*ingester] == 0);
+    lost.extend(others.into_iter().take(extra_pods));
+    let mut notes = describe_lost_lines(&map, to_bit_set(&lost), None);
+    let text =
+        "In Loki’s Helm chart, all three can run in one cloud zone, unless each has a `nodeSelector`.".into();
+    notes.push(AnswerNote { title: "Zones are only names", text });
+    notes.into()
 }
 
 /// What the linked simulation kills: the first zone, and `extra_pods` pods of other zones.
@@ -148,7 +179,7 @@ fn evaluate_loss(
         Estimate::exact(failed_push_fraction(
             ingester_count,
             lost_zone.count_ones() as usize + extra_pods,
-            DEFAULT_REPLICATION_FACTOR,
+            query.number_value(FACTOR.name),
         ))
     };
     let mut loss_cases = cases_for(stream_count);

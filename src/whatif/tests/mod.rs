@@ -5,6 +5,10 @@ mod snapshots;
 mod spread;
 mod zones;
 
+use std::time::Duration;
+
+use ringside_engine::internal::{LineAccount, LineState};
+
 use super::counting::replica_sets::ReplicaMap;
 use super::counting::zone_sizes::even_zone_sizes;
 use super::*;
@@ -12,9 +16,10 @@ use crate::base::time::{Instant, WallTime};
 use crate::cluster::endpoints::ring;
 use crate::draw::geometry::Size;
 use crate::draw::scene::{Anchor, Scene};
+use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
 use crate::loki::service::{self, Availability};
-use crate::sim::{Scenario, Simulation};
+use crate::sim::{Command, Scenario, Simulation};
 use crate::simulator::share::Permalink;
 
 fn query_with(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {
@@ -179,6 +184,37 @@ fn the_which_parameter_loses_exactly_the_named_ingesters() {
     assert!(on_random_ring.headline.contains("loki-3"), "{}", on_random_ring.headline);
     let error = query_on_ring(&["ACTIVE"; 3], &[("which", "loki-7")]).answer().unwrap_err().to_string();
     assert!(error.contains("loki-7") && error.contains("loki-0, loki-1 and loki-2"), "{error}");
+}
+
+#[test]
+fn as_many_streams_are_hidden_after_a_forget_as_in_the_simulator() {
+    for (zones, factor, lost) in
+        [(1, 3, &[0, 1][..]), (1, 3, &[0, 1, 2]), (1, 2, &[0]), (3, 3, &[0, 2]), (3, 3, &[0, 1])]
+    {
+        let cluster = ClusterShape::replicated(6, zones, factor).cluster();
+        let mut simulation = cluster.to_spec().start().unwrap();
+        let names = cluster.ingester_names();
+        let desc = simulation.pods[0].process.as_ref().unwrap().ring_desc(RingKind::Ingester).unwrap();
+        let to_json = |(id, entry): (&Arc<str>, &InstanceDesc)| serde_json::json!({ "id": **id, "state": "ACTIVE", "zone": *entry.zone, "tokens": entry.tokens[..] });
+        let page = serde_json::json!({ "shards": desc.ingesters.iter().map(to_json).collect::<Vec<_>>() });
+        let map = ReplicaMap::from_ring_response(&ring::parse(&page.to_string()).unwrap(), factor, zones > 1);
+        for index in lost {
+            simulation.apply(Command::Kill { pod: names[*index].clone(), dark: false }).unwrap();
+        }
+        simulation.run_until(Instant::START + Duration::from_secs(5));
+        for id in lost.iter().map(|index| names[*index].clone()) {
+            simulation
+                .apply(Command::Forget { via: "loki-querier-0".into(), ring: "ingester".into(), id })
+                .unwrap();
+        }
+        simulation.run_until(Instant::START + Duration::from_secs(10));
+
+        let lost = counting::combinations::to_bit_set(lost);
+        let counted =
+            map.share_with_copies_up_to(map.query_spare_without(lost).unwrap(), lost).unwrap_or(0.0);
+        let safe = LineAccount::new(&simulation).shares_of(-60..0).of(LineState::Safe);
+        assert!((counted + safe - 1.0).abs() < 1e-6, "{zones} {factor} {lost:b}: {counted} {safe}");
+    }
 }
 
 #[test]
@@ -446,6 +482,9 @@ fn every_answer_renders_and_is_independent_of_worker_count() {
             }
             assert!(label_boxes.iter().any(|(text, _)| *text == answer.points[answer.marked].at));
         }
+        let table = supplement::AnswerTable::of(&answer);
+        assert!(table.headings[1..].iter().all(|heading| !heading.contains('_')), "{table:?}");
+        assert!(table.to_text().lines().all(|line| line.chars().count() <= 80), "{table:?}");
         let json = answer.to_json(&query);
         assert!(json["points"][0]["at"].get(answer.axis).is_some(), "{json}");
         assert_eq!(

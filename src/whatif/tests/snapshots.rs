@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::{query_on_ring, query_with};
 use crate::snapshots::assert_snapshots;
+use crate::whatif::supplement::Supplement;
 use crate::whatif::{WhatIfAnswer, WhatIfQuery};
 
 // Results in the format of `ScenarioJob::run`: the shares of failed pushes and queries, the seconds until the
@@ -12,7 +13,7 @@ use crate::whatif::{WhatIfAnswer, WhatIfQuery};
 // messages and bytes per second.
 const HEALTHY_RUN: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 0.0, 150.0, 90_000.0];
 const FAILING_RUN: &[f64] = &[0.12, 0.31, 58.0, 30.0, 31.0, 20.0, 170.0, 99_000.0];
-// Results in the format of `simulate_rollout`: the first five numbers as above, followed by the rollout's
+// Results in the format of `RolloutSample`: the first five numbers as above, followed by the rollout's
 // duration, the share of streams that can't be written, and the seconds of slow queries.
 const CLEAN_ROLLOUT: &[f64] = &[0.0, 0.0, -1.0, 0.0, 0.0, 252.0, 0.0, 0.0];
 const FAILING_ROLLOUT: &[f64] = &[0.3, 0.6, 3.0, 75.0, 76.0, 126.0, 0.5, 20.0];
@@ -27,7 +28,11 @@ const GROWTH_BY_THREE: &[f64] = &[0.7, 0.33, 0.6, 0.4];
 fn format_entry(query: &WhatIfQuery, WhatIfAnswer { headline, detail, .. }: &WhatIfAnswer) -> String {
     let changed = query.settings().filter(|(parameter, value)| *value != parameter.default);
     let changed: Vec<_> = changed.map(|(parameter, value)| format!(" {}={value}", parameter.name)).collect();
-    format!("{}{}\n  {headline}\n  {detail}\n", query.question.name, changed.concat())
+    // The notes of the other questions need simulations.
+    let notes = if query.question.runs == 0 { Supplement::of(query).notes } else { Vec::new() };
+    let notes =
+        notes.iter().map(|note| format!("  {}: {}\n", note.title, note.text)).collect::<Vec<_>>().concat();
+    format!("{}{}\n  {headline}\n  {detail}\n{notes}", query.question.name, changed.concat())
 }
 
 #[test]

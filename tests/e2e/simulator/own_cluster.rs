@@ -68,7 +68,7 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("whatif/lose-a-zone.html");
-    page.click("#knobs .more summary");
+    page.click("#more");
     page.fill("#knobs [name=zone_sizes]", "4");
     assert_eq!(field_value(&page, "#knobs [name=ingesters]"), "12");
     page.click("#nav-simulate");

@@ -7,7 +7,7 @@ use crate::page::{Page, Screen};
 use crate::server::{Site, serve_as_static_host};
 
 /// What people type, and the end of the address that must come first.
-const SEARCHES: [(&str, &str); 25] = [
+const SEARCHES: [(&str, &str); 29] = [
     ("too many unhealthy", "too-many-unhealthy-instances-in-the-ring.html"),
     ("to many unhelthy instances", "too-many-unhealthy-instances-in-the-ring.html"),
     ("empty ring", "errors/empty-ring.html"),
@@ -31,6 +31,10 @@ const SEARCHES: [(&str, &str); 25] = [
     ("who keeps my logs", "who-keeps-my-logs.html"),
     ("tombstone", "how-gossip-spreads.html#forget"),
     ("incarnation", "how-gossip-spreads.html#a-pod-without-cpu-time"),
+    ("data loss", "what-can-i-lose.html"),
+    ("uneven load", "whatif/hot-stream.html"),
+    ("sizing", "compare.html#assumed"),
+    ("does a replica catch up", "what-can-i-lose.html#one-is-gone"),
     ("what if I merge", "whatif/plan.html"),
     ("embed", "about.html#in-your-docs"),
     ("RF-REPLICAS", "manual/rules.html#rf-replicas"),

@@ -100,7 +100,12 @@ pub(super) fn build_index(
         let title = format!("What if {}", questions::title(name));
         items.push(item(
             "What if",
-            [&title, &format!("../whatif/{name}.html"), "", questions::search_words(name)],
+            [
+                &title,
+                &format!("../whatif/{name}.html"),
+                questions::short_title(name),
+                questions::search_words(name),
+            ],
         ));
     }
     for question in gallery.questions() {
@@ -114,6 +119,12 @@ pub(super) fn build_index(
             "Drill",
             [&format!("Drills, level {level}"), &address, "Could you handle this at night?", words],
         ));
+    }
+    for line in include_str!("../../../../content/answers.txt").lines().filter(|line| !line.starts_with('#'))
+    {
+        if let [title, address, subtitle, words] = line.split(" | ").collect::<Vec<_>>()[..] {
+            items.push(item("Answer", [title, address, subtitle, words]));
+        }
     }
     items.extend(OTHER_PAGES.map(|page| item("Page", page)));
     for page in &manual.pages {

@@ -128,9 +128,10 @@ impl SettingsPanelContext {
             let spec = simulator.current().spec();
             let previous = spec.base();
             let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
-            let shape = ClusterShape::of(&scenario);
-            simulator.restart_with_spec(spec.with_base(scenario))?;
-            if shape != ClusterShape::of(&previous) {
+            let edited = spec.with_base(scenario);
+            let shape = ClusterShape::of_run(&edited);
+            simulator.restart_with_spec(edited)?;
+            if shape != ClusterShape::of_run(&spec) {
                 CarriedCluster { shape, origin: Origin::Simulate }.store();
             }
             Ok(())

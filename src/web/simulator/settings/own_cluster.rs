@@ -35,6 +35,10 @@ pub(crate) fn ClusterForm() -> impl IntoView {
     let has_volumes = RwSignal::new(opened.is_none_or(|spec| spec.settings.volumes));
     let flushes =
         RwSignal::new(untrack(|| panel.with(|cluster| cluster.edited.options.ingester.flush_on_shutdown)));
+    if let Some(CarriedCluster { shape, .. }) = carried {
+        has_volumes.set(shape.has_volumes);
+        flushes.set(shape.flushes_on_shutdown);
+    }
     let start = move |scenario| {
         let storage = Storage { has_volumes: has_volumes.get_untracked(), flushes: flushes.get_untracked() };
         if let Err(error) = start_cluster(panel, scenario, storage) {
@@ -123,12 +127,12 @@ fn start_cluster(
     let scenario = edited.and_then(|edited| keep_settings(scenario?, &opened, &edited));
     let scenario = scenario.map_err(|error| error.to_string())?;
     let label = cluster_label(&scenario);
-    let shape = ClusterShape::of(&scenario);
     session.error_message.set(None);
     let mut spec = RunSpec::from(scenario);
     spec.settings = opened_spec.settings;
     spec.settings.volumes = storage.has_volumes;
     spec.options.ingester.flush_on_shutdown = storage.flushes;
+    let shape = ClusterShape::of_run(&spec);
     if session.open_and_play(spec) {
         CarriedCluster { shape, origin: Origin::Simulate }.store();
         panel.draft.set(Default::default());

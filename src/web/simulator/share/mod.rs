@@ -106,7 +106,7 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
     let startable = carried.filter(|shape| !opened_stored && shape.is_valid());
-    let scenario = startable.and_then(|shape| shape.scenario().ok());
+    let scenario = startable.and_then(|shape| shape.to_run().ok());
     if scenario.is_some_and(|scenario| session.open_and_play(scenario)) {
         return restore.status.set(startable.map(RestoreStatus::CarriedOver));
     }

@@ -1,0 +1,197 @@
+//! How many streams each ingester counts, and when it refuses new ones.
+//!
+//! Models loki pkg/ingester/limiter.go. Each ingester allows its share of the tenant's limit, and counts a stream that
+//! has moved away until that is flushed as idle.
+
+use std::collections::BTreeMap;
+
+use maud::Markup;
+
+use super::bars::{BarGroup, Line, LoadBar, draw_bars};
+use crate::base::text::{format_count, plural_without_separators as plural};
+use crate::change::cluster::PodSet;
+use crate::change::release::Release;
+use crate::draw::timeline::format_share;
+use crate::dskit::ring::push_quorum;
+
+/// This many keys stand for the streams of each ingester.
+const KEYS_PER_INGESTER: usize = 256;
+/// Other tokens can give the busiest ingester this much more.
+const TOKEN_MARGIN: f64 = 1.1;
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Tenant {
+    pub(crate) streams: usize,
+    /// 0 turns the limit off.
+    pub(crate) limit: usize,
+}
+
+/// The worst that the stream limit does on the way through some releases.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct LimitOutlook {
+    /// The share of new streams.
+    pub(crate) refused_share: f64,
+    /// A limit with which no ingester is full.
+    pub(crate) needed_limit: f64,
+}
+
+/// Which of the sampled streams each ingester has had.
+struct StreamCounter {
+    tenant: Tenant,
+    key_count: usize,
+    held: BTreeMap<String, Vec<bool>>,
+}
+
+/// The part of the tenant's limit that each ingester of `set` allows.
+fn limit_share(release: Release, set: &PodSet) -> f64 {
+    let zone_count = release.shape.zones + usize::from(release.migration.is_some());
+    release.shape.replication_factor as f64 / (zone_count * set.group.count) as f64
+}
+
+impl StreamCounter {
+    fn new(tenant: Tenant, releases: &[Release]) -> Self {
+        let largest = releases.iter().map(|release| release.shape.ingesters).max().unwrap_or(1);
+        Self { tenant, key_count: KEYS_PER_INGESTER * largest, held: BTreeMap::new() }
+    }
+
+    fn count(&self, pod: &str) -> f64 {
+        let held = self.held.get(pod).into_iter().flatten().filter(|is_held| **is_held).count();
+        self.tenant.streams as f64 * held as f64 / self.key_count as f64
+    }
+
+    /// Sends all streams to the ring of `release`.
+    fn enter(&mut self, release: Release) -> LimitOutlook {
+        let rings = release.rings();
+        let replicas = rings.sample_replicas(self.key_count as u32);
+        let mut outlook = LimitOutlook::default();
+        for pod in release.ingester_sets().iter().flat_map(PodSet::pod_names) {
+            self.held.entry(pod).or_insert_with(|| vec![false; self.key_count]);
+        }
+        for (key, pods) in replicas.iter().enumerate() {
+            for pod in pods {
+                self.held.get_mut(*pod).into_iter().for_each(|held| held[key] = true);
+            }
+        }
+
+        let mut full = Vec::new();
+        for set in release.ingester_sets() {
+            for pod in set.pod_names() {
+                let filling_limit = self.count(&pod) / limit_share(release, &set);
+                outlook.needed_limit = outlook.needed_limit.max(filling_limit * TOKEN_MARGIN);
+                if self.tenant.limit > 0 && filling_limit >= self.tenant.limit as f64 {
+                    full.push(pod);
+                }
+            }
+        }
+        if !full.is_empty() {
+            let has_room = |pod: &&&str| full.iter().all(|other| other != **pod);
+            let refused = replicas
+                .iter()
+                .filter(|pods| pods.iter().filter(has_room).count() < push_quorum(release.write_factor));
+            outlook.refused_share = refused.count() as f64 / self.key_count as f64;
+        }
+        outlook
+    }
+}
+
+impl Tenant {
+    /// At worst, no stream is flushed as idle before the last release.
+    pub(crate) fn outlook(self, releases: &[Release]) -> LimitOutlook {
+        let mut releases = releases.to_vec();
+        releases.dedup_by_key(|release| (release.write_ring(), release.shape.replication_factor));
+        let mut counter = StreamCounter::new(self, &releases);
+        releases.iter().map(|release| counter.enter(*release)).fold(LimitOutlook::default(), |worst, next| {
+            LimitOutlook {
+                refused_share: worst.refused_share.max(next.refused_share),
+                needed_limit: worst.needed_limit.max(next.needed_limit),
+            }
+        })
+    }
+
+    /// What happens, and the setting that avoids it. `None` if the limit has room.
+    pub(crate) fn advise(self, outlook: LimitOutlook) -> Option<String> {
+        if self.limit == 0 || outlook.needed_limit <= self.limit as f64 {
+            return None;
+        }
+        let risk = match outlook.refused_share {
+            0.0 => "an ingester can reach its share of the stream limit".to_owned(),
+            share => format!("up to {} of new streams would be refused with status 429", format_share(share)),
+        };
+        let needed = outlook.needed_limit.ceil() as u64;
+        let rounded = needed.next_multiple_of(10_u64.pow(needed.ilog10().saturating_sub(1)));
+        Some(format!(
+            "With {} streams, {risk}. First raise `max_global_streams_per_user` to at least {rounded} in the runtime overrides.",
+            format_count(self.streams as u64)
+        ))
+    }
+
+    pub(crate) fn draw(self, releases @ [now, after]: [Release; 2]) -> Markup {
+        let mut since_now = StreamCounter::new(self, &releases);
+        let groups = [("Now", now), ("After", after)].map(|(label, release)| {
+            let mut settled = StreamCounter::new(self, &releases);
+            settled.enter(release);
+            since_now.enter(release);
+            let sets = release.ingester_sets();
+            let mut bars = Vec::new();
+            for (zone, set) in sets.iter().enumerate() {
+                for pod in set.pod_names() {
+                    let load = settled.count(&pod);
+                    bars.push(LoadBar { zone, load, stale: since_now.count(&pod) - load, pod });
+                }
+            }
+            let line =
+                (self.limit > 0).then(|| Line::Limit(self.limit as f64 * limit_share(release, &sets[0])));
+            BarGroup {
+                caption: format!("{label}: {}", plural(release.shape.ingesters, "ingester")),
+                bars,
+                line,
+            }
+        });
+        let explanation = if groups[1].bars.iter().any(|bar| bar.stale > 0.0) {
+            "Each one’s share of the limit falls at once. Streams that have moved away (striped) still count for about \
+             30 minutes."
+        } else {
+            "Ingesters share the tenant’s stream limit, so each gets more of it when others leave."
+        };
+        draw_bars("Streams on each ingester", explanation, &groups, format_streams)
+    }
+}
+
+/// Keeps three digits, because the rest depends on the tokens.
+fn format_streams(count: f64) -> String {
+    let step = 10_u64.pow((count as u64).max(1).ilog10().saturating_sub(2));
+    match (count / step as f64).round() as u64 * step {
+        rounded @ ..100_000 => format_count(rounded),
+        rounded => format!("{}k", format_count(rounded / 1_000)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::change::release::Mode;
+    use crate::simulator::setup::shape::ClusterShape;
+    use crate::whatif::Estimate;
+
+    fn outlook(limit: usize, sizes: [usize; 2]) -> LimitOutlook {
+        Tenant { streams: 220, limit }
+            .outlook(&sizes.map(|size| Release::new(ClusterShape::new(size, 1), Mode::Distributed)))
+    }
+
+    #[test]
+    fn as_many_new_streams_are_refused_as_when_a_real_loki_grew_from_three_to_six() {
+        let measured = Estimate::proportion(41, 80);
+
+        assert!((measured.low..measured.high).contains(&outlook(380, [3, 6]).refused_share));
+        assert_eq!(outlook(380, [3, 3]).refused_share, 0.0);
+    }
+
+    #[test]
+    fn nothing_is_refused_with_the_advised_limit_without_a_limit_or_while_shrinking() {
+        let advised = outlook(380, [3, 6]).needed_limit as usize;
+
+        for (limit, sizes) in [(advised, [3, 6]), (0, [3, 6]), (380, [6, 3])] {
+            assert_eq!(outlook(limit, sizes).refused_share, 0.0);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Short answers beside the main one, such as what becomes of log lines.
+
+use maud::{Markup, html};
+use serde::Serialize;
+
+use super::counting::replica_sets::ReplicaMap;
+use crate::base::markdown::{TextSpan, parse_spans};
+use crate::draw::timeline::format_share;
+
+pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
+pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct AnswerNote {
+    pub title: &'static str,
+    /// Text between backticks is code.
+    pub text: String,
+}
+
+pub(super) fn text(text: &str) -> Markup {
+    html! {
+        @for span in parse_spans(text) {
+            @match span {
+                TextSpan::Words(words) => (words),
+                TextSpan::Code(code) => code { (code) },
+            }
+        }
+    }
+}
+
+pub(super) fn render_notes(notes: &[AnswerNote]) -> Markup {
+    html! { @for note in notes { div { h2 { (note.title) } p { (text(&note.text)) } } } }
+}
+
+/// Shares vary with the tokens.
+pub(super) fn describe_streams(share: f64) -> String {
+    match share {
+        0.995.. => "all streams".into(),
+        0.01.. => format!("about {} of streams", format_share(share)),
+        _ => "a few streams".into(),
+    }
+}
+
+/// What becomes of the unflushed lines of the `lost` ingesters. `mean_lost_share` is that of all rings, if it is known.
+pub(super) fn describe_lost_lines(
+    map: &ReplicaMap,
+    lost: u128,
+    mean_lost_share: Option<f64>,
+) -> Vec<AnswerNote> {
+    let lost = lost | map.already_down;
+    if lost == 0 {
+        return Vec::new();
+    }
+    let mut kept = "None is lost: each pod replays its WAL when it returns.".to_owned();
+    if let Some(share) =
+        map.query_spare_without(lost).and_then(|spare| map.share_with_copies_up_to(spare, lost))
+    {
+        kept += &format!(
+            " If you press Forget, queries can lack recent lines of {} until then.",
+            describe_streams(share)
+        );
+    }
+
+    let gone = map.share_with_copies_up_to(0, lost);
+    let mut destroyed = match gone {
+        Some(share) => {
+            format!("The unflushed lines of {} are lost.", describe_streams(mean_lost_share.unwrap_or(share)))
+        }
+        None => "None is lost, unless it already lacked a copy.".to_owned(),
+    };
+    if let Some(share) = map.query_spare_without(0).and_then(|spare| map.share_with_copies_up_to(spare, lost))
+        && Some(share) > gone
+    {
+        destroyed += &format!(
+            " Queries can lack lines of {} until the last copies are flushed, which can take over 2 hours.",
+            describe_streams(share)
+        );
+    }
+    vec![AnswerNote { title: DISKS_KEPT, text: kept }, AnswerNote { title: DISKS_LOST, text: destroyed }]
+}

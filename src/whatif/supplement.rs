@@ -1,0 +1,100 @@
+//! What pages and the terminal show besides a `WhatIfAnswer`.
+
+use maud::{Markup, html};
+use ringside_engine::internal::format_short_number;
+
+use super::metrics::describe_metric;
+use super::notes::{AnswerNote, render_notes};
+use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
+use crate::base::text::capitalize;
+
+#[derive(Debug, Clone, Default)]
+pub struct Supplement {
+    pub notes: Vec<AnswerNote>,
+    pub picture: Markup,
+}
+
+impl Supplement {
+    pub fn of(query: &WhatIfQuery) -> Self {
+        (query.question.supplement)(query)
+    }
+
+    pub fn notes_html(&self) -> Markup {
+        render_notes(&self.notes)
+    }
+}
+
+impl From<Vec<AnswerNote>> for Supplement {
+    fn from(notes: Vec<AnswerNote>) -> Self {
+        Self { notes, ..Self::default() }
+    }
+}
+
+/// An answer's numbers with their units. The first heading and the first cell of each row are those of the axis.
+#[derive(Debug, Clone)]
+pub struct AnswerTable {
+    pub(super) headings: Vec<String>,
+    rows: Vec<Vec<String>>,
+}
+
+impl AnswerTable {
+    pub fn of(answer: &WhatIfAnswer) -> Self {
+        // Some metrics only exist where something failed.
+        let fullest = answer.points.iter().max_by_key(|point| point.metrics.len());
+        let keys: Vec<_> = fullest.iter().flat_map(|point| &point.metrics).map(|(key, _)| *key).collect();
+        let cell = |point: &DataPoint, key: &str| {
+            let Some((_, estimate)) = point.metrics.iter().find(|(other, _)| *other == key) else {
+                return "–".into();
+            };
+            describe_metric(key)
+                .1
+                .map_or_else(|| format_short_number(estimate.value), |unit| unit.format(estimate.value))
+        };
+        let rows = answer.table_rows().into_iter().zip(&answer.points);
+        let rows = rows.map(|(row, point)| {
+            [row.label].into_iter().chain(keys.iter().map(|key| cell(point, key))).collect()
+        });
+        let axis = if answer.axis_words.contains('_') {
+            answer.axis_words.into()
+        } else {
+            capitalize(answer.axis_words)
+        };
+        let headings = [axis].into_iter().chain(keys.iter().map(|key| describe_metric(key).0.to_owned()));
+        Self { headings: headings.collect(), rows: rows.collect() }
+    }
+
+    pub fn to_html(answer: &WhatIfAnswer) -> Markup {
+        let table = Self::of(answer);
+        html! {
+            thead { tr { @for heading in &table.headings { th scope="col" { (heading) } } } }
+            tbody {
+                @for (index, (cells, row)) in table.rows.iter().zip(answer.table_rows()).enumerate() {
+                    tr data-says=(row.tooltip) aria-current=[(index == answer.marked).then_some("true")] {
+                        th scope="row" { (cells[0]) }
+                        @for cell in &cells[1..] { td { (cell) } }
+                    }
+                }
+            }
+        }
+    }
+
+    /// Has a line for each metric, because headings are long, and continues below if the points don't fit.
+    pub fn to_text(&self) -> String {
+        const LINE_WIDTH: usize = 80;
+
+        let widest = |texts: &[String]| texts.iter().map(|text| text.chars().count()).max().unwrap_or(0);
+        let heading_width = widest(&self.headings);
+        let cell_width = 2 + widest(&self.rows.concat());
+        let mut blocks = Vec::new();
+        for rows in self.rows.chunks((LINE_WIDTH.saturating_sub(heading_width) / cell_width).max(1)) {
+            let mut block = String::new();
+            for (index, heading) in self.headings.iter().enumerate() {
+                block += &format!("{heading:heading_width$}");
+                block.extend(rows.iter().map(|cells| format!("{:>cell_width$}", cells[index])));
+                block.push('\n');
+            }
+            blocks.push(block);
+        }
+        blocks.join("\n")
+    }
+}
