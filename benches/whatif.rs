@@ -31,7 +31,6 @@ fn bench_answers(c: &mut Criterion) {
     bench_one_run("30 ingesters restart, one every 45 s", &build_query("restart", &[("ingesters", "30")]), 3);
     let losses_query = build_query("lose-ingesters", &[("ingesters", "100")]);
     group.bench_function("up to ten of 100 ingesters are lost", |b| b.iter(|| losses_query.answer()));
-    // The simulated comparison should take no longer than the whole answer about a restart.
     let restart_query = build_query("restart", &[("ingesters", "30")]);
     group.bench_function("the whole answer about a restart of 30", |b| b.iter(|| restart_query.answer()));
     for (name, now, after, is_first) in [
@@ -44,7 +43,6 @@ fn bench_answers(c: &mut Criterion) {
         );
         group.bench_function(name, |b| b.iter(|| respond(&request)));
     }
-    // A route should take at most three times as long as that answer.
     for (name, settings) in [
         ("from 30 to 3", "after_ingesters=3"),
         ("30 move into zones", "after_zones=3"),
