@@ -134,6 +134,7 @@ impl Recording {
         let packed = self.tokens.get(&start.pod).and_then(|sets| sets.get(stop_count));
         let bytes = packed.map(|packed| BASE64_STANDARD.decode(packed).unwrap());
         PodSettings {
+            volume: None,
             replication_factor: start.rf,
             zone: start.flag("-ingester.availability-zone").map(str::to_owned),
             zone_awareness_enabled: switch("-distributor.zone-awareness-enabled"),
