@@ -123,17 +123,17 @@ clean: ## Delete what was built, but keep the tools
 # Tests
 
 # Long sweeps over seeds and scenarios take a `sample`, or are `full`.
-SWEEPS ?= $(if $(filter test-all,$(MAKECMDGOALS)),full,sample)
+SWEEPS ?= $(if $(filter test-all screenshots,$(MAKECMDGOALS)),full,sample)
 export RINGSIDE_SWEEPS ?= $(SWEEPS)
 
 test: rust ## Tests of the engine, the library, the command line and the site generator; needs nothing but Rust
 	cargo test --locked --quiet
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
-# The browser tests come last, so that no compiler takes their cores. MEANWHILE names a target to run beside them.
+# The browser tests come last, so that no compiler takes their cores.
 test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the tests that need browsers, proxies or promtool
 	@$(PARALLEL) dist/index.html.br test-web test-proxies test-alerts
-	@$(PARALLEL) test-e2e $(MEANWHILE)
+	@$(PARALLEL) test-e2e
 
 check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
@@ -173,7 +173,7 @@ test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against
 	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
 
 # These tests mostly wait for timeouts, so several run at once.
-test-loki: toolchain ## Holds `check` to real Loki processes, plain and as pods: LOKI=PATH names your binary of Loki 3.7; needs Linux
+test-loki: toolchain ## Holds `check` and What if's routes to real Loki processes, plain and as pods: LOKI=PATH names your binary of Loki 3.7; needs Linux
 	@test -x '$(LOKI)' || { echo 'This needs a binary of Loki: make test-loki LOKI=PATH' >&2; exit 1; }
 	@$(MAKE) --no-print-directory kubernetes
 	@scripts/install.sh system curl curl curl
@@ -185,8 +185,8 @@ test-loki: toolchain ## Holds `check` to real Loki processes, plain and as pods:
 lint: toolchain ## Formatting, Clippy for this machine and for the browser, and the links in the API documentation
 	@$(PARALLEL) fmt clippy clippy-web doc
 
-# The lints, in the time that the browser tests leave. `clippy` is last, because it locks the folder in which those are built.
-idle-lint: page
+# The lints, in the time that other tests leave. `clippy` is last, because it locks the folder in which those are built.
+idle-lint: package
 	@nice -n 19 $(MAKE) --no-print-directory fmt clippy-web doc clippy
 
 fmt: toolchain

@@ -29,7 +29,7 @@ fn every_scenario_survives_scaling_branching_killing_and_undo() {
     assert!(names.len() > 20, "{names:?}");
     // Killing 1,000 pods one by one takes longer than all other scenarios together.
     names.retain(|name| *name != "healthy-1000");
-    for name in sweep::one_in(5, names) {
+    for name in sweep::one_in(10, names) {
         page.choose_scenario(name);
         page.show_pods();
         page.scrub_to(50.0);

@@ -189,7 +189,7 @@ fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation
     routes.push("#/drill".to_owned());
     let on_desktop = routes.iter().map(|route| (route, Screen::DESKTOP));
     let on_phone = routes.iter().step_by(2).map(|route| (route, Screen::PHONE));
-    let places: Vec<_> = sweep::one_in(2, on_desktop.chain(on_phone)).collect();
+    let places: Vec<_> = sweep::one_in(4, on_desktop.chain(on_phone)).collect();
     let walks =
         (0..seed_count).flat_map(|seed| places.iter().map(move |(route, screen)| (route, *screen, seed)));
     let failures: Vec<String> =

@@ -1,6 +1,6 @@
 //! Checks every page with axe-core, in the light and the dark theme.
 
-use super::screens::{ROUTES, open_route};
+use super::screens::{ROUTES, open_route, screens_for};
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen};
 use crate::server::Site;
@@ -16,8 +16,8 @@ const VIOLATIONS_SCRIPT: &str = "
 fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    for (route, _) in ROUTES {
-        for screen in [Screen::DESKTOP, Screen::DESKTOP.dark(), Screen::PHONE, Screen::PHONE.dark()] {
+    for (index, (route, _)) in ROUTES.into_iter().enumerate() {
+        for screen in screens_for(index) {
             page.set_screen(screen);
             open_route(&page, route);
             page.wait_until("there is a page", |page| {

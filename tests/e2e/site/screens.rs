@@ -12,6 +12,7 @@ use serde_json::json;
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
+use crate::sweep;
 
 /// The site's routes, each with the name of its screenshots.
 pub(crate) const ROUTES: [(&str, &str); 25] = [
@@ -44,6 +45,11 @@ pub(crate) const ROUTES: [(&str, &str); 25] = [
 
 pub(crate) const SCREENS: [Screen; 4] =
     [Screen::DESKTOP, Screen::DESKTOP.dark(), Screen::PHONE, Screen::PHONE.dark()];
+
+/// In a sample, the routes take turns with the screens.
+pub(super) fn screens_for(route_index: usize) -> impl Iterator<Item = Screen> {
+    SCREENS.into_iter().cycle().skip(route_index).take(sweep::size(1, SCREENS.len()))
+}
 
 #[test]
 fn every_route_fits_every_screen() {
@@ -130,7 +136,8 @@ fn assert_routes_fit(routes: &[(String, String)]) {
         let repeated_ids = "const ids = [...document.querySelectorAll('[id]')].map(({ id }) => id);
             return ids.filter((id, index) => ids.indexOf(id) !== index)";
         assert_eq!(page.eval(repeated_ids, &[]), json!([]), "{name}");
-        for screen in SCREENS {
+        // The theme doesn't change the layout.
+        for screen in sweep::one_in(2, SCREENS) {
             page.set_screen(screen);
             page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
             assert_fits(&page, name, screen);
