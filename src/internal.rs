@@ -13,7 +13,7 @@ pub use crate::change::stage::{Stage, StageEnd};
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
-pub use crate::doctor::case::live::{add_found_file, has_unread_input};
+pub use crate::doctor::case::live::{add_found_file, has_unread_input, healthy_lead};
 pub use crate::draw::adaptive_svg::render_adaptive_svg;
 pub use crate::draw::space_time::{Focus, SpaceTime, Subject};
 use crate::figure::Figure;

@@ -13,6 +13,8 @@ pub mod platform;
 pub mod pod_list;
 pub mod poller;
 pub mod recording;
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) mod rhythm;
 pub mod ring_kind;
 pub(crate) mod services;
 pub mod settings;

@@ -112,6 +112,12 @@ impl Poller {
         self.next_due = self.next_due.min(now + self.interval);
     }
 
+    /// Brings the next request forward, unless it is due before `at` anyway.
+    #[cfg(feature = "web")]
+    pub(crate) fn poll_by(&mut self, at: Instant) {
+        self.next_due = self.next_due.min(at);
+    }
+
     pub fn set_paused(&mut self, paused: bool) {
         self.paused = paused;
     }

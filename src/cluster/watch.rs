@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::access::address::process_host;
 use super::access::failure::host_of;
 use super::access::request_error::RequestError;
 use super::endpoints::memberlist::MemberlistPage;
@@ -120,7 +121,7 @@ impl Source {
     }
 
     /// The index in `frame` of this source's own instance. An instance matches if its ID is the source's name
-    /// or a prefix of it (`loki-1` for `loki-1.json`), or else if it has the same host.
+    /// or a prefix of it (`loki-1` for `loki-1.json`), or else if it is the only one with the same host.
     pub fn own_instance_index(&self, frame: &RingFrame) -> Option<usize> {
         let entries = frame.roster.entries();
         let is_name_prefix = |id: &str| {
@@ -129,8 +130,10 @@ impl Source {
         };
         let candidates = (0..entries.len()).filter(|&index| is_name_prefix(&entries[index].id));
         candidates.max_by_key(|&index| entries[index].id.len()).or_else(|| {
-            let host = host_of(&self.address);
-            entries.iter().position(|entry| !host.is_empty() && host == host_of(&entry.addr))
+            let host = host_of(process_host(&self.address));
+            let mut on_host = (0..entries.len()).filter(|&index| host == host_of(&entries[index].addr));
+            let first = on_host.next()?;
+            (!host.is_empty() && on_host.next().is_none()).then_some(first)
         })
     }
 }

@@ -119,6 +119,16 @@ pub fn display_name(address: &str) -> &str {
     pod.map_or(rest, |(_, pod)| pod)
 }
 
+/// The host and port that a request ends at, also through `ringside serve`. Empty if the address doesn't show them.
+pub(crate) fn process_host(address: &str) -> &str {
+    match address.strip_prefix(RELAY_PREFIX) {
+        // Such a request goes to Kubernetes.
+        Some(path) if path.contains("/pods/") => "",
+        Some(path) => split_origin(path).0,
+        None => without_scheme(split_origin(address).0),
+    }
+}
+
 pub fn without_scheme(address: &str) -> &str {
     address.split_once("://").map_or(address, |(_, rest)| rest)
 }

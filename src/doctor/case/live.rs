@@ -29,6 +29,12 @@ pub fn has_unread_input(inputs: &ClusterInputs<'_>) -> bool {
     !inputs.unread.is_empty()
 }
 
+/// The sentence to lead with if all that was read looks healthy, but not every ingester was read.
+pub fn healthy_lead(diagnosis: &ClusterDiagnosis) -> Option<&str> {
+    let top = diagnosis.findings.first()?;
+    (top.kind() == FindingKind::Unverified && !top.brief.is_empty()).then_some(&top.brief)
+}
+
 impl ClusterDiagnosis {
     /// The most urgent verdict on what the rings show, as opposed to logs, configurations and pod lists.
     pub fn ring_verdict(&self) -> Option<Verdict> {

@@ -139,7 +139,8 @@ impl ClusterInputs<'static> {
     /// Adds text that is known to hold one or more endpoint responses, or a recording.
     pub fn add_page(&mut self, name: &str, text: &str) -> Result<(), UnusableInput> {
         if recording::looks_like_recording(text) {
-            gather::add_recording(&mut self.witnesses, text)?;
+            let period = gather::add_recorded_sources(&mut self.witnesses, text)?;
+            self.census.heartbeat_period = self.census.heartbeat_period.max(period);
         } else if !gather::add_pages(&mut self.witnesses, name, text) {
             // Nothing could be added. Parsing the text again yields the error to report.
             pasted::parse(text)?;
@@ -189,7 +190,12 @@ impl<'a> ClusterInputs<'a> {
     /// The ring settings that `/ring` doesn't show. They are taken from the configs and metrics, or else from
     /// Loki's defaults.
     pub fn assumptions(&self) -> RingAssumptions {
-        RingAssumptions::from_evidence(self.configs.iter().map(|config| &config.examined), &self.witnesses)
+        let configs = self.configs.iter().map(|config| &config.examined);
+        let mut assumptions = RingAssumptions::from_evidence(configs, &self.witnesses);
+        if let Some(period) = self.census.heartbeat_period {
+            assumptions.heartbeat_period = period;
+        }
+        assumptions
     }
 
     /// Diagnoses the cluster. A response without a timestamp is assumed to be from `now`.

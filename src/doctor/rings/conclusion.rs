@@ -54,7 +54,12 @@ pub(crate) fn conclude<'a>(
 }
 
 fn word(evidence: &ClusterEvidence<'_>, found: Vec<Diagnostic<'_>>, config_count: usize) -> ClusterDiagnosis {
-    let findings: Vec<_> = found.into_iter().map(|it| it.into_finding(&evidence.environment)).collect();
+    let is_all_clear = are_all_benign(found.iter().map(|it| (it.kind, it.verdict)));
+    let mut findings: Vec<_> = found.into_iter().map(|it| it.into_finding(&evidence.environment)).collect();
+    // The ring may look healthy, but the cluster doesn't.
+    if !is_all_clear && let Some(unverified) = findings.iter_mut().find(|it| it.kind() == Kind::Unverified) {
+        unverified.brief.clear();
+    }
     let top = findings.first();
     let verdict = top.map_or(Verdict::CantTell, |top| top.verdict);
     // If the top finding has no step, an equally urgent one may have.

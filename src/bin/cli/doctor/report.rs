@@ -1,5 +1,6 @@
 //! Formats a diagnosis, as text or as JSON.
 
+use ringside::internal::healthy_lead;
 use ringside::base::document::Document;
 use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
@@ -229,6 +230,9 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
 
     let mut document = Document::default();
     document.styled([], [verdict_style(diagnosis.verdict).span(diagnosis.verdict.title().to_uppercase())]);
+    if let Some(lead) = healthy_lead(diagnosis) {
+        document.heading(lead);
+    }
     document.heading(&diagnosis.headline);
     if let Some(since) = diagnosis.since {
         document.paragraph(format!("Since about {}.", since.to_rfc3339()));

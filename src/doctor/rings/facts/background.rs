@@ -1,6 +1,7 @@
 //! What the inputs show beyond single processes: which pods exist, and whether requests go through Kafka.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use serde::de::IgnoredAny;
 
@@ -49,6 +50,10 @@ impl Background {
 pub(crate) struct PodCensus {
     /// How the cluster was reached, if Ringside itself asked all its pods.
     pub(crate) live: Option<Environment>,
+    /// Whether a page polls addresses, so that a paste of their responses would add nothing.
+    pub(crate) is_polled: bool,
+    /// The heartbeat period that watching has shown.
+    pub(crate) heartbeat_period: Option<Duration>,
     /// The pods in lists, by name.
     listed: BTreeMap<String, ListedPod>,
     /// The pods that any list or description shows as down, even if another doesn't.

@@ -17,6 +17,7 @@ use crate::cluster::pasted::{self, ProcessPages};
 use crate::cluster::platform::neutralize_commands;
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::recording::{self, RecordingError};
+use crate::cluster::rhythm;
 use crate::cluster::traffic::TrafficSample;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::config::{ConfigReport, ConfigValue};
@@ -241,6 +242,14 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
 
 /// Adds the state of each source at the end of a recording.
 pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
+    add_recorded_sources(processes, text).map(drop)
+}
+
+/// Also returns the heartbeat period that the recording shows.
+pub(crate) fn add_recorded_sources(
+    processes: &mut Vec<ProcessEvidence>,
+    text: &str,
+) -> Result<Option<Duration>, RecordingError> {
     let recorded =
         recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
     let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
@@ -249,7 +258,7 @@ pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result
     let end = end.unwrap_or(WallTime::from_unix_secs(0));
     let final_states = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, end));
     final_states.for_each(|process| add_source(processes, process));
-    Ok(())
+    Ok(rhythm::cluster_period(&sources, end))
 }
 
 /// Merges `incoming` into `existing`, which describes the same process. A process that responds to any one of
@@ -371,7 +380,7 @@ impl ProcessEvidence {
         let max_age = if source.kind == SourceKind::Polled { MAX_POLL_AGE } else { MAX_PASTE_AGE };
         let is_recent = |time: WallTime| time <= at && at.since(time).is_some_and(|age| age < max_age);
         // Keep the port, so that suggested commands reach the process.
-        let host = address::without_scheme(address::split_origin(&source.address).0);
+        let host = address::process_host(&source.address);
         let host = Some(host.to_owned()).filter(|host| !host.is_empty());
         let frame = source.history.frame_at(at).filter(|frame| frame.at <= at);
         let name = source.display_name(frame).to_string();

@@ -9,6 +9,7 @@ use super::view::{ProcessView, instance_id_of, is_same_host};
 use crate::cluster::access::request_error::RequestError;
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::pod_list::ListedPod;
+use crate::cluster::rhythm::max_age_after_one_loss;
 use crate::doctor::rings::heartbeats::clock::{ClockSkew, skew_of};
 use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
 use crate::dskit::ring::InstanceState;
@@ -237,7 +238,30 @@ pub(crate) fn collect_instance_evidence(
                 .filter(|_| !is_unhealthy),
         );
     }
-    by_id.into_values().collect()
+    let mut instances: Vec<_> = by_id.into_values().collect();
+    if skews.is_empty() {
+        add_joint_lateness(&mut instances, views, assumptions);
+    }
+    instances
+}
+
+/// Gossip can lose two heartbeats of one ingester in a row, but hardly those of several at once. So several count as
+/// late sooner than one does.
+fn add_joint_lateness(instances: &mut [InstanceEvidence], views: &[ProcessView<'_>], assumptions: &RingAssumptions) {
+    let max_age = max_age_after_one_loss(assumptions.heartbeat_period);
+    let mut late = Vec::new();
+    for instance in instances.iter_mut().filter(|it| !it.is_responding && !it.is_marked_unhealthy()) {
+        let age_secs = views.iter().filter_map(|view| view.heartbeat_age(&instance.id)).min();
+        let age = Duration::from_secs(age_secs.unwrap_or(0).max(0) as u64);
+        if age > max_age && !assumptions.heartbeat_period.is_zero() {
+            late.push((instance, age));
+        }
+    }
+    if late.len() > 1 {
+        for (instance, age) in late.into_iter().filter(|(it, _)| it.late_heartbeat_age().is_none()) {
+            instance.down_evidence.push(DownEvidence::LateHeartbeat(age));
+        }
+    }
 }
 
 /// Adds the log evidence about an instance. A later heartbeat or response shows that the instance is alive.

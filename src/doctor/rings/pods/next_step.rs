@@ -70,6 +70,13 @@ impl ClusterEvidence<'_> {
             let step = format!("{id} is running, but doesn’t respond. Look at its node and its events");
             return Some(Step::new(step, Action::Describe.on(id)));
         }
+        let wants_rings = found.step.is(Action::AllRings) || found.step.is(Action::AllRingsAgain);
+        if wants_rings && census.is_polled && !census.were_all_queried() {
+            return Some(Step::in_words(
+                "Add the address of each ingester and distributor that is missing above. In Kubernetes, \
+                 `ringside serve -n NAMESPACE` watches them all",
+            ));
+        }
         let asks_for_rings = found.step.is(Action::AllRings) && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
         let asks_for_pods =

@@ -85,12 +85,16 @@ impl ClusterEvidence<'_> {
         } else {
             self.worst_if_down(InstanceEvidence::may_be_unreachable)
         };
-        let possible = possible.filter(|possible| possible.outcome.worst() < certain.outcome.worst());
+        let down = self.instances_where(InstanceEvidence::is_down);
+        // A cluster that could spare the pod must not be described as if all were well.
+        let is_only_news = down.is_empty()
+            && certain.outcome.worst() == Availability::Works
+            && maybe_down.iter().any(|instance| instance.connection_failure().is_some());
+        let possible = possible.filter(|possible| is_only_news || possible.outcome.worst() < certain.outcome.worst());
         let is_uncertain = possible.is_some();
         let worst = possible.unwrap_or(certain);
         let logged_failure = self.failure_only_in_log(&worst.outcome);
         let availability = if logged_failure.is_some() { Availability::Fails } else { worst.outcome.worst() };
-        let down = self.instances_where(InstanceEvidence::is_down);
         Some(Assessment { availability, worst, logged_failure, is_uncertain, down, maybe_down })
     }
 

@@ -36,6 +36,9 @@ impl ClusterEvidence<'_> {
         }
         let are_unresponsive = suspects.iter().all(|instance| instance.connection_failure().is_some());
         let state = if are_unresponsive { not_responding_text(count) } else { "may be down" };
+        if are_unresponsive && !down.is_empty() {
+            text.brief = self.describe_subset(&[down, suspects].concat(), "are down or not responding");
+        }
         text.state(if down.is_empty() {
             self.describe_subset(suspects, state)
         } else {

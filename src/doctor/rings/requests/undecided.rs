@@ -17,6 +17,7 @@ use crate::doctor::rings::wording::{
     fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
     with_forget_cost,
 };
+use crate::dskit::ring::InstanceState;
 use crate::loki::service::Availability;
 
 pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
@@ -117,25 +118,25 @@ pub(super) fn unverified_ingesters<'a>(
     if worst_case >= current_availability {
         return None;
     }
-    let (missing, presumed_alive) = evidence
+    let overdue = evidence.instances_where(|it| it.is_unverified() && it.late_heartbeat_age().is_some());
+    let (missing, mut presumed_alive) = evidence
         .instances
         .iter()
         .partition::<Vec<_>, _>(|instance| instance.is_down() || instance.connection_failure().is_some());
+    presumed_alive.retain(|instance| !instance.is_unverified() || instance.late_heartbeat_age().is_none());
     let max_age_secs = presumed_alive.iter().filter_map(|instance| evidence.heartbeat_age(instance)).max()?;
     let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
     let last_seen = move |subject: &str| {
-        let source = match &evidence.views[..] {
-            [view] => view.name.clone(),
-            views => format!("{} ring pages", views.len()),
-        };
+        let source = describe_views(evidence);
         let age = format_secs(max_age_secs.max(0));
         let verb = agree(presumed_alive.len(), "was", "were");
         format!("{subject} {verb} alive {age} ago, according to {source}.")
     };
-    let lost = [&*down, &*unresponsive].concat();
+    let lost = [&*down, &*unresponsive, &*overdue].concat();
     let are_stopping = are_all_stopping(&lost);
     let (verdict, step) = match lost.first() {
         None => (Verdict::CantTell, fetch_all_rings_step()),
+        Some(first) if lost.len() == overdue.len() => (Verdict::CantTell, step_for_lost_instance(first)),
         Some(first) if are_stopping => (Verdict::Wait, step_for_lost_instance(first)),
         Some(first) => (Verdict::NoSpare, step_for_lost_instance(first)),
     };
@@ -160,6 +161,10 @@ pub(super) fn unverified_ingesters<'a>(
             if !unresponsive.is_empty() {
                 text.state(evidence.describe_subset(&unresponsive, not_responding_text(unresponsive.len())));
             }
+            if !overdue.is_empty() {
+                text.state(evidence.describe_subset(&overdue, agree(overdue.len(), "has missed heartbeats", "have missed heartbeats")));
+                evidence.explain_losses(text, &overdue);
+            }
             text.state(last_seen(agree(total - lost.len(), "The other", "The others")));
             if current_availability == Availability::NoSpare
                 && let Some(worst) = evidence.worst_if_down(InstanceEvidence::may_be_unreachable)
@@ -167,8 +172,13 @@ pub(super) fn unverified_ingesters<'a>(
             {
                 text.state(format!("If that still holds, {}.", worst.describe()));
             }
-            text.explain(format!("To be sure, also paste /ring of {names}."));
-        } else if worst_case == Availability::Fails {
+            let verb = if evidence.census.is_polled { "watch" } else { "paste" };
+            return text.explain(format!("To be sure, also {verb} /ring of {names}."));
+        }
+        if looks_healthy(evidence) {
+            text.brief = format!("Looks healthy from {}.", describe_views(evidence));
+        }
+        if worst_case == Availability::Fails {
             // If most ingesters responded, name those that weren't queried.
             if count * 2 < total {
                 text.state(format!("{no_page}, which may be down."));
@@ -181,4 +191,18 @@ pub(super) fn unverified_ingesters<'a>(
             text.state(format!("{no_page}. If {subject} down, one more loss breaks pushes and queries."));
         }
     }))
+}
+
+/// Whether everything that was read is as it should be.
+fn looks_healthy(evidence: &ClusterEvidence<'_>) -> bool {
+    !evidence.has_too_few_ingesters()
+        && evidence.processes.iter().all(|process| !process.is_unresponsive())
+        && evidence.instances.iter().all(|it| it.state == InstanceState::Active && it.down_evidence.is_empty())
+}
+
+fn describe_views(evidence: &ClusterEvidence<'_>) -> String {
+    match &evidence.views[..] {
+        [view] => view.name.clone(),
+        views => format!("{} ring pages", views.len()),
+    }
 }

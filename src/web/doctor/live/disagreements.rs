@@ -26,14 +26,14 @@ pub(crate) fn Disagreements() -> impl IntoView {
         let (_, end) = session.recorded_range()?;
         let at = session.cursor.get().unwrap_or(end);
         session.with_ring_copies(|sources| {
-            if sources.iter().filter(|source| source.history.latest_frame().is_some()).count() < 2 {
-                return None;
-            }
             // The last response of a pod that isn't responding is stale, so it doesn't count.
             let is_unresponsive = |source: &Source| source.history.failure_at(at).is_some();
             let frames = frames_at(sources, at).into_iter().zip(sources);
-            let frames = frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source)));
-            let all_disagreements = disagreements(&frames.into_iter().collect::<Vec<_>>());
+            let frames: Vec<_> = frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source))).collect();
+            if frames.iter().flatten().count() < 2 {
+                return None;
+            }
+            let all_disagreements = disagreements(&frames);
             let to_row = |disagreement: &Disagreement| {
                 let names: Vec<_> = disagreement.sources.iter().map(|index| &*sources[*index].name).collect();
                 (disagreement.id.to_string(), names.join(", "), disagreement.difference.to_string())

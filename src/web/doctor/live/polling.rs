@@ -13,7 +13,7 @@ use crate::cluster::access::failure::{FailedRequest, FetchFailure};
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
-use crate::cluster::recording;
+use crate::cluster::{recording, rhythm};
 use crate::cluster::watch::{Source, SourceKind};
 use crate::simulator::setup::demo;
 use crate::simulator::setup::demo::DemoCluster;
@@ -178,6 +178,9 @@ impl ClusterSession {
     /// Records the response to a ring request. Returns whether it contained a ring.
     fn record_response(self, id: u32, response: Result<FetchedResponse, FetchError>) -> bool {
         let (received_at, now) = (browser::wall_clock(), monotonic_now());
+        let does_another_respond = self
+            .find_source(|other| other.id != id && other.responded_at.is_some() && other.failure.is_none())
+            .is_some();
         let has_ring = self.update_source(id, |tracked| {
             let failure = match response {
                 Err(FetchError::Aborted) => {
@@ -206,10 +209,19 @@ impl ClusterSession {
                 None => {
                     poller.on_success();
                     tracked.responded_at = Some(now);
+                    if let Some(wait) = rhythm::time_until_overdue(&tracked.source.history) {
+                        poller.poll_by(now + wait);
+                    }
                 }
                 Some((_, failure)) => {
                     poller.on_failure(now);
-                    if failure.process_may_be_down() {
+                    // A proxy's error page usually lacks the CORS headers.
+                    let has_lost_cors = *failure == FetchFailure::CorsMissing && tracked.responded_at.is_some();
+                    if failure.process_may_be_down() || has_lost_cors {
+                        // The headline rests on this pod, so it can't wait for the backoff.
+                        if does_another_respond {
+                            poller.poll_by(now + poller.interval());
+                        }
                         tracked.source.history.record_failure(received_at, &failure.summary());
                     }
                 }

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use crate::base::go::duration;
 use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
+use crate::cluster::rhythm;
 use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::{Source, SourceKind};
 use crate::doctor::case::{ClusterInputs, followed};
@@ -81,6 +82,12 @@ impl ClusterSession {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
         self.add_followed_evidence(&mut evidence, &mut census);
+        let at = self.cursor.get().or_else(|| Some(self.recorded_range()?.1));
+        self.with_sources(|sources| {
+            census.is_polled = sources.iter().any(|source| source.kind == SourceKind::Polled);
+            let watched = sources.iter().copied().filter(|source| source.kind != SourceKind::Given);
+            census.heartbeat_period = at.and_then(|at| rhythm::cluster_period(watched, at));
+        });
         self.raw_log_report
             .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
         let mut inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);

@@ -15,9 +15,11 @@ use pending::NoVerdict;
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
 use super::widgets::findings::badge_class;
+use super::widgets::fold::Fold;
 use super::widgets::prose::{CommandBlock, labelled_text, render_text};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
+use crate::doctor::case::live::healthy_lead;
 use crate::doctor::case::report::{InputsReport, render_markdown};
 use crate::doctor::finding::FindingKind;
 use crate::doctor::rings::{Finding, NextStep};
@@ -29,7 +31,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let announcement = diagnosis.select(|result| {
         let (headline, consequence) = headline_parts(result);
-        format!("{}: {headline}{consequence}", result.diagnosis.verdict.title())
+        format!("{}: {headline}{consequence}", verdict_title(result))
     });
     Effect::new(move || {
         if let Some(text) = announcement.get() {
@@ -37,7 +39,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         }
     });
     let has_diagnosis = diagnosis.is_available();
-    let verdict = diagnosis.select(|result| result.diagnosis.verdict);
+    let verdict = diagnosis.select(|result| (result.diagnosis.verdict, verdict_title(result)));
     let details = move || {
         if has_diagnosis.get() {
             view! { <VerdictDetails /><ClusterGaps /> }.into_any()
@@ -49,8 +51,8 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     view! {
         <section class="answer" aria-labelledby="verdict-headline" id="verdict">
             <div class="row wrap">
-                {move || verdict.get().map(|verdict| view! {
-                    <p class=badge_class(verdict) id="verdict-word" data-verdict=verdict.key()>{verdict.title()}</p>
+                {move || verdict.get().map(|(verdict, title)| view! {
+                    <p class=badge_class(verdict) id="verdict-word" data-verdict=verdict.key()>{title}</p>
                 })}
                 <SinceLine />
                 {move || session.has_only_examples().then(|| view! { <p id="source">"Example, not your cluster"</p> })}
@@ -66,9 +68,18 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     }
 }
 
+fn verdict_title(PageDiagnosis { diagnosis, .. }: &PageDiagnosis) -> &'static str {
+    if healthy_lead(diagnosis).is_some() { "Partly checked" } else { diagnosis.verdict.title() }
+}
+
 /// The headline in two parts: a short statement of the problem, and its consequence.
 fn headline_parts(result: &PageDiagnosis) -> (String, String) {
     let cluster_diagnosis = &result.diagnosis;
+    if let Some(lead) = healthy_lead(cluster_diagnosis) {
+        let limit = "Every ingester is ACTIVE and has a recent heartbeat. Not all of them were asked, so one that died \
+                     just now wouldn’t show yet.";
+        return (format!("{lead} "), limit.to_owned());
+    }
     let summary =
         cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
     let (_, consequence) = cluster_diagnosis.headline_parts();
@@ -89,6 +100,8 @@ fn VerdictDetails() -> impl IntoView {
         let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
         (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
+    let looks_healthy = diagnosis.select(|result| healthy_lead(&result.diagnosis).is_some());
+    let steps = move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> });
     view! {
         <h1 id="verdict-headline" data-key=move || finding_key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {
             view! { {render_prose(&summary)}<span class="follows">{render_prose(&consequence)}</span> }
@@ -96,7 +109,9 @@ fn VerdictDetails() -> impl IntoView {
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
-        {move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> })}
+        <Show when=move || looks_healthy.get() == Some(true) fallback=move || steps>
+            <Fold id="to-be-sure" title="To be sure, read every ingester">{steps}</Fold>
+        </Show>
     }
 }
 
