@@ -9,10 +9,10 @@ use js_sys::{Reflect, Uint8Array};
 use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{AbortController, ReadableStreamDefaultReader, RequestCache, RequestMode};
+use web_sys::{AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode};
 
 use super::browser;
-use crate::cluster::access::failure::{BrowserPermission, FailedRequest, FetchFailure, ProbeResults};
+use crate::cluster::access::failure::{BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback};
 use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use crate::cluster::follow::answer;
 
@@ -27,6 +27,8 @@ pub(super) struct UserHeaders {
     pub(super) tenant: String,
     /// `Authorization`; empty for none.
     pub(super) authorization: String,
+    /// Whether the browser sends its cookies, also to another origin.
+    pub(super) sends_cookies: bool,
 }
 
 impl UserHeaders {
@@ -97,7 +99,7 @@ fn with_headers(request: RequestBuilder, headers: &UserHeaders) -> RequestBuilde
             request = request.header(name, value);
         }
     }
-    request
+    if headers.sends_cookies { request.credentials(RequestCredentials::Include) } else { request }
 }
 
 /// Sends a request and reads its body. `Err(None)` is a network error, which the browser doesn't explain.
@@ -147,7 +149,7 @@ async fn run_probes(request_info: &FailedRequest) -> ProbeResults {
     ProbeResults {
         answers_unread: Some(responds_opaque),
         answers_without_headers: responds_without_headers,
-        local_network: local_network_permission().await,
+        local_network: local_network_permission(&request_info.address).await,
     }
 }
 
@@ -158,8 +160,16 @@ async fn responds(request: RequestBuilder) -> bool {
 }
 
 /// Whether this site may reach the local network; `Unknown` if the browser has no such permission.
-async fn local_network_permission() -> BrowserPermission {
-    let descriptor = js_sys::JSON::parse(r#"{"name": "local-network-access"}"#).ok();
+async fn local_network_permission(address: &str) -> BrowserPermission {
+    match query_permission(if is_loopback(address) { "loopback-network" } else { "local-network" }).await {
+        // Older versions of Chrome have one permission for both.
+        BrowserPermission::Unknown => query_permission("local-network-access").await,
+        permission => permission,
+    }
+}
+
+async fn query_permission(name: &str) -> BrowserPermission {
+    let descriptor = js_sys::JSON::parse(&format!(r#"{{"name": "{name}"}}"#)).ok();
     let status = browser::call_navigator("permissions", "query", descriptor).await;
     match status.and_then(|status| Reflect::get(&status, &"state".into()).ok()?.as_string()).as_deref() {
         Some("granted") => BrowserPermission::Granted,
@@ -167,6 +177,13 @@ async fn local_network_permission() -> BrowserPermission {
         Some("prompt") => BrowserPermission::Prompt,
         _ => BrowserPermission::Unknown,
     }
+}
+
+/// Whether the browser has Safari's engine.
+pub(super) fn is_safari() -> bool {
+    let navigator = Reflect::get(&js_sys::global(), &"navigator".into());
+    let vendor = navigator.and_then(|navigator| Reflect::get(&navigator, &"vendor".into()));
+    vendor.is_ok_and(|vendor| vendor == "Apple Computer, Inc.")
 }
 
 /// Aborts a request that takes too long. Also returns whether it did, to tell that from a cancellation.

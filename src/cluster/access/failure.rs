@@ -81,14 +81,18 @@ pub enum FetchFailure {
 impl FetchFailure {
     /// Classifies a request that the browser only reports as failed.
     pub fn from_network_error(request: &FailedRequest, probes: ProbeResults) -> Self {
-        let is_local = is_local_address(&request.address);
-        if is_mixed_content(request) {
-            return Self::MixedContent;
-        }
         match (probes.answers_unread, probes.answers_without_headers) {
-            (_, Some(true)) => Self::PreflightRefused,
-            (Some(true), _) => Self::CorsMissing,
-            _ if is_local && probes.local_network == BrowserPermission::Denied => Self::LocalNetwork,
+            (_, Some(true)) => return Self::PreflightRefused,
+            (Some(true), _) => return Self::CorsMissing,
+            _ => {}
+        }
+        let is_mixed = is_mixed_content(request);
+        match probes.local_network {
+            BrowserPermission::Unknown if is_mixed => Self::MixedContent,
+            // A browser with that permission allows plain HTTP to an address that it can see to be local.
+            _ if is_mixed && !is_local_address(&request.address) => Self::MixedContent,
+            BrowserPermission::Prompt if is_mixed => Self::LocalNetwork,
+            BrowserPermission::Denied if may_be_local(&request.address) => Self::LocalNetwork,
             _ => Self::Unreachable,
         }
     }
@@ -185,8 +189,9 @@ impl FetchFailure {
                     .to_owned()
             }
             Self::CorsMissing => {
-                "Loki sends no CORS headers, so browsers do not let other sites read its pages. Nothing is wrong \
-                 with the cluster, and curl is not affected."
+                "Loki sends no CORS headers, so browsers do not let other sites read its pages. A gateway’s error \
+                 page or login page looks the same from here; curl shows which it is. If the gateway logs you in with \
+                 a cookie, turn on “Send my cookies” under “Options”, and add the address again."
                     .to_owned()
             }
             Self::PreflightRefused => {
@@ -196,8 +201,13 @@ impl FetchFailure {
                     .to_owned()
             }
             Self::MixedContent => {
-                "Serve this page over http, or reach the cluster over https. Most browsers allow addresses of this \
-                 machine (127.0.0.1, localhost)."
+                "Serve this page over http, or reach the cluster over https. Chrome and Firefox allow addresses of \
+                 this machine (127.0.0.1, localhost), but Safari doesn’t."
+                    .to_owned()
+            }
+            Self::LocalNetwork if !is_local => {
+                "If this name resolves to a private address, allow “local network access” in the site’s settings. \
+                 Otherwise, nothing answers there: does curl work from a terminal on this machine?"
                     .to_owned()
             }
             Self::LocalNetwork => {
@@ -207,8 +217,8 @@ impl FetchFailure {
             }
             Self::Login(_) => {
                 "A gateway or proxy in front of Loki requires a user or a token. Enter it under \
-                 “Options”; it is kept only in this page's memory. Loki itself never requires one for a ring \
-                 page."
+                 “Options”; it is kept only in this page's memory. For a login with a cookie, turn on “Send my \
+                 cookies” there. Loki itself never requires a login for a ring page."
                     .to_owned()
             }
             Self::NotFound => {
@@ -252,12 +262,71 @@ impl FetchFailure {
     }
 }
 
+/// What a page knows about a request besides its probes.
+#[cfg(any(test, feature = "web"))]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) struct Circumstances {
+    pub(crate) has_worked: bool,
+    pub(crate) sends_cookies: bool,
+    /// Safari also blocks plain HTTP to this machine.
+    pub(crate) is_safari: bool,
+}
+
+#[cfg(any(test, feature = "web"))]
+impl Circumstances {
+    pub(crate) fn refine(self, request: &FailedRequest, failure: FetchFailure) -> FetchFailure {
+        match failure {
+            FetchFailure::MixedContent if self.has_worked => FetchFailure::Unreachable,
+            FetchFailure::LocalNetwork if self.has_worked && !is_local_address(&request.address) => {
+                FetchFailure::Unreachable
+            }
+            FetchFailure::Unreachable if self.is_safari && !self.has_worked && is_downgrade(request) => {
+                FetchFailure::MixedContent
+            }
+            failure => failure,
+        }
+    }
+
+    /// Whether CORS headers or another way to the address would help.
+    pub(crate) const fn needs_cors_help(self, failure: &FetchFailure) -> bool {
+        failure.needs_cors_help() && !self.has_worked && !self.sends_cookies
+    }
+
+    pub(crate) fn explain(self, request: &FailedRequest, failure: &FetchFailure) -> String {
+        match failure {
+            FetchFailure::CorsMissing if self.has_worked => {
+                "This address worked before. A proxy usually sends its errors without CORS headers, so Loki may be \
+                 down behind it, or your login may have expired. curl shows the status."
+                    .to_owned()
+            }
+            FetchFailure::CorsMissing | FetchFailure::Login(_) if self.sends_cookies => {
+                "Open the address in another tab, and log in. The gateway must name this site in \
+                 Access-Control-Allow-Origin, and send Access-Control-Allow-Credentials: true. If it is on another \
+                 domain, its cookie needs SameSite=None, and your browser may still block it."
+                    .to_owned()
+            }
+            _ => failure.explanation(request),
+        }
+    }
+}
+
+fn is_downgrade(request: &FailedRequest) -> bool {
+    request.page_origin.starts_with("https:") && request.address.starts_with("http:")
+}
+
 fn is_mixed_content(request: &FailedRequest) -> bool {
-    let host = host_of(&request.address);
-    let is_loopback = host == "localhost"
-        || host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback())
-        || host == "[::1]";
-    request.page_origin.starts_with("https:") && request.address.starts_with("http:") && !is_loopback
+    is_downgrade(request) && !is_loopback(&request.address)
+}
+
+pub(crate) fn is_loopback(address: &str) -> bool {
+    let host = host_of(address);
+    matches!(host, "localhost" | "[::1]") || host.parse::<Ipv4Addr>().is_ok_and(|ip| ip.is_loopback())
+}
+
+/// Any name may resolve to a private address.
+fn may_be_local(address: &str) -> bool {
+    let host = host_of(address).trim_matches(['[', ']']);
+    is_local_address(address) || !host.is_empty() && host.parse::<std::net::IpAddr>().is_err()
 }
 
 /// The host of an address, without port; IPv6 addresses keep their brackets.
@@ -345,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn a_denied_local_network_permission_only_affects_local_addresses() {
+    fn a_denied_local_network_permission_affects_names_but_not_public_addresses() {
         let denied = ProbeResults {
             answers_unread: Some(false),
             local_network: BrowserPermission::Denied,
@@ -353,8 +422,36 @@ mod tests {
         };
         let local = failed_request("http://10.1.2.3/ring", "http://docs", false);
         assert_eq!(FetchFailure::from_network_error(&local, denied), FetchFailure::LocalNetwork);
-        let public = failed_request("http://loki.example/ring", "http://docs", false);
+        let name = failed_request("https://loki.example/ring", "https://docs", false);
+        assert_eq!(FetchFailure::from_network_error(&name, denied), FetchFailure::LocalNetwork);
+        let public = failed_request("http://192.0.2.1/ring", "http://docs", false);
         assert_eq!(FetchFailure::from_network_error(&public, denied), FetchFailure::Unreachable);
+    }
+
+    #[test]
+    fn plain_http_that_the_browser_allows_is_not_blamed() {
+        let request = failed_request("http://loki.local/ring", "https://docs", false);
+        let granted = ProbeResults { local_network: BrowserPermission::Granted, ..ProbeResults::default() };
+
+        assert_eq!(FetchFailure::from_network_error(&request, granted), FetchFailure::Unreachable);
+        assert_eq!(failure_key(&request, Some(true), None), "cors");
+    }
+
+    #[test]
+    fn safari_blocks_the_relay_from_an_https_page() {
+        let safari = Circumstances { is_safari: true, ..Circumstances::default() };
+        let from = |origin| safari.refine(&failed_request("http://127.0.0.1/ring", origin, false), FetchFailure::Unreachable);
+
+        assert_eq!(["https://docs", "http://docs"].map(from), [FetchFailure::MixedContent, FetchFailure::Unreachable]);
+    }
+
+    #[test]
+    fn an_address_that_has_worked_needs_no_cors_headers_and_may_be_down() {
+        let request = failed_request("https://loki.example/ring", "https://docs", false);
+        let later = Circumstances { has_worked: true, ..Circumstances::default() };
+
+        assert!(!later.needs_cors_help(&FetchFailure::CorsMissing));
+        assert!(later.explain(&request, &FetchFailure::CorsMissing).contains("may be down"));
     }
 
     #[test]

@@ -8,6 +8,7 @@ mod change;
 mod frame;
 
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +16,7 @@ pub use change::{ChangeKind, InstanceChange, changes_between};
 pub use frame::{RingFrame, Roster, RosterEntry};
 
 use super::endpoints::ring::RingPage;
+use super::poller::is_stale;
 use crate::base::time::WallTime;
 
 /// Memory limit for one source's frames and rosters.
@@ -123,6 +125,25 @@ impl SourceHistory {
         let failure = self.failures().rev().find(|failure| failure.at <= at)?;
         let frame = self.frame_at(at).filter(|frame| frame.at <= at);
         frame.is_none_or(|frame| frame.at < failure.at).then_some(failure)
+    }
+
+    /// The times without responses, such as those of a hidden tab. Each begins when a response was due.
+    pub(crate) fn gaps(&self) -> Vec<Range<WallTime>> {
+        /// The interval can change, so each is compared with this many on either side.
+        const NEIGHBOURS: usize = 4;
+
+        let pairs = self.frames().zip(self.frames().skip(1));
+        let intervals: Vec<_> = pairs.map(|(old, new)| new.at.since(old.at).unwrap_or_default()).collect();
+        let mut gaps = Vec::new();
+        for (index, interval) in intervals.iter().enumerate() {
+            let mut nearby = intervals[index.saturating_sub(NEIGHBOURS)..intervals.len().min(index + NEIGHBOURS + 1)].to_vec();
+            nearby.sort();
+            let usual = nearby[(nearby.len() - 1) / 2];
+            if is_stale(*interval, usual) {
+                gaps.push(self.frames[index].at.add_nanos(usual.as_nanos() as i64)..self.frames[index + 1].at);
+            }
+        }
+        gaps
     }
 
     /// The number of responses recorded, including those whose frames were dropped.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::{Instant, WallTime};
+use crate::base::time::{DurationStyle, Instant, WallTime};
 use crate::cluster::compare;
 use crate::cluster::history::{ChangeKind, RingFrame};
 use crate::cluster::watch::{Source, frames_at, time_range};
@@ -179,7 +179,12 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
     let instance_ids: Vec<_> = instance_ids.into_iter().collect();
     history.lanes = vec![Lane::default(); instance_ids.len()];
     let mut has_appeared = vec![false; instance_ids.len()];
+    let gaps = source.history.gaps();
+    let mut coming_gaps = gaps.iter().peekable();
     for frame in source.history.frames() {
+        if let Some(gap) = coming_gaps.next_if(|gap| gap.end == frame.at) {
+            history.lanes.iter_mut().for_each(|lane| lane.enter_phase(to_instant(start, gap.start), Phase::Waiting));
+        }
         let at = to_instant(start, frame.at);
         let mut entries = frame.roster.entries().iter().enumerate().peekable();
         for (index, id) in instance_ids.iter().enumerate() {
@@ -220,6 +225,11 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
         node: None,
         is_fault: true,
         text: Arc::clone(&failure.why),
+        ..Milestone::default()
+    }));
+    milestones.extend(gaps.iter().map(|gap| Milestone {
+        at: to_instant(start, gap.start),
+        text: format!("not read for {}", DurationStyle::Elapsed.format(gap.end.since(gap.start).unwrap_or_default())).into(),
         ..Milestone::default()
     }));
     milestones.sort_by_key(|milestone| milestone.at);

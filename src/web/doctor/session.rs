@@ -18,7 +18,7 @@ use super::logs::worker::LogJob;
 use super::ring::model::DisplayedRing;
 use crate::base::text::capitalize;
 use crate::base::time::{Instant, WallTime};
-use crate::cluster::access::failure::{FailedRequest, FetchFailure};
+use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
 use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
@@ -38,7 +38,7 @@ use crate::draw::RealRingFocus;
 use crate::dskit::lifecycle::RingKind;
 use crate::loki::trace::StreamTrace;
 use crate::simulator::setup::demo::DemoCluster;
-use crate::web::fetch::UserHeaders;
+use crate::web::fetch::{UserHeaders, is_safari};
 use crate::web::page::PageContext;
 
 /// The name of the followed cluster's configuration: that of the file in Loki's Helm chart.
@@ -68,6 +68,14 @@ impl TrackedSource {
     /// Whether the source has a poller that satisfies `predicate`.
     pub(super) fn poller_is(&self, predicate: fn(&Poller) -> bool) -> bool {
         self.poller.as_ref().is_some_and(predicate)
+    }
+
+    pub(super) fn circumstances(&self) -> Circumstances {
+        Circumstances {
+            has_worked: self.responded_at.is_some(),
+            sends_cookies: self.headers.sends_cookies,
+            is_safari: is_safari(),
+        }
     }
 
     pub(super) fn abort_request(&self) {

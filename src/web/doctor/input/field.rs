@@ -196,6 +196,7 @@ struct AddressOptions {
     tenant: NodeRef<Input>,
     user: NodeRef<Input>,
     secret: NodeRef<Input>,
+    send_cookies: NodeRef<Input>,
     /// The checkbox for also fetching `/memberlist`, `/metrics` and `/partition-ring`.
     fetch_extra: NodeRef<Input>,
 }
@@ -205,8 +206,9 @@ impl AddressOptions {
         let input_value =
             |node: NodeRef<Input>| node.get_untracked().map(|node| node.value()).unwrap_or_default();
         let address = address::complete_address(address).map_err(|reason| reason.to_string())?;
-        let headers =
+        let mut headers =
             build_headers(&input_value(self.tenant), &input_value(self.user), &input_value(self.secret))?;
+        headers.sends_cookies = self.send_cookies.get_untracked().is_some_and(|node| node.checked());
         let with_extra_pages = self.fetch_extra.get_untracked().is_some_and(|node| node.checked());
         session.watch_user_source(input_value(self.name).trim(), &address, headers, with_extra_pages);
         if let Some(name) = self.name.get_untracked() {
@@ -218,7 +220,7 @@ impl AddressOptions {
 
 #[component]
 fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
-    let AddressOptions { name, tenant, user, secret, fetch_extra } = options;
+    let AddressOptions { name, tenant, user, secret, send_cookies, fetch_extra } = options;
     view! {
         <details class="chip-card menu" id="given-options" name="given-card">
             <summary>"Options"</summary>
@@ -229,6 +231,10 @@ fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
                 <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
                 <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
                 <p class="note">"These stay in this page’s memory. Links and recordings never have them."</p>
+                <label class="check" for="live-cookies">
+                    <input id="live-cookies" type="checkbox" node_ref=send_cookies />
+                    "Send my cookies, for a gateway with a login page"
+                </label>
                 <label class="check" for="live-others">
                     <input id="live-others" type="checkbox" node_ref=fetch_extra />
                     "Also fetch /memberlist, /metrics and /partition-ring"
@@ -279,7 +285,7 @@ fn build_headers(tenant: &str, user: &str, secret: &str) -> Result<UserHeaders, 
         (user, password) => format!("Basic {}", BASE64_STANDARD.encode(format!("{user}:{password}"))),
     };
     if tenant.is_ascii() {
-        Ok(UserHeaders { tenant: tenant.trim().to_owned(), authorization })
+        Ok(UserHeaders { tenant: tenant.trim().to_owned(), authorization, sends_cookies: false })
     } else {
         Err("A tenant may only contain ASCII characters.".to_owned())
     }

@@ -187,7 +187,10 @@ impl ClusterSession {
                     tracked.poller.iter_mut().for_each(|poller| poller.on_abort(now));
                     return false;
                 }
-                Err(FetchError::Failed(request, failure)) => Some((request, failure)),
+                Err(FetchError::Failed(request, failure)) => {
+let failure = tracked.circumstances().refine(&request, failure);
+Some((request, failure))
+}
                 Ok(FetchedResponse { text, latency }) => {
                     tracked.last_latency = Some(latency);
                     // Assume that the server generated the response halfway through the request.

@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use super::connect::{SERVE_COMMAND, SnippetList, access_snippets};
 use crate::base::text::format_short_list;
 use crate::cluster::access::address;
-use crate::cluster::access::failure::{FailedRequest, FetchFailure};
+use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
 use crate::cluster::endpoints::paths::RING_PATHS;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::fold::Fold;
 use crate::web::doctor::widgets::prose::CommandBlock;
 
 /// A failing source: its ID, its name, the request that failed, and the reason.
-type FailingSource = (u32, String, FailedRequest, FetchFailure);
+type FailingSource = (u32, String, FailedRequest, FetchFailure, Circumstances);
 
 /// A panel for each failing source.
 #[component]
@@ -22,7 +22,7 @@ pub(crate) fn SourceFailures() -> impl IntoView {
         session.tracked_sources.with(|sources| {
             let failing = sources.iter().filter_map(|tracked| {
                 let (request, failure) = tracked.failure.clone()?;
-                Some((tracked.id, tracked.source.name.to_string(), request, failure))
+                Some((tracked.id, tracked.source.name.to_string(), request, failure, tracked.circumstances()))
             });
             failing.collect::<Vec<FailingSource>>()
         })
@@ -38,7 +38,7 @@ pub(crate) fn SourceFailures() -> impl IntoView {
             <Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
                 <div class="failures" role="alert" id="failures">
                     // Keyed by content, so that an unchanged panel stays open.
-                    <For each=move || failing.get() key=|source| (source.0, source.3.summary())
+                    <For each=move || failing.get() key=|source| (source.0, source.3.summary(), source.4.sends_cookies)
                         children=|failing| view! { <FailurePanel failing /> } />
                 </div>
             </Fold>
@@ -49,18 +49,18 @@ pub(crate) fn SourceFailures() -> impl IntoView {
 #[component]
 fn FailurePanel(failing: FailingSource) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let (id, name, request, failure) = failing;
+    let (id, name, request, failure, circumstances) = failing;
     let curl = address::curl_command(&request.address);
     view! {
         <section class="problem failure" data-testid="failure" data-failure=failure.key()>
             <p><strong><bdi>{name}</bdi></strong>": "{failure.summary()}</p>
-            <span class="soft">{failure.explanation(&request)}</span>
+            <span class="soft">{circumstances.explain(&request, &failure)}</span>
             <details>
                 <summary>"Check from a terminal"</summary>
                 <CommandBlock command=format!("{curl} | head -c 400") />
             </details>
             {failure.needs_path_help().then(|| view! { <RingPathList /> })}
-            {failure.needs_cors_help().then(|| view! { <CorsWorkarounds request=request.clone() /> })}
+            {circumstances.needs_cors_help(&failure).then(|| view! { <CorsWorkarounds request=request.clone() /> })}
             <div class="row">
                 <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>
                     "Ask again"

@@ -52,7 +52,7 @@ impl TimelineState {
             Hover::Node(node) => Some(name(node).to_owned()),
             Hover::Lane { node, at } => {
                 let phase = match self.history.lanes.get(node as usize)?.phase_at(at) {
-                    Phase::Waiting => "not in the ring yet",
+                    Phase::Waiting => "not seen",
                     phase => phase.name(),
                 };
                 Some(format!("{} at {}: {phase}", name(node), format_time(at)))
