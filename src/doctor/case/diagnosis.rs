@@ -47,6 +47,10 @@ pub(super) fn check_all(
     let named_configs: Vec<_> =
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
+    // A running process shows the name of its machine as its ID, and two addresses may lead to one process.
+    if !processes.is_empty() && configs.iter().all(|config| config.name.ends_with("/config")) {
+        contradictions.retain(|finding| finding.rule != "FILES-SAME");
+    }
     let is_only_input = processes.is_empty() && log.is_none();
     // Beside responses, the log's finding may be dropped, and the cause must not go with it.
     let told_by_log = log

@@ -43,7 +43,7 @@ pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
 type NamedReport<'a> = (&'a str, &'a ConfigReport);
 
 fn known_value<'a>(report: &'a ConfigReport, key: &str) -> Option<&'a ConfigValue> {
-    report.value(key).filter(|value| **value != ConfigValue::Unknown)
+    report.value(key).filter(|value| **value != ConfigValue::Unknown && report.uses(key))
 }
 
 /// Reports the first file whose value for the rule's key differs from that of the files before it.

@@ -17,6 +17,7 @@ mod request_path;
 mod rules;
 mod scenario;
 mod source;
+pub(crate) mod target;
 mod syntax;
 mod value;
 

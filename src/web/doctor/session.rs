@@ -19,6 +19,7 @@ use super::ring::model::DisplayedRing;
 use crate::base::text::capitalize;
 use crate::base::time::{Instant, WallTime};
 use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
+use crate::cluster::access::served_settings::ServedSettings;
 use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
@@ -138,6 +139,13 @@ pub(super) enum LogReadState {
     Failed(String),
 }
 
+/// The settings that the user has chosen, even if they have their default value.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct ConfirmedSettings {
+    pub(super) replication_factor: bool,
+    pub(super) zone_awareness: bool,
+}
+
 /// A `Copy` handle to the session's signals.
 #[derive(Clone, Copy)]
 pub(crate) struct ClusterSession {
@@ -180,6 +188,10 @@ pub(crate) struct ClusterSession {
     pub(super) show_connect: RwSignal<bool>,
     /// The settings that `/ring` responses don't include, and the stream to trace.
     pub(super) settings: RwSignal<RingSettings>,
+    pub(super) confirmed: RwSignal<ConfirmedSettings>,
+    /// What `ringside serve` has read from the relayed addresses, and when it was last asked.
+    pub(super) served_settings: RwSignal<ServedSettings>,
+    pub(super) settings_asked_at: StoredValue<Option<Instant>>,
     /// The ID of the source whose ring is displayed.
     pub(super) selected_source_id: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
@@ -242,6 +254,9 @@ impl ClusterSession {
             log_report,
             show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
+            confirmed: RwSignal::default(),
+            served_settings: RwSignal::default(),
+            settings_asked_at: StoredValue::new(None),
             selected_source_id: RwSignal::new(None),
             cursor: RwSignal::new(None),
             marked_at: RwSignal::new(None),

@@ -1,10 +1,13 @@
 //! Reads the processes at the addresses that the user gave.
 
+use std::sync::Arc;
+
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
-use ringside::doctor::config::{find_scalar, mask_config};
+use ringside::internal::ServedSettings;
 
+use super::configs::{self, RunningConfig};
 use super::{
     Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, RING_LABEL,
     Response, Snapshot, check_endpoint, check_readiness, watch_traffic,
@@ -12,8 +15,8 @@ use super::{
 use crate::input::{self, InputError};
 
 pub(crate) struct Addresses {
-    addresses: Vec<Address>,
-    client: HttpClient,
+    pub(crate) addresses: Vec<Address>,
+    pub(crate) client: Arc<HttpClient>,
 }
 
 impl Addresses {
@@ -29,12 +32,12 @@ impl Addresses {
                 addresses.push(address);
             }
         }
-        Ok(Self { addresses, client: options.client()? })
+        Ok(Self { addresses, client: Arc::new(options.client()?) })
     }
 
     /// Asks all processes at once, so that the times in their responses can be compared.
     pub(crate) async fn read(&self, budget: &Budget) -> Snapshot {
-        let processes =
+        let mut processes =
             join_all(self.addresses.iter().map(|address| self.read_process(address, budget))).await;
         let has_response = processes.iter().any(ProcessResponses::has_usable_response);
         // The name of a pod that is gone doesn't resolve. If none resolves, the fault is on this side.
@@ -50,19 +53,18 @@ impl Addresses {
         let responding =
             processes.iter().zip(&self.addresses).filter(|(process, _)| process.has_usable_response());
         let responding = responding.map(|(process, address)| (&*process.name, address));
-        let config = async {
-            let (name, address) = responding.clone().next()?;
-            let response = get(address, Endpoint::CONFIG).await.ok().filter(|it| it.status.is_success())?;
-            let text = response.text();
-            // This also keeps out a login page, or the configuration of another product.
-            find_scalar(&text, "ingester.lifecycler.ring.replication_factor")?;
-            let own_ip = find_scalar(&text, "ingester.lifecycler.address").unwrap_or_default();
-            let text = mask_config(&text, &own_ip, &mut |key, value| secrets.add(key, value))?;
-            Some((format!("{name}/config"), secrets.mask(&text)))
-        };
+        let configs = self.read_configs(responding.clone().map(|(_, address)| address), budget);
         let traffic =
             watch_traffic(responding.clone(), async |address| get(address, Endpoint::METRICS).await);
-        let (config, traffic) = tokio::join!(config, traffic);
+        let (configs, traffic) = tokio::join!(configs, traffic);
+        if processes.iter().any(|process| process.has_read(Endpoint::RING)) {
+            for process in &mut processes {
+                if configs.iter().any(|config| config.process == process.name && !config.uses_ring()) {
+                    process.forget_missing_pages();
+                }
+            }
+        }
+        let configs = configs::to_files(configs, &mut secrets);
         let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
             // The doctor takes the name from the folder; the number keeps apart processes with the same name.
             (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
@@ -74,11 +76,41 @@ impl Addresses {
             check_endpoint("Metrics", Endpoint::METRICS, &processes),
         ];
         Snapshot {
-            files: files.chain(config).chain(traffic).collect(),
+            files: files.chain(configs).chain(traffic).collect(),
             // Without any response, the other lines would only repeat the first.
             checks: checks.into_iter().flatten().take(if has_response { usize::MAX } else { 1 }).collect(),
             obstacle: find_obstacle(&processes),
             ..Snapshot::default()
+        }
+    }
+
+    pub(crate) async fn read_settings(&self, budget: &Budget) -> ServedSettings {
+        configs::to_settings(&self.read_configs(self.addresses.iter(), budget).await)
+    }
+
+    async fn read_configs(&self, addresses: impl Iterator<Item = &Address>, budget: &Budget) -> Vec<RunningConfig> {
+        let mut names = Vec::new();
+        let mut requests = Vec::new();
+        for address in addresses {
+            names.push(self.name_and_host(address).0);
+            requests.push(budget.run(self.client.get(address, Endpoint::CONFIG, "", HeaderMap::new())));
+        }
+        let results = join_all(requests).await.into_iter().zip(names);
+        let configs = results.filter_map(|(result, name)| {
+            let response = result.ok().filter(|response| response.status.is_success())?;
+            RunningConfig::parse(name, response.text().into_owned())
+        });
+        configs.collect()
+    }
+
+    fn name_and_host(&self, address: &Address) -> (String, Option<String>) {
+        let shares_origin = |other: &Address| {
+            other.origin == address.origin && other.last_segment() != address.last_segment()
+        };
+        let segment = address.last_segment().filter(|_| self.addresses.iter().any(shares_origin));
+        match address.pod().or(segment) {
+            Some(pod) => (pod.to_owned(), None),
+            None => (address.host_and_port(), Some(address.host_and_port())),
         }
     }
 
@@ -96,14 +128,7 @@ impl Addresses {
         if !endpoints.contains(&address.ring()) {
             endpoints.push(address.ring());
         }
-        let shares_origin = |other: &Address| {
-            other.origin == address.origin && other.last_segment() != address.last_segment()
-        };
-        let segment = address.last_segment().filter(|_| self.addresses.iter().any(shares_origin));
-        let (name, host) = match address.pod().or(segment) {
-            Some(pod) => (pod.to_owned(), None),
-            None => (address.host_and_port(), Some(address.host_and_port())),
-        };
+        let (name, host) = self.name_and_host(address);
         let headers: HeaderMap =
             [(header::ACCEPT, HeaderValue::from_static("application/json"))].into_iter().collect();
         let get = async |endpoint| budget.run(self.client.get(address, endpoint, "", headers.clone())).await;

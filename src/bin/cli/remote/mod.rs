@@ -4,6 +4,7 @@
 
 mod address;
 mod addresses;
+mod configs;
 mod http;
 mod process;
 mod secrets;

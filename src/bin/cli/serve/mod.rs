@@ -4,6 +4,7 @@
 mod archive;
 mod cluster;
 mod policy;
+mod settings;
 mod site;
 
 use std::io;
@@ -25,7 +26,7 @@ use site::SiteError;
 use crate::kubernetes::{KubernetesArgs, KubernetesError};
 use crate::listen::{self, ListenError};
 use crate::relay::{self, DeadlineListener, RelayRules};
-use crate::remote::{self, Address, AddressError, HttpArgs, HttpError};
+use crate::remote::{self, Address, AddressError, Addresses, HttpArgs, HttpError};
 use crate::{CommandOutcome, terminal};
 
 /// How long a client may take to read a response. It is long enough for a phone on a bad connection to
@@ -124,12 +125,13 @@ impl ServeCommand {
             return Ok(Router::new());
         }
         let client = Arc::new(self.http.client()?);
+        let addresses = self.loki.iter().map(|address| Address::parse(address)).collect::<Result<Vec<_>, _>>()?;
+        let readable = Addresses { addresses: addresses.clone(), client: Arc::clone(&client) };
         // axum would otherwise reject a path prefix with a segment that begins with a colon (its old syntax
         // for captures).
-        let mut router = Router::new().without_v07_checks();
+        let mut router = settings::router(readable, Arc::clone(rules), self.timeout).without_v07_checks();
         let (mut paths, mut ring_paths) = (Vec::new(), Vec::new());
-        for address in &self.loki {
-            let address = Address::parse(address)?;
+        for address in addresses {
             let path = format!("{RELAY_PREFIX}{}", without_scheme(&address.to_string()));
             let ring_path = format!("{path}{}", address.ring());
             if !ring_paths.contains(&ring_path) {

@@ -20,6 +20,7 @@ use crate::cluster::recording::{self, RecordingError};
 use crate::cluster::rhythm;
 use crate::cluster::traffic::TrafficSample;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
+use crate::doctor::config::target::deciding_value;
 use crate::doctor::config::{ConfigReport, ConfigValue};
 use crate::doctor::rings::heartbeats::history;
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
@@ -422,7 +423,7 @@ impl RingAssumptions {
         configs: impl Iterator<Item = &'e ConfigReport> + Clone,
         processes: &[ProcessEvidence],
     ) -> Self {
-        let setting_value = |key: &str| configs.clone().find_map(|config| config.value(key));
+        let setting_value = |key: &str| deciding_value(configs.clone(), key);
         let mut assumptions = Self::default();
         let metrics = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.metrics.as_ref());
         let factor_from_metrics = metrics.filter_map(|metrics| metrics.replication_factor).max();

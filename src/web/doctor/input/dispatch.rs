@@ -181,6 +181,7 @@ impl ClusterSession {
 
     pub(crate) fn start_over(self) {
         self.followed.set(None);
+        self.confirmed.set(Default::default());
         self.remove_where(|_, _| true);
         self.saved_pages.set(SavedPages::default());
         self.input_error.set(None);
@@ -188,6 +189,9 @@ impl ClusterSession {
 
     /// Removes the examples, which are never mixed with the user's own data.
     pub(crate) fn drop_examples(self) {
+        if untrack(|| self.has_only_examples()) {
+            self.confirmed.set(Default::default());
+        }
         self.remove_where(|_, is_example| is_example);
         self.settings.update(|settings| {
             if !std::mem::take(&mut settings.sample).is_empty() {

@@ -10,6 +10,7 @@ use web_sys::AbortController;
 use crate::base::time::{DurationStyle, Instant, format_age};
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
+use crate::cluster::access::served_settings::SETTINGS_PATH;
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
@@ -23,6 +24,7 @@ use crate::web::{browser, fetch};
 
 /// The path of the partition ring's endpoint, which only exists if Loki ingests through Kafka.
 const PARTITIONS_PATH: &str = "/partition-ring";
+const SETTINGS_INTERVAL: Duration = Duration::from_secs(60);
 
 impl ClusterSession {
     /// Starts polling one of the user's own processes, which replaces any examples.
@@ -141,12 +143,25 @@ impl ClusterSession {
             if !self.record_response(id, response) {
                 return;
             }
+            if address::is_relayed(&address) {
+                self.refresh_served_settings().await;
+            }
             for path in extra_paths {
                 let address = address::sibling_endpoint(&address, path);
                 let response = self.fetch_page_or_demo(&address, &headers, &controller).await;
                 self.record_extra_page(id, path, response.ok().map(|response| response.text));
             }
         });
+    }
+
+    async fn refresh_served_settings(self) {
+        let now = monotonic_now();
+        if self.settings_asked_at.get_value().is_some_and(|at| now.since(at) < SETTINGS_INTERVAL) {
+            return;
+        }
+        self.settings_asked_at.set_value(Some(now));
+        let response = fetch::fetch_from_server(SETTINGS_PATH).await;
+        self.served_settings.set(response.and_then(|it| serde_json::from_str(&it.body).ok()).unwrap_or_default());
     }
 
     async fn fetch_page_or_demo(

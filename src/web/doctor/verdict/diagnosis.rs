@@ -6,6 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
+use crate::cluster::access::address::is_relayed;
 use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::rhythm;
@@ -95,7 +96,7 @@ impl ClusterSession {
             return None;
         }
         inputs.unread = self.unread_files(have_logs_stopped);
-        let assumptions = self.with_user_settings(inputs.assumptions());
+        let assumptions = self.with_user_settings(self.with_served_settings(inputs.assumptions()));
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
@@ -195,16 +196,36 @@ impl ClusterSession {
         }
     }
 
-    /// Overrides the detected `assumptions` with each ring setting that the user has changed from its
-    /// default.
+    fn with_served_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
+        if !self.polled_addresses().iter().any(|address| is_relayed(address)) {
+            return assumptions;
+        }
+        let served = self.served_settings.get();
+        if let Some(factor) = served.replication_factor {
+            assumptions.ring.replication_factor = factor;
+            assumptions.is_factor_known = true;
+        }
+        if let Some(is_zone_aware) = served.is_zone_aware {
+            assumptions.ring.zone_awareness_enabled = is_zone_aware;
+            assumptions.is_awareness_known = true;
+        }
+        if let Some(timeout) = served.heartbeat_timeout {
+            assumptions.ring.heartbeat_timeout = timeout;
+        }
+        assumptions
+    }
+
+    /// Overrides the detected `assumptions` with each ring setting that the user has changed or confirmed.
     fn with_user_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
         let settings = self.settings.read();
         let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
-        if settings.replication_factor != defaults.replication_factor {
+        let confirmed = self.confirmed.get();
+        let has_factor = confirmed.replication_factor || settings.replication_factor != defaults.replication_factor;
+        if has_factor && settings.to_config().2.replication_factor.is_none() {
             assumptions.ring.replication_factor = user_config.replication_factor;
             assumptions.is_factor_known = true;
         }
-        if settings.zone_awareness != defaults.zone_awareness {
+        if confirmed.zone_awareness || settings.zone_awareness != defaults.zone_awareness {
             assumptions.ring.zone_awareness_enabled = user_config.zone_awareness_enabled;
             assumptions.is_awareness_known = true;
         }

@@ -1,0 +1,45 @@
+//! Tells the web UI the ring's settings of the processes at given addresses.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, StatusCode};
+use axum::response::Response;
+use axum::{Router, routing};
+use ringside::internal::{SETTINGS_PATH, ServedSettings};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+use crate::relay::{RelayRules, error_response, uncached_response};
+use crate::remote::{Addresses, Budget};
+
+/// However many pages ask, the processes are read no more often than this.
+const MAX_AGE: Duration = Duration::from_secs(30);
+
+struct Reader {
+    addresses: Addresses,
+    rules: Arc<RelayRules>,
+    timeout: Duration,
+    latest: Mutex<Option<(Instant, ServedSettings)>>,
+}
+
+pub(super) fn router(addresses: Addresses, rules: Arc<RelayRules>, timeout: Duration) -> Router {
+    let reader = Reader { addresses, rules, timeout, latest: Mutex::default() };
+    Router::new().route(SETTINGS_PATH, routing::get(respond)).with_state(Arc::new(reader))
+}
+
+async fn respond(State(reader): State<Arc<Reader>>, head: Parts) -> Response {
+    if let Err(reason) = reader.rules.check_client(&head) {
+        return error_response(StatusCode::FORBIDDEN, &reason);
+    }
+    let mut latest = reader.latest.lock().await;
+    let settings = match *latest {
+        Some((at, settings)) if at.elapsed() < MAX_AGE => settings,
+        _ => latest.insert((Instant::now(), reader.addresses.read_settings(&Budget::new(reader.timeout)).await)).1,
+    };
+    drop(latest);
+    let body = serde_json::to_vec(&settings).unwrap_or_default();
+    uncached_response(StatusCode::OK, Some(HeaderValue::from_static("application/json")), body.into())
+}

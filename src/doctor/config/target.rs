@@ -1,0 +1,63 @@
+//! Which processes a configuration speaks for.
+
+use super::{ConfigReport, ConfigValue};
+
+/// A part of Loki that reads the settings of the ingesters' ring.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RingUser {
+    Distributor,
+    Querier,
+    Ingester,
+}
+
+impl RingUser {
+    /// Those whose settings decide most about requests come first.
+    pub(crate) const ALL: [Self; 3] = [Self::Distributor, Self::Querier, Self::Ingester];
+
+    fn is_in(self, target: &str) -> bool {
+        let names: &[&str] = match self {
+            Self::Distributor => &["all", "write", "distributor"],
+            Self::Querier => &["all", "read", "querier", "backend", "ruler"],
+            Self::Ingester => &["all", "write", "ingester"],
+        };
+        target.split(',').any(|name| names.contains(&name.trim()))
+    }
+}
+
+/// Whether a process with this `-target` uses the ingesters' ring, unlike a frontend, a scheduler or a gateway.
+pub fn uses_ingester_ring(target: &str) -> bool {
+    RingUser::ALL.iter().any(|user| user.is_in(target))
+}
+
+impl ConfigReport {
+    pub(crate) fn may_run(&self, user: RingUser) -> bool {
+        self.value("target").and_then(ConfigValue::as_text).is_none_or(|target| user.is_in(target))
+    }
+
+    /// Whether the setting has any effect on a process with this configuration.
+    pub(crate) fn uses(&self, key: &str) -> bool {
+        match key {
+            "ingester.lifecycler.ring.zone_awareness_enabled" => {
+                self.may_run(RingUser::Distributor) || self.may_run(RingUser::Querier)
+            }
+            _ if key.starts_with("ingester.lifecycler.ring.") => RingUser::ALL.iter().any(|user| self.may_run(*user)),
+            _ if key.starts_with("ingester.") => self.may_run(RingUser::Ingester),
+            _ => true,
+        }
+    }
+}
+
+/// The value of the configuration that matters most for it, whatever their order is.
+pub(crate) fn deciding_value<'a>(
+    configs: impl Iterator<Item = &'a ConfigReport>,
+    key: &str,
+) -> Option<&'a ConfigValue> {
+    let ranked = configs.filter_map(|config| {
+        let setting = config.get(key)?;
+        // A switch that is on where it isn't used comes from a file that all processes share.
+        let is_telling = config.uses(key) || setting.value == ConfigValue::Bool(true);
+        let user = RingUser::ALL.iter().position(|user| config.may_run(*user))?;
+        is_telling.then(|| ((user, !setting.is_explicit(), setting.value.to_string()), &setting.value))
+    });
+    ranked.min_by(|(a, _), (b, _)| a.cmp(b)).map(|(_, value)| value)
+}
