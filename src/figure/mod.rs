@@ -30,6 +30,8 @@ use ringside_engine::internal::RunStep;
 use spec::FigureSpec;
 pub use status::StatusBadge;
 
+use crate::base::text::join_sentences;
+use crate::simulator::story::prelude;
 use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::ring::RingView;
@@ -105,6 +107,10 @@ impl Figure {
     /// The simulator's current branch.
     pub fn branch(&self) -> &Branch {
         self.simulator.current()
+    }
+
+    pub(crate) fn caption_with_assumptions(&self, caption: &str) -> String {
+        join_sentences([caption, &prelude::describe_assumptions(self.simulation())])
     }
 
     pub fn now(&self) -> Instant {

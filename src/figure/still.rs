@@ -47,7 +47,7 @@ impl Picture {
             };
             self.add_paragraph(&badge.text, role, true);
         }
-        self.add_paragraph(caption, Role::Ink, false);
+        self.add_paragraph(&figure.caption_with_assumptions(caption), Role::Ink, false);
         self.size.height += MARGIN;
     }
 

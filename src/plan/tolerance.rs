@@ -138,12 +138,7 @@ impl Rings {
     /// How many ingesters (or zones) may be lost before queries of recent logs fail. `None` if they already
     /// fail.
     pub(super) fn query_tolerance(&self) -> Option<usize> {
-        let mut buffer = LookupBuffer::default();
-        let set = self
-            .read_ring()
-            .replication_set_for_operation(Operation::READ, self.ring.health_at(NOW), &mut buffer)
-            .ok()?;
-        Some(if set.zone_awareness_enabled { set.max_unavailable_zones } else { set.max_errors })
+        self.query_spare(|_| false)
     }
 
     /// The impact on requests while the ingesters that match `is_lost(name, zone)` don't respond.
@@ -160,22 +155,34 @@ impl Rings {
         let is_down = |index: u32| is_lost(self.ring.id(index), &self.ring.instance(index).zone);
         let failing_key_count =
             estimate_write_stats(&self.ring, NOW, max_lookups, |index| !is_down(index)).failing_keys;
-        let mut buffer = LookupBuffer::default();
-        let set = self.read_ring().replication_set_for_operation(
-            Operation::READ,
-            self.ring.health_at(NOW),
-            &mut buffer,
-        );
-        let queries_fail = set.map_or(true, |set| {
-            let lost = set.instances.iter().copied().filter(|index| is_down(*index));
-            if set.zone_awareness_enabled {
-                lost.map(|index| &self.ring.instance(index).zone).collect::<BTreeSet<_>>().len()
-                    > set.max_unavailable_zones
-            } else {
-                lost.count() > set.max_errors
-            }
-        });
+        let queries_fail = self.query_spare(is_down).is_none();
         LossImpact { unwritable_share: failing_key_count as f64 / KEY_SPACE_SIZE as f64, queries_fail }
+    }
+
+    /// How many more ingesters (or zones) queries can do without. `None` if they fail.
+    pub(crate) fn query_spare(&self, is_down: impl Fn(u32) -> bool) -> Option<usize> {
+        let mut buffer = LookupBuffer::default();
+        let health = self.ring.health_at(NOW);
+        let set = self.read_ring().replication_set_for_operation(Operation::READ, health, &mut buffer).ok()?;
+        let lost = set.instances.iter().copied().filter(|index| is_down(*index));
+        if set.zone_awareness_enabled {
+            let zones: BTreeSet<_> = lost.map(|index| &self.ring.instance(index).zone).collect();
+            set.max_unavailable_zones.checked_sub(zones.len())
+        } else {
+            set.max_errors.checked_sub(lost.count())
+        }
+    }
+
+    pub(crate) const fn ring(&self) -> &Ring {
+        &self.ring
+    }
+
+    /// Calls `visit` with the replicas of every range between two tokens, and with its share of all streams.
+    pub(crate) fn for_each_range(&self, mut visit: impl FnMut(&[u32], f64)) {
+        let mut buffer = LookupBuffer::default();
+        for (key, share) in key_shares(self.ring.topology().tokens()) {
+            visit(push_replicas(&self.ring, key, &mut buffer), share);
+        }
     }
 
     /// The ingesters of a stream that has the most replicas on those that match `is_lost`.

@@ -7,8 +7,8 @@ use ringside_engine::internal::RunSpec;
 use super::{Attributes, BlockError};
 use crate::base::time::Instant;
 use crate::cluster::endpoints::ring;
-use crate::dskit::ring::{DisplayedState, Ring, RingConfig};
-use crate::simulator::setup::from_ring::{list_ingesters, scenario_from_ingesters};
+use crate::dskit::ring::{Ring, RingConfig};
+use crate::simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::{LinkError, RunLink};
 
@@ -89,15 +89,15 @@ fn parse_switch(text: &str) -> Option<bool> {
     }
 }
 
-/// A scenario file with the names, zones and tokens of a ring page. Ingesters that aren't ACTIVE are down.
+/// A scenario file with the names, zones, tokens and states of a ring page.
 pub fn scenario_from_ring_page(text: &str) -> Result<String, Box<dyn std::error::Error>> {
     let page = ring::parse(text)?;
     if page.lacks_tokens() {
         return Err("this ring page has no tokens: save it as JSON, or with ?tokens=true".into());
     }
     let ring = Ring::new(&page.desc, RingConfig::default());
-    let ingesters = list_ingesters(&ring, |id, _| page.shown_state(id) != DisplayedState::ACTIVE)?;
-    let shape = ClusterShape { is_zone_aware: page.zones().len() > 1, ..ClusterShape::new(3, 3) };
+    let ingesters = list_ingesters(&ring, |id, _| page.shown_state(id).into())?;
+    let shape = ClusterShape { is_zone_aware: guess_zone_awareness(&ingesters), ..ClusterShape::new(3, 3) };
     let copy = scenario_from_ingesters(&ingesters, shape.scenario()?.options);
     Ok(RunLink { at: copy.at + START, ..RunLink::new(copy.scenario.into()) }.to_file())
 }

@@ -71,6 +71,22 @@ fn a_ring_page_gives_its_tokens_and_opens_at_the_given_time() {
 }
 
 #[test]
+fn a_ring_page_keeps_its_states_and_gets_no_history() {
+    let open_with = |states: [&str; 3]| {
+        let entry = |index: usize| serde_json::json!({ "id": format!("ingester-{index}"), "state": states[index], "timestamp": 1, "tokens": [index << 30] });
+        let page = serde_json::json!({ "shards": ([0, 1, 2].map(entry)) });
+        open("t: 5m", Some(&scenario_from_ring_page(&page.to_string()).unwrap())).unwrap()
+    };
+    let leaving = open_with(["ACTIVE", "LEAVING", "LEAVING"]);
+    let dead = open_with(["ACTIVE", "ACTIVE", "UNHEALTHY"]);
+
+    assert!(leaving.narration().contains("LEAVING"), "{}", leaving.narration());
+    assert!(ask(&leaving, "queries").starts_with("works"));
+    assert!(dead.narration().starts_with("ingester-2 is down."), "{}", dead.narration());
+    assert!(dead.caption_with_assumptions("").contains("replication factor 3 and zone awareness off"));
+}
+
+#[test]
 fn every_view_has_its_own_picture_in_which_names_stay_text() {
     let text = "ingesters: 3\nzones: <b>, &, c\nnames: <b>{n}\ndo: kill <b>1\nwait: 20s";
     let pictures = ["ring", "copies", "messages", "beliefs", "wave", "lanes", "outage"].map(|view| {

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use ringside_engine::internal::{Change, RunAction, run_steps, sort};
 
+use crate::simulator::story::prelude;
 use crate::base::time::Instant;
 use crate::draw::timeline::LineLevel;
 use crate::loki::service::ServiceLevel;
@@ -76,6 +77,8 @@ pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Ev
     let bars = record.lines.bars().into_iter().skip_while(|bar| bar.level <= LineLevel::NoneAccepted);
     let lines = bars.map(|bar| Event::new(bar.from, EventKind::Lines(bar.level), Vec::new()));
     let mut all: Vec<_> = commands.chain(changes).chain(requests).chain(lines).collect();
+    let story_start = prelude::end(simulation);
+    all.retain(|event| event.at >= story_start);
     sort::by_key(&mut all, |event| event.at);
     drop_repeats(&mut all);
     let mut events = Vec::new();

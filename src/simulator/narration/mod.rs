@@ -23,7 +23,7 @@ use super::run::branch::Branch;
 use super::story::ingester_names::format_ingester_count;
 use super::story::phrases::{command_clause, describe_command, format_duration, store_name};
 use super::story::sentences::{Phrase, Sentences};
-use super::story::{ingester_names, main_events};
+use super::story::{ingester_names, main_events, prelude};
 use super::view::cluster_picture::ClusterDiagram;
 use crate::base::text::{is_or_are, join_sentences};
 use crate::base::time::Instant;
@@ -402,6 +402,7 @@ impl<'r> Narrator<'r> {
         let ingesters = self.view.ingesters.iter();
         let missing = ingesters
             .filter(|ingester| !matches!(ingester.process, ProcessState::Up | ProcessState::Waiting));
+        let story_start = prelude::end(self.simulation());
         let to_lost_ingester = |ingester: &'r IngesterView| {
             let pod = self.pod(ingester);
             if pod.is_some_and(|pod| self.simulation().is_scaled_down(pod)) {
@@ -409,6 +410,7 @@ impl<'r> Narrator<'r> {
             }
             let record = self.run.record();
             let exit = pod.and_then(|pod| record.last_exit(pod.index, self.now()));
+            let exit = exit.filter(|(at, _)| *at >= story_start);
             let (kind, at) = match (ingester.process, exit) {
                 (ProcessState::Paused, _) => {
                     (LossKind::Paused, self.entered_phase_at(ingester, Phase::Paused))

@@ -8,6 +8,7 @@ use litemap::LiteMap;
 
 use ringside_engine::internal::{RunAction, RunStep, run_steps};
 
+use crate::simulator::story::prelude;
 use super::health_history::HealthHistory;
 use super::line_history::LineHistory;
 use super::log_store::{LogStore, StoredLogLine};
@@ -279,6 +280,9 @@ impl RunRecord {
     /// The journal has one entry for each command, in their order, and one more after each that had no effect.
     /// Only the command itself has the affected pods and the note.
     fn record_command(&mut self, entry: &JournalEntry, text: &str, simulation: &Simulation) {
+        if entry.at < prelude::end(simulation) {
+            return;
+        }
         let (last_at, count) = self.command_entries;
         let index = if last_at == entry.at { count } else { 0 };
         self.command_entries = (entry.at, index + 1);
@@ -407,6 +411,9 @@ impl RunRecord {
         verb: &str,
         simulation: &Simulation,
     ) {
+        if entry.at < prelude::end(simulation) {
+            return;
+        }
         let name = pod_name(entry, simulation);
         self.add_milestone(entry, MilestoneTopic::Other, format!("{name} {verb}"));
         self.pod_events.push(PodEvent::new(entry.at, change, &name, simulation));

@@ -1,7 +1,7 @@
 //! Builds a simulated cluster from a real ring, with the same names, zones and tokens.
 //!
-//! Every instance becomes an already running process with a tokens file. Then the lost ones are killed, so
-//! that after a heartbeat timeout the simulated ring looks like the real one.
+//! Every instance becomes an already running process with a tokens file. A prelude then puts those that aren't
+//! ACTIVE into their states. It didn't happen in the real cluster, so no story tells of it.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,13 +9,12 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::base::time::Instant;
-use crate::dskit::ring::{InstanceDesc, ReplicationStrategy, Ring};
+use crate::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
+use crate::simulator::story::prelude::{self, KILLED_AT, LEAVES_AT};
 
-/// The time at which lost instances are killed.
-const KILLED_AT: GoDuration = GoDuration::secs(1);
-/// The simulator replays this wait before it shows anything, so a longer heartbeat timeout isn't waited for.
-const MAX_WAIT_FOR_TIMEOUT: Duration = Duration::from_secs(300);
+/// Longer than any run.
+const LEAVES_FOR: GoDuration = GoDuration::secs(2 * 3_600);
 /// The largest ring that is simulated. Larger rings would be too slow to use.
 pub const MAX_INSTANCES: usize = 1_000;
 /// Every pod that serves requests sorts all tokens of the ring. Above this total, the ingesters leave that
@@ -50,13 +49,62 @@ pub(crate) struct RealIngester {
     pub(crate) group: String,
     pub(crate) zone: String,
     pub(crate) tokens: Vec<u32>,
-    pub(crate) is_lost: bool,
+    pub(crate) condition: Condition,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Condition {
+    Active,
+    /// It takes no pushes, but still answers queries.
+    Leaving,
+    /// It serves no requests. That includes an ingester that hasn't finished joining.
+    Down,
+}
+
+impl From<DisplayedState> for Condition {
+    fn from(state: DisplayedState) -> Self {
+        match state {
+            DisplayedState::ACTIVE => Self::Active,
+            DisplayedState::LEAVING => Self::Leaving,
+            _ => Self::Down,
+        }
+    }
+}
+
+impl RealIngester {
+    pub(crate) fn is_lost(&self) -> bool {
+        self.condition != Condition::Active
+    }
+
+    fn prelude(&self) -> Vec<TimedCommand> {
+        let pod = || self.name.clone();
+        let step = |at, command| TimedCommand { at, command, note: String::new() };
+        let kill = step(KILLED_AT, Command::Kill { pod: pod(), dark: false });
+        match self.condition {
+            Condition::Active => Vec::new(),
+            Condition::Down => vec![kill],
+            // A long `final_sleep` keeps it LEAVING, and that setting takes a restart.
+            Condition::Leaving => vec![
+                step(KILLED_AT, Command::FinalSleep { pod: pod(), takes: LEAVES_FOR }),
+                step(KILLED_AT, Command::WalReplay { pod: pod(), takes: GoDuration::ZERO }),
+                kill,
+                step(KILLED_AT, Command::Start { pod: pod(), rename: None, address: None }),
+                step(LEAVES_AT, Command::Terminate { pod: pod() }),
+            ],
+        }
+    }
+}
+
+/// A ring page doesn't show zone awareness. Ingesters are rarely given zones for any other reason.
+pub(crate) fn guess_zone_awareness(ingesters: &[RealIngester]) -> bool {
+    let mut zones = ingesters.iter().map(|ingester| &ingester.zone).filter(|zone| !zone.is_empty());
+    zones.next().is_some_and(|first| zones.any(|zone| zone != first))
 }
 
 /// The instances of `ring`, by StatefulSet and ordinal.
 pub(crate) fn list_ingesters(
     ring: &Ring,
-    is_lost: impl Fn(&str, &InstanceDesc) -> bool,
+    condition: impl Fn(&str, &InstanceDesc) -> Condition,
 ) -> Result<Vec<RealIngester>, FromRingError> {
     match ring.instances().len() {
         0 => return Err(FromRingError::Empty),
@@ -72,7 +120,7 @@ pub(crate) fn list_ingesters(
         group: split_ordinal(name).filter(|_| has_sets).map_or("observed", |(set, _)| set).to_owned(),
         zone: instance.zone.to_string(),
         tokens: instance.tokens.to_vec(),
-        is_lost: is_lost(name, instance),
+        condition: condition(name, instance),
     };
     let mut ingesters: Vec<_> = ring.instances().iter().map(|(id, entry)| to_ingester(id, entry)).collect();
     ingesters.sort_by(|a, b| split_ordinal(&a.name).cmp(&split_ordinal(&b.name)));
@@ -119,14 +167,13 @@ pub(crate) fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: O
     // Killed pods stay down, as in the real cluster.
     options.deployment.restart_backoff = GoDuration::ZERO;
 
-    let kill = |ingester: &RealIngester| TimedCommand {
-        at: KILLED_AT,
-        command: Command::Kill { pod: ingester.name.clone(), dark: false },
-        note: "it was unavailable in the real ring".to_owned(),
-    };
-    let steps: Vec<_> = ingesters.iter().filter(|ingester| ingester.is_lost).map(kill).collect();
-    let wait = options.lifecycler.heartbeat_timeout.0.min(MAX_WAIT_FOR_TIMEOUT) + Duration::from_secs(20);
-    let matches_at = if steps.is_empty() { KILLED_AT.0 } else { KILLED_AT.0 + wait };
+    if ingesters.iter().any(|ingester| ingester.condition == Condition::Leaving) {
+        options.deployment.termination_grace_period = LEAVES_FOR;
+    }
+
+    let mut steps: Vec<_> = ingesters.iter().flat_map(RealIngester::prelude).collect();
+    steps.sort_by_key(|step| step.at);
+    let matches_at = if steps.is_empty() { KILLED_AT.0 } else { prelude::duration(&options) };
     let scenario = Scenario {
         name: "observed".to_owned(),
         title: "Your cluster".to_owned(),
@@ -251,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn zones_and_unhealthy_states_are_reproduced() {
+    fn zones_and_states_are_reproduced() {
         let (ring, now) = ring_with(&[
             ("ingester-0", "ACTIVE", "a"),
             ("ingester-1", "UNHEALTHY", "b"),
@@ -260,9 +307,7 @@ mod tests {
             ("ingester-4", "ACTIVE", "b"),
         ]);
         let (rebuilt, original) = (describe_rebuilt(&ring, now), describe_ring(&ring, now));
-        // A LEAVING entry without heartbeats is UNHEALTHY by then, as in the real ring.
-        let expected: Vec<_> = original.iter().map(|line| line.replace("LEAVING", "UNHEALTHY")).collect();
-        assert_eq!(rebuilt, expected);
+        assert_eq!(rebuilt, original);
     }
 
     #[test]

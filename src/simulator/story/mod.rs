@@ -2,6 +2,7 @@
 
 pub(crate) mod ingester_names;
 pub(crate) mod phrases;
+pub(crate) mod prelude;
 pub mod sentences;
 
 use std::time::Duration;

@@ -16,7 +16,7 @@ use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use crate::plan::tolerance::{RingMember, Rings};
 use crate::sim::{Command, GoDuration, TimedCommand};
 use crate::simulator::setup::from_ring::{
-    FromRingError, RealIngester, ScenarioAt, by_group, list_ingesters, scenario_from_ingesters,
+    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters, scenario_from_ingesters,
 };
 use crate::simulator::setup::shape::{Strategy, switch_name};
 use crate::simulator::share::RunLink;
@@ -33,10 +33,10 @@ pub(crate) struct RealCluster {
     pub(crate) settings: RealSettings,
 }
 
-/// A setting that no input shows, and whose default is unlikely for this ring.
+/// A setting that no input shows, and that changes the answers for this ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Doubt {
-    /// The ring has zones, so zone awareness may be on.
+    /// The ring has zones, so zone awareness is taken to be on.
     ZoneAwareness,
     /// The ring has one ingester, so the replication factor may be 1.
     ReplicationFactor,
@@ -48,13 +48,18 @@ impl RealCluster {
         ring: &Ring,
         now: WallTime,
         process_states: &BTreeMap<Arc<str>, ProcessState>,
-        settings: RealSettings,
+        mut settings: RealSettings,
     ) -> Result<Self, FromRingError> {
         let health = HeartbeatHealth::at(now, settings.options.lifecycler.heartbeat_timeout.0);
         let ingesters = list_ingesters(ring, |name, instance| {
-            DisplayedState::from_instance(instance, health) != DisplayedState::ACTIVE
-                || process_states.get(name).is_some_and(|state| *state != ProcessState::Up)
+            match process_states.get(name) {
+                None | Some(ProcessState::Up) => DisplayedState::from_instance(instance, health).into(),
+                Some(_) => Condition::Down,
+            }
         })?;
+        if !settings.is_awareness_known {
+            settings.options.zone_awareness_enabled = guess_zone_awareness(&ingesters);
+        }
         let mut cluster = Self { ingesters, settings };
         if cluster.assumes_chart_flags() {
             cluster.settings.options.lifecycler.unregister_on_shutdown = false;
@@ -72,7 +77,12 @@ impl RealCluster {
     }
 
     pub(super) fn lost(&self) -> BTreeSet<&str> {
-        self.ingesters.iter().filter(|ingester| ingester.is_lost).map(|lost| &*lost.name).collect()
+        self.ingesters.iter().filter(|ingester| ingester.is_lost()).map(|lost| &*lost.name).collect()
+    }
+
+    /// Those of the lost ingesters that don't answer queries either.
+    pub(super) fn down(&self) -> BTreeSet<&str> {
+        self.ingesters.iter().filter(|it| it.condition == Condition::Down).map(|down| &*down.name).collect()
     }
 
     /// For example, `loki-3 is unavailable`.
@@ -106,7 +116,7 @@ impl RealCluster {
     pub(super) fn with_opposite(&self, doubt: Doubt) -> Self {
         let mut opposite = self.clone();
         match doubt {
-            Doubt::ZoneAwareness => opposite.settings.options.zone_awareness_enabled = true,
+            Doubt::ZoneAwareness => opposite.settings.options.zone_awareness_enabled = false,
             Doubt::ReplicationFactor => opposite.settings.options.replication_factor = 1,
         }
         opposite
@@ -120,13 +130,13 @@ impl RealCluster {
         let flush = format!("{}\u{202f}s for the last flush", DISK_WORK.0.as_secs());
         let candidates = [
             (!is_factor_known, &*factor),
-            (self.doubt() == Some(Doubt::ZoneAwareness), "zone awareness off"),
+            (self.doubt() == Some(Doubt::ZoneAwareness), "zone awareness on"),
             (self.assumes_chart_flags(), "unregister_on_shutdown off as in the Helm chart"),
             (
                 self.ingesters.iter().any(|ingester| ingester.tokens.is_empty()),
                 "random tokens where the ring shows none",
             ),
-            (!self.lost().is_empty(), "that unavailable ingesters are down and stay down"),
+            (!self.lost().is_empty(), "that unavailable ingesters stay so"),
             (strategy.is_none(), "a rolling update by Kubernetes"),
             (options.ingester.wal, &*replay),
             (options.ingester.flush_on_shutdown || !options.ingester.wal, &*flush),
@@ -170,7 +180,7 @@ impl RealCluster {
         let mut ingesters = self.ingesters.clone();
         // As in `Self::scenario`.
         if strategy == Strategy::Rolling {
-            ingesters.sort_by_key(|ingester| !ingester.is_lost);
+            ingesters.sort_by_key(|ingester| !ingester.is_lost());
         }
         let copy = scenario_from_ingesters(&ingesters, self.settings.options.clone());
         let mut cluster = Cluster::new(copy.scenario.options, strategy);
@@ -187,7 +197,7 @@ impl RealCluster {
         let mut ingesters = self.ingesters.clone();
         // A rolling update begins at the end of the list, and would bring a lost pod back on its way.
         if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
-            ingesters.sort_by_key(|ingester| !ingester.is_lost);
+            ingesters.sort_by_key(|ingester| !ingester.is_lost());
         }
         let ScenarioAt { mut scenario, at } =
             scenario_from_ingesters(&ingesters, self.settings.options.clone());

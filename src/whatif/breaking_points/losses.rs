@@ -14,9 +14,12 @@ const USUAL_ZONE_COUNT: usize = 3;
 
 /// The impact of losing `victims` as well as the ingesters that are already lost.
 pub(super) fn impact_with(cluster: &RealCluster, rings: &Rings, victims: &[&str]) -> LossImpact {
-    let mut down = cluster.lost();
-    down.extend(victims);
-    rings.exact_impact_of_losing(|name, _| down.contains(name))
+    let [lost, down] = [cluster.lost(), cluster.down()].map(|mut names| {
+        names.extend(victims);
+        names
+    });
+    let impact = rings.exact_impact_of_losing(|name, _| lost.contains(name));
+    LossImpact { queries_fail: rings.query_spare(|index| down.contains(&**rings.ring().id(index))).is_none(), ..impact }
 }
 
 fn killing(victims: &[&str]) -> Fault {
@@ -82,7 +85,7 @@ pub(super) fn lose_ingesters(cluster: &RealCluster, rings: &Rings) -> Line {
 fn worst_victims<'a>(cluster: &'a RealCluster, rings: &Rings) -> Vec<&'a str> {
     let lost = cluster.lost();
     let replicas = rings.weakest_replica_set(|name| lost.contains(name));
-    let (down, up): (Vec<_>, Vec<_>) = cluster.ingesters.iter().partition(|ingester| ingester.is_lost);
+    let (down, up): (Vec<_>, Vec<_>) = cluster.ingesters.iter().partition(|ingester| ingester.is_lost());
     let hit_zones: BTreeSet<_> = down.iter().map(|ingester| &ingester.zone).collect();
     let mut victims: Vec<_> = up.into_iter().filter(|ingester| replicas.contains(&&*ingester.name)).collect();
     victims.sort_by_key(|ingester| hit_zones.contains(&ingester.zone));
@@ -93,7 +96,7 @@ fn worst_victims<'a>(cluster: &'a RealCluster, rings: &Rings) -> Vec<&'a str> {
 pub(super) fn lose_a_zone(cluster: &RealCluster, rings: &Rings) -> Line {
     let (zones, lost, total) = (cluster.zones(), cluster.lost(), cluster.ingesters.len());
     let available_in = |zone: &str| {
-        let members = cluster.ingesters.iter().filter(|member| member.zone == zone && !member.is_lost);
+        let members = cluster.ingesters.iter().filter(|member| member.zone == zone && !member.is_lost());
         members.map(|member| &*member.name).collect::<Vec<_>>()
     };
     let harm = |zone: &&str| {
@@ -138,7 +141,7 @@ pub(super) fn lose_a_zone(cluster: &RealCluster, rings: &Rings) -> Line {
 /// The pods still run somewhere, so the line shows the loss of an even share of them.
 fn without_zones(cluster: &RealCluster, rings: &Rings) -> Line {
     let total = cluster.ingesters.len();
-    let available = cluster.ingesters.iter().filter(|ingester| !ingester.is_lost);
+    let available = cluster.ingesters.iter().filter(|ingester| !ingester.is_lost());
     let victims: Vec<_> =
         available.take(total.div_ceil(USUAL_ZONE_COUNT)).map(|victim| &*victim.name).collect();
     let impact = impact_with(cluster, rings, &victims);

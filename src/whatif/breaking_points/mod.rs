@@ -54,7 +54,7 @@ fn add_other_outcome(line: &mut Line, other: &Line, doubt: Doubt) {
         return;
     }
     let (setting, assumed, opposite) = match doubt {
-        Doubt::ZoneAwareness => ("zone awareness", "off", "on"),
+        Doubt::ZoneAwareness => ("zone awareness", "on", "off"),
         Doubt::ReplicationFactor => ("the replication factor", "3", "1"),
     };
     line.detail = format!("If it is {assumed}, {}. If it is {opposite}, {}.", line.answer, other.answer);

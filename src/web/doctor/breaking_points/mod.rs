@@ -155,7 +155,7 @@ fn Assumptions(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
             });
         };
         let label = match doubt {
-            Doubt::ZoneAwareness => "Show it with zone awareness",
+            Doubt::ZoneAwareness => "Confirm that zone awareness is on",
             Doubt::ReplicationFactor => "Show it with replication factor 1",
         };
         view! { " "<button type="button" class="link" id="breaking-settle" on:click=settle>{label}</button> }

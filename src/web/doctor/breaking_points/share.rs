@@ -76,7 +76,14 @@ pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
     const FILE: &str = "our-cluster.json";
 
     let page = expect_context::<PageContext>();
-    let block = || format!("```ringside\nscenario: {FILE}\n```");
+    let block = move || {
+        let Some(answered) = answered.get() else { return String::new() };
+        let options = &answered.0.settings.options;
+        format!(
+            "```ringside\nscenario: {FILE}\nreplication-factor: {}\nzone-awareness: {}\n```",
+            options.replication_factor, options.zone_awareness_enabled
+        )
+    };
     let save = move |_| {
         if let Some(answered) = answered.get_untracked() {
             let copy = answered.0.scenario(&Fault::default());
@@ -86,10 +93,10 @@ pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
     };
     view! {
         <div class="breaking-share">
-            <pre id="breaking-block">{block()}</pre>
+            <pre id="breaking-block">{block}</pre>
             <div class="row wrap">
                 <button type="button" class="chip" disabled=move || answered.with(Option::is_none) on:click=save>"Save "{FILE}</button>
-                <button type="button" class="chip" on:click=move |_| page.copy_to_clipboard(block(), "Select the block instead.")>"Copy the block"</button>
+                <button type="button" class="chip" on:click=move |_| page.copy_to_clipboard(untrack(block), "Select the block instead.")>"Copy the block"</button>
             </div>
             <p class="note">
                 "Publish the file beside your page. It has your real names, tokens and settings. "
