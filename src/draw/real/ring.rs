@@ -9,14 +9,14 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    IngesterView, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
+    IngesterView, Outlook, Replication, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
     StreamInteraction, TracedStream, Walk,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
 use crate::draw::step_around;
 use crate::draw::table::natural_cmp;
-use crate::dskit::ring::{Ring, token_distance};
+use crate::dskit::ring::{ReplicationStrategy, Ring, token_distance};
 use crate::loki::trace::KeyTrace;
 
 /// The keys that a token owns: from the previous token up to, but excluding, the token itself.
@@ -150,6 +150,18 @@ impl RealRingDiagram {
             }
         };
         self.view.ingesters = self.display_order.iter().map(to_ingester_view).collect();
+        self.set_outlook(None);
+    }
+
+    /// Marks what a loss would do. `ring` has the same instances as this one, and the settings of that answer.
+    pub(crate) fn set_outlook(&mut self, answer: Option<(Arc<Ring>, Outlook)>) {
+        let (ring, outlook) = answer.unzip();
+        let ring = ring.unwrap_or_else(|| self.ring.clone().into());
+        // Other rings than that of the ingesters have no quorum.
+        let takes_pushes = ring.config().strategy == ReplicationStrategy::Default;
+        let places = self.view.places.iter().flatten().copied().collect();
+        self.overlays.replication = takes_pushes.then_some(Replication { ring, places });
+        self.overlays.outlook = outlook;
     }
 
     /// Marks a stream's key and its replicas. Each replica is an instance index and whether that instance can

@@ -9,6 +9,7 @@ use super::band;
 use super::colours::Shade;
 use super::layout::{RingLayout, polar};
 use super::occupancy::Occupancy;
+use super::ranges::{self, Part};
 use super::view::{FollowedHeartbeat, OtherProcess, RingView};
 use crate::base::text::format_count;
 use crate::draw::geometry::{Point, Size, angle_of};
@@ -142,6 +143,31 @@ pub(super) fn explain_hatching(
         swatch.add_rounded_outline(3.0, scene.add_layer(role, Style::Fill).with_opacity(band::GONE_OPACITY));
         scene.add_layer(role, Style::Stroke(band::HATCH_WIDTH)).hatch(swatch.from, swatch.to, 7.0, false);
         line.draw(Point::new(swatch.to.x + 9.0, swatch.center().y), Anchor::Start, scene);
+    }
+}
+
+/// Says in the upper left corner what the `used` shades of a dense band mean, if there is room.
+pub(super) fn explain_ranges(view: &RingView, parts: &[Part], used: &[Shade], occupancy: &mut Occupancy, scene: &mut Scene) {
+    const SWATCH: f64 = 12.0;
+
+    let in_question: Vec<_> = view.ingesters.iter().zip(parts).filter(|(_, part)| part.is_in_question).collect();
+    let margin = occupancy.viewport.side_margin();
+    let mut top_left = occupancy.viewport.from.offset(margin, margin * 0.75);
+    for shade in used {
+        let text = match in_question[..] {
+            _ if *shade == ranges::FAILING => "Pushes fail".to_owned(),
+            [(only, _)] => format!("Uses {}", only.name),
+            _ => "Uses a lost ingester".to_owned(),
+        };
+        let line = TextLine::plain(&text, 13.0, Role::InkSoft);
+        let bounds = Rect::new(top_left, SWATCH + 7.0 + line.width(), SWATCH);
+        if occupancy.is_free(&bounds) {
+            occupancy.text_bounds.push(bounds);
+            let swatch = bounds.split_at_x(SWATCH).0;
+            swatch.add_rounded_outline(3.0, scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity));
+            line.draw(Point::new(swatch.to.x + 7.0, swatch.center().y), Anchor::Start, scene);
+            top_left.y += 22.0;
+        }
     }
 }
 

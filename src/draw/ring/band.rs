@@ -48,25 +48,29 @@ impl Slice {
     }
 }
 
-/// Draws the band. If an ingester is selected, all other slices fade. A hovered or selected token is outlined,
-/// and slices that just changed owner are raised above the band.
+/// Draws the band. If an ingester is selected, all other slices fade.
 pub(super) fn paint(
     (view, shades): (&RingView, &[Shade]),
     layout: &RingLayout,
     interaction: &RingInteraction,
-    flight_timing: FlightTiming,
     scene: &mut Scene,
 ) {
-    // A followed heartbeat is the only thing in colour.
-    if view.tokens.is_empty() || view.followed.is_some() {
-        return paint_plain(layout, scene);
-    }
     let opacity = if interaction.selected.is_some() { FADED } else { 1.0 };
     paint_slices(&drawn_slices(view, layout), (view, shades), opacity, layout, scene);
     if let Some(owner) = interaction.selected {
         let slices: Vec<_> = slices_of(view, layout, owner).map(|slice| slice.widened(1.0, layout)).collect();
         paint_slices(&slices, (view, shades), 1.0, layout, scene);
     }
+}
+
+/// Outlines a hovered or selected token, and raises slices that just changed owner above the band.
+pub(super) fn paint_marks(
+    view: &RingView,
+    layout: &RingLayout,
+    interaction: &RingInteraction,
+    flight_timing: FlightTiming,
+    scene: &mut Scene,
+) {
     paint_newcomer_slices(view, layout, flight_timing, scene);
     for (key, role, width) in
         [(interaction.hovered_key(), Role::Ink, 1.6), (interaction.key, Role::Accent, 2.4)]
@@ -89,7 +93,7 @@ fn token_spacing(view: &RingView, layout: &RingLayout) -> f64 {
 }
 
 /// Whether the tokens are far enough apart to be marked one by one.
-fn shows_tokens(view: &RingView, layout: &RingLayout) -> bool {
+pub(super) fn shows_tokens(view: &RingView, layout: &RingLayout) -> bool {
     token_spacing(view, layout) >= MIN_TOKEN_SPACING
 }
 
@@ -257,7 +261,7 @@ fn slices_of<'v>(
 }
 
 /// The visible slices, or samples of them if they are too thin to see.
-fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+pub(super) fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
     if token_spacing(view, layout) < SAMPLE_WIDTH {
         sampled_slices(view, layout)
     } else {

@@ -3,10 +3,12 @@
 
 use std::f64::consts::TAU;
 
+use super::Overlays;
 use super::band::draw_arc;
 use super::colours::{LayerCache, Shade};
 use super::layout::{DetailLevel, RingLayout};
 use super::view::{IngesterView, RingEntry, RingView, Unready};
+use crate::base::text::common_prefix;
 use crate::draw::geometry::Point;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
@@ -24,8 +26,7 @@ const MAX_BADGED_DOTS: usize = 8;
 /// Draws all discs. The hovered and the selected disc get an extra outline.
 pub(super) fn paint(
     (view, shades): (&RingView, &[Shade]),
-    unreachable: &[u32],
-    unready: &Unready,
+    overlays @ Overlays { unreachable, unready, .. }: &Overlays,
     layout: &RingLayout,
     selected: Option<u32>,
     hovered: Option<u32>,
@@ -65,7 +66,7 @@ pub(super) fn paint(
             paint_badge(ingester, center, MIN_BADGED_RADIUS, scene);
         }
     }
-    paint_disc_labels(view, unready, layout, &shades, scene);
+    paint_disc_labels(view, overlays, layout, &shades, scene);
 }
 
 /// The shade of each disc. While a heartbeat is followed, only the ingesters that have it are in colour.
@@ -176,14 +177,15 @@ fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, 
 /// Labels each disc with the part of its ingester's name that differs from the others.
 fn paint_disc_labels(
     view: &RingView,
-    unready: &Unready,
+    Overlays { unready, is_bare, .. }: &Overlays,
     layout: &RingLayout,
     shades: &[Shade],
     scene: &mut Scene,
 ) {
     let prefix_len = view.common_name_prefix().len();
+    let zoned_names = if *is_bare { None } else { names_with_zones(view, prefix_len, layout) };
     for (index, ingester) in view.ingesters.iter().enumerate() {
-        let name = &ingester.name[prefix_len..];
+        let name = zoned_names.as_ref().map_or(&ingester.name[prefix_len..], |names| &names[index]);
         let Some(font_size) = font_size_in_disc(name, layout.disc) else { continue };
         let is_filled = matches!(ingester.process, ProcessState::Up | ProcessState::Paused);
         let role = if unready.contains_key(&(index as u32)) {
@@ -197,4 +199,19 @@ fn paint_disc_labels(
         let label = scene.add_text(center.offset(0.0, 1.0), role, Anchor::Middle, name);
         (label.size, label.strong) = (font_size, true);
     }
+}
+
+/// Names such as `a-1` for ingesters that only differ in a number, if all of those fit.
+fn names_with_zones(view: &RingView, prefix_len: usize, layout: &RingLayout) -> Option<Vec<String>> {
+    if !view.has_zones() {
+        return None;
+    }
+    let zone_prefix = common_prefix(view.zones.iter().map(|zone| &**zone).filter(|zone| !zone.is_empty()));
+    let name_of = |ingester: &IngesterView| {
+        let number: u32 = ingester.name[prefix_len..].parse().ok()?;
+        let zone = view.zones.get(usize::from(ingester.zone))?.strip_prefix(zone_prefix)?;
+        let name = format!("{zone}-{number}");
+        (!zone.is_empty() && font_size_in_disc(&name, layout.disc).is_some()).then_some(name)
+    };
+    view.ingesters.iter().map(name_of).collect()
 }

@@ -15,6 +15,8 @@ mod layout;
 mod network;
 mod newcomers;
 mod occupancy;
+mod outlook;
+mod ranges;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -34,6 +36,11 @@ use network::traffic::TrafficPainter;
 use network::{hubs, links};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
+pub(crate) use outlook::Outlook;
+use ranges::Part;
+pub(crate) use ranges::Replication;
+use colours::Shade;
+use ringside_engine::internal::IngesterPhase;
 pub(crate) use stream::StreamInteraction;
 use stream::StreamPainter;
 pub(crate) use stream::cloud::{Assignment, StreamCloud};
@@ -117,6 +124,9 @@ pub(crate) struct Overlays {
     /// The ingesters on the other side of a cut network.
     pub unreachable: Vec<u32>,
     pub unready: Unready,
+    /// Without it, even a dense band shows the owner of each token.
+    pub replication: Option<Replication>,
+    pub outlook: Option<Outlook>,
 }
 
 /// Everything that one frame of the diagram is drawn from.
@@ -203,6 +213,53 @@ impl<'a> RingPainter<'a> {
         layout
     }
 
+    /// The ingesters in question are the selected ones, or else those that are gone.
+    fn parts(&self) -> Vec<Part> {
+        let Overlays { unreachable, unready, outlook, .. } = self.overlays;
+        let supposed_lost = outlook.as_ref().map_or(&[][..], |outlook| &outlook.lost);
+        let selected = if supposed_lost.is_empty() { self.interaction.selected.as_slice() } else { supposed_lost };
+        let part_of = |(ingester, index): (&IngesterView, u32)| Part {
+            takes_pushes: ingester.is_active() && unready.get(&index) != Some(&IngesterPhase::Replaying),
+            is_in_question: selected.is_empty() && ingester.is_gone() && ingester.entry.is_some(),
+        };
+        let mut parts: Vec<_> = self.view.ingesters.iter().zip(0..).map(part_of).collect();
+        for index in unreachable.iter().chain(supposed_lost) {
+            parts[*index as usize].takes_pushes = false;
+        }
+        for index in selected {
+            parts[*index as usize].is_in_question = true;
+        }
+        parts
+    }
+
+    fn paint_band(&self, shades: &[Shade], layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+        let Self { view, overlays, timing, interaction, .. } = *self;
+        // A followed heartbeat is the only thing in colour.
+        if overlays.hides_tokens || view.tokens.is_empty() || view.followed.is_some() {
+            return band::paint_plain(layout, scene);
+        }
+        match &overlays.replication {
+            Some(replication) if ranges::is_dense(view, layout) => {
+                let parts = self.parts();
+                let used = replication.paint(view, &parts, layout, scene);
+                // A page with an outlook has its own legend.
+                if !overlays.is_compact && overlays.outlook.is_none() {
+                    annotations::explain_ranges(view, &parts, &used, occupancy, scene);
+                }
+            }
+            _ => {
+                band::paint((view, shades), layout, &interaction, scene);
+                if !overlays.is_bare && !overlays.is_compact {
+                    annotations::explain_hatching(view, shades, occupancy, scene);
+                }
+            }
+        }
+        band::paint_marks(view, layout, &interaction, timing, scene);
+        if overlays.is_bare {
+            band::paint_tokens(view, layout, shades, scene);
+        }
+    }
+
     /// Draws the diagram into `viewport`. If a `camera` is given, `viewport` must be the whole canvas.
     pub(crate) fn paint(&self, viewport: Rect, camera: Option<&Camera>, scene: &mut Scene) -> PaintedRing {
         scene.ground = Role::Ground;
@@ -222,17 +279,9 @@ impl<'a> RingPainter<'a> {
         };
         let shades = view.shades();
         let mut stream = self.stream_painter(&regions);
-        zones::paint(view, &layout, hovered_zone, scene);
-        if overlays.hides_tokens {
-            band::paint_plain(&layout, scene);
-        } else {
-            band::paint((view, &shades), &layout, &interaction, timing, scene);
-        }
-        if overlays.is_bare {
-            band::paint_tokens(view, &layout, &shades, scene);
-        } else if !overlays.hides_tokens && !overlays.is_compact && view.followed.is_none() {
-            annotations::explain_hatching(view, &shades, occupancy, scene);
-        }
+        let lost_zone = overlays.outlook.as_ref().and_then(|outlook| outlook.zone);
+        zones::paint(view, &layout, hovered_zone.or(lost_zone), scene);
+        self.paint_band(&shades, &layout, occupancy, scene);
         if let Some((from, to)) = drag {
             scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
         }
@@ -258,15 +307,10 @@ impl<'a> RingPainter<'a> {
             None
         };
         let outlined = selected.or(view.followed.as_ref().map(|followed| followed.of));
-        discs::paint(
-            (view, &shades),
-            &overlays.unreachable,
-            &overlays.unready,
-            &layout,
-            outlined,
-            hovered_ingester,
-            scene,
-        );
+        discs::paint((view, &shades), overlays, &layout, outlined, hovered_ingester, scene);
+        if let Some(outlook) = &overlays.outlook {
+            outlook.paint(&layout, occupancy, scene);
+        }
         if let Some(stream) = &stream {
             stream.paint(&layout, &shades, occupancy, scene);
         }
@@ -279,12 +323,14 @@ impl<'a> RingPainter<'a> {
             occupancy.text_bounds.push(Rect::around(layout.center, CENTER_BUTTON));
         }
         let is_compact = overlays.is_compact;
+        // The outlook's caption names the selected ingester.
+        let named = if overlays.outlook.is_some() { hovered_ingester } else { selected.or(hovered_ingester).or(outlined) };
         if !overlays.is_bare {
             labels::paint(
                 view,
                 &overlays.unready,
                 &layout,
-                (selected.or(hovered_ingester).or(outlined), is_compact),
+                (named, is_compact),
                 occupancy,
                 scene,
             );

@@ -206,6 +206,10 @@ impl IngesterView {
         self.process == ProcessState::Down || self.entry.is_some_and(|entry| entry.is_unhealthy())
     }
 
+    pub(super) fn is_active(&self) -> bool {
+        self.process == ProcessState::Up && self.entry.map(RingEntry::displayed_state) == Some(DisplayedState::ACTIVE)
+    }
+
     /// A short status: `silent for 39 s`, `UNHEALTHY`, `ACTIVE`.
     pub fn status_text(&self) -> String {
         match (self.process, self.entry) {
