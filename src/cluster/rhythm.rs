@@ -16,7 +16,10 @@ const MAX_POLL_GAP: Duration = Duration::from_secs(16);
 const MIN_PERIOD_SECS: i64 = 5;
 
 /// The heartbeat period of the ingesters, as seen until `at`.
-pub(crate) fn cluster_period<'a>(sources: impl IntoIterator<Item = &'a Source>, at: WallTime) -> Option<Duration> {
+pub(crate) fn cluster_period<'a>(
+    sources: impl IntoIterator<Item = &'a Source>,
+    at: WallTime,
+) -> Option<Duration> {
     let ingester_rings = sources.into_iter().filter(|source| !source.has_other_ring());
     ingester_rings.filter_map(|source| period(&source.history, at)).take(MAX_SOURCES).max()
 }
@@ -54,7 +57,8 @@ struct Renewal<'a> {
 
 fn renewals_between<'a>(older: &'a RingFrame, newer: &'a RingFrame) -> impl Iterator<Item = Renewal<'a>> {
     older.roster.entries().iter().enumerate().filter_map(|(index, entry)| {
-        let interval = newer.heartbeat(newer.roster.index_of(&entry.id)?).saturating_sub(older.heartbeat(index));
+        let interval =
+            newer.heartbeat(newer.roster.index_of(&entry.id)?).saturating_sub(older.heartbeat(index));
         (interval > 0).then(|| Renewal { id: &entry.id, interval, age: heartbeat_age(older, index) })
     })
 }

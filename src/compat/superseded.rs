@@ -47,7 +47,8 @@ pub fn compute_verdicts(
 /// Builds the cluster for `ring` as seen at `now`. What a ring doesn't show gets Loki's defaults.
 pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
     let (config, health) = (ring.config(), ring.health_at(now));
-    let ingesters = list_ingesters(ring, |_, instance| DisplayedState::from_instance(instance, health).into())?;
+    let ingesters =
+        list_ingesters(ring, |_, instance| DisplayedState::from_instance(instance, health).into())?;
     let mut options = Options {
         replication_factor: config.replication_factor,
         zone_awareness_enabled: config.zone_awareness_enabled,

@@ -31,7 +31,6 @@ use spec::FigureSpec;
 pub use status::StatusBadge;
 
 use crate::base::text::join_sentences;
-use crate::simulator::story::prelude;
 use crate::base::time::Instant;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::ring::RingView;
@@ -47,6 +46,7 @@ use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
 use crate::simulator::run::branch::Branch;
 use crate::simulator::run::ownership::CloudMode;
 use crate::simulator::share::RunLink;
+use crate::simulator::story::prelude;
 use crate::simulator::story::stream_to_trace;
 use crate::simulator::view::cluster_picture::ClusterDiagram;
 use crate::simulator::view::ring_view::{RequestStatus, StreamSelection};

@@ -163,7 +163,8 @@ impl Rings {
     pub(crate) fn query_spare(&self, is_down: impl Fn(u32) -> bool) -> Option<usize> {
         let mut buffer = LookupBuffer::default();
         let health = self.ring.health_at(NOW);
-        let set = self.read_ring().replication_set_for_operation(Operation::READ, health, &mut buffer).ok()?;
+        let set =
+            self.read_ring().replication_set_for_operation(Operation::READ, health, &mut buffer).ok()?;
         let lost = set.instances.iter().copied().filter(|index| is_down(*index));
         if set.zone_awareness_enabled {
             let zones: BTreeSet<_> = lost.map(|index| &self.ring.instance(index).zone).collect();

@@ -12,7 +12,9 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode};
 
 use super::browser;
-use crate::cluster::access::failure::{BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback};
+use crate::cluster::access::failure::{
+    BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback,
+};
 use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use crate::cluster::follow::answer;
 

@@ -440,9 +440,14 @@ mod tests {
     #[test]
     fn safari_blocks_the_relay_from_an_https_page() {
         let safari = Circumstances { is_safari: true, ..Circumstances::default() };
-        let from = |origin| safari.refine(&failed_request("http://127.0.0.1/ring", origin, false), FetchFailure::Unreachable);
+        let from = |origin| {
+            safari.refine(&failed_request("http://127.0.0.1/ring", origin, false), FetchFailure::Unreachable)
+        };
 
-        assert_eq!(["https://docs", "http://docs"].map(from), [FetchFailure::MixedContent, FetchFailure::Unreachable]);
+        assert_eq!(
+            ["https://docs", "http://docs"].map(from),
+            [FetchFailure::MixedContent, FetchFailure::Unreachable]
+        );
     }
 
     #[test]

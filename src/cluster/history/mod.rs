@@ -136,11 +136,15 @@ impl SourceHistory {
         let intervals: Vec<_> = pairs.map(|(old, new)| new.at.since(old.at).unwrap_or_default()).collect();
         let mut gaps = Vec::new();
         for (index, interval) in intervals.iter().enumerate() {
-            let mut nearby = intervals[index.saturating_sub(NEIGHBOURS)..intervals.len().min(index + NEIGHBOURS + 1)].to_vec();
+            let mut nearby = intervals
+                [index.saturating_sub(NEIGHBOURS)..intervals.len().min(index + NEIGHBOURS + 1)]
+                .to_vec();
             nearby.sort();
             let usual = nearby[(nearby.len() - 1) / 2];
             if is_stale(*interval, usual) {
-                gaps.push(self.frames[index].at.add_nanos(usual.as_nanos() as i64)..self.frames[index + 1].at);
+                gaps.push(
+                    self.frames[index].at.add_nanos(usual.as_nanos() as i64)..self.frames[index + 1].at,
+                );
             }
         }
         gaps

@@ -17,8 +17,8 @@ mod request_path;
 mod rules;
 mod scenario;
 mod source;
-pub(crate) mod target;
 mod syntax;
+pub(crate) mod target;
 mod value;
 
 #[cfg(test)]

@@ -40,7 +40,9 @@ impl ConfigReport {
             "ingester.lifecycler.ring.zone_awareness_enabled" => {
                 self.may_run(RingUser::Distributor) || self.may_run(RingUser::Querier)
             }
-            _ if key.starts_with("ingester.lifecycler.ring.") => RingUser::ALL.iter().any(|user| self.may_run(*user)),
+            _ if key.starts_with("ingester.lifecycler.ring.") => {
+                RingUser::ALL.iter().any(|user| self.may_run(*user))
+            }
             _ if key.starts_with("ingester.") => self.may_run(RingUser::Ingester),
             _ => true,
         }

@@ -183,7 +183,10 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
     let mut coming_gaps = gaps.iter().peekable();
     for frame in source.history.frames() {
         if let Some(gap) = coming_gaps.next_if(|gap| gap.end == frame.at) {
-            history.lanes.iter_mut().for_each(|lane| lane.enter_phase(to_instant(start, gap.start), Phase::Waiting));
+            history
+                .lanes
+                .iter_mut()
+                .for_each(|lane| lane.enter_phase(to_instant(start, gap.start), Phase::Waiting));
         }
         let at = to_instant(start, frame.at);
         let mut entries = frame.roster.entries().iter().enumerate().peekable();
@@ -227,10 +230,16 @@ pub fn build_timeline(sources: &[&Source], source_index: usize, at: WallTime) ->
         text: Arc::clone(&failure.why),
         ..Milestone::default()
     }));
-    milestones.extend(gaps.iter().map(|gap| Milestone {
-        at: to_instant(start, gap.start),
-        text: format!("not read for {}", DurationStyle::Elapsed.format(gap.end.since(gap.start).unwrap_or_default())).into(),
-        ..Milestone::default()
+    milestones.extend(gaps.iter().map(|gap| {
+        Milestone {
+            at: to_instant(start, gap.start),
+            text: format!(
+                "not read for {}",
+                DurationStyle::Elapsed.format(gap.end.since(gap.start).unwrap_or_default())
+            )
+            .into(),
+            ..Milestone::default()
+        }
     }));
     milestones.sort_by_key(|milestone| milestone.at);
     history.milestones = milestones;

@@ -9,8 +9,8 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    IngesterView, Outlook, Replication, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
-    StreamInteraction, TracedStream, Walk,
+    IngesterView, Outlook, Overlays, PaintedRing, Rect, Replication, RingEntry, RingInteraction, RingPainter,
+    RingView, StreamInteraction, TracedStream, Walk,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;

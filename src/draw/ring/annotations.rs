@@ -147,24 +147,34 @@ pub(super) fn explain_hatching(
 }
 
 /// Says in the upper left corner what the `used` shades of a dense band mean, if there is room.
-pub(super) fn explain_ranges(view: &RingView, parts: &[Part], used: &[Shade], occupancy: &mut Occupancy, scene: &mut Scene) {
+pub(super) fn explain_ranges(
+    view: &RingView,
+    parts: &[Part],
+    used: &[Shade],
+    occupancy: &mut Occupancy,
+    scene: &mut Scene,
+) {
     const SWATCH: f64 = 12.0;
 
-    let in_question: Vec<_> = view.ingesters.iter().zip(parts).filter(|(_, part)| part.is_in_question).collect();
+    let in_question: Vec<_> =
+        view.ingesters.iter().zip(parts).filter(|(_, part)| part.is_in_question).collect();
     let margin = occupancy.viewport.side_margin();
     let mut top_left = occupancy.viewport.from.offset(margin, margin * 0.75);
     for shade in used {
         let text = match in_question[..] {
             _ if *shade == ranges::FAILING => "Pushes fail".to_owned(),
             [(only, _)] => format!("Uses {}", only.name),
-            _ => "Uses a lost ingester".to_owned(),
+            _ => "Lacks an ingester".to_owned(),
         };
         let line = TextLine::plain(&text, 13.0, Role::InkSoft);
         let bounds = Rect::new(top_left, SWATCH + 7.0 + line.width(), SWATCH);
         if occupancy.is_free(&bounds) {
             occupancy.text_bounds.push(bounds);
             let swatch = bounds.split_at_x(SWATCH).0;
-            swatch.add_rounded_outline(3.0, scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity));
+            swatch.add_rounded_outline(
+                3.0,
+                scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity),
+            );
             line.draw(Point::new(swatch.to.x + 7.0, swatch.center().y), Anchor::Start, scene);
             top_left.y += 22.0;
         }

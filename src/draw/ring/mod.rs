@@ -26,6 +26,7 @@ mod zones;
 pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
+use colours::Shade;
 pub(crate) use layout::polar;
 pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
 pub use network::cut::RingCut;
@@ -39,7 +40,6 @@ use occupancy::Occupancy;
 pub(crate) use outlook::Outlook;
 use ranges::Part;
 pub(crate) use ranges::Replication;
-use colours::Shade;
 use ringside_engine::internal::IngesterPhase;
 pub(crate) use stream::StreamInteraction;
 use stream::StreamPainter;
@@ -213,14 +213,15 @@ impl<'a> RingPainter<'a> {
         layout
     }
 
-    /// The ingesters in question are the selected ones, or else those that are gone.
+    /// The ingesters in question are the selected ones, or else those that aren't available.
     fn parts(&self) -> Vec<Part> {
         let Overlays { unreachable, unready, outlook, .. } = self.overlays;
         let supposed_lost = outlook.as_ref().map_or(&[][..], |outlook| &outlook.lost);
-        let selected = if supposed_lost.is_empty() { self.interaction.selected.as_slice() } else { supposed_lost };
+        let selected =
+            if supposed_lost.is_empty() { self.interaction.selected.as_slice() } else { supposed_lost };
         let part_of = |(ingester, index): (&IngesterView, u32)| Part {
             takes_pushes: ingester.is_active() && unready.get(&index) != Some(&IngesterPhase::Replaying),
-            is_in_question: selected.is_empty() && ingester.is_gone() && ingester.entry.is_some(),
+            is_in_question: selected.is_empty() && !ingester.is_active() && ingester.entry.is_some(),
         };
         let mut parts: Vec<_> = self.view.ingesters.iter().zip(0..).map(part_of).collect();
         for index in unreachable.iter().chain(supposed_lost) {
@@ -232,7 +233,13 @@ impl<'a> RingPainter<'a> {
         parts
     }
 
-    fn paint_band(&self, shades: &[Shade], layout: &RingLayout, occupancy: &mut Occupancy, scene: &mut Scene) {
+    fn paint_band(
+        &self,
+        shades: &[Shade],
+        layout: &RingLayout,
+        occupancy: &mut Occupancy,
+        scene: &mut Scene,
+    ) {
         let Self { view, overlays, timing, interaction, .. } = *self;
         // A followed heartbeat is the only thing in colour.
         if overlays.hides_tokens || view.tokens.is_empty() || view.followed.is_some() {
@@ -324,16 +331,13 @@ impl<'a> RingPainter<'a> {
         }
         let is_compact = overlays.is_compact;
         // The outlook's caption names the selected ingester.
-        let named = if overlays.outlook.is_some() { hovered_ingester } else { selected.or(hovered_ingester).or(outlined) };
+        let named = if overlays.outlook.is_some() {
+            hovered_ingester
+        } else {
+            selected.or(hovered_ingester).or(outlined)
+        };
         if !overlays.is_bare {
-            labels::paint(
-                view,
-                &overlays.unready,
-                &layout,
-                (named, is_compact),
-                occupancy,
-                scene,
-            );
+            labels::paint(view, &overlays.unready, &layout, (named, is_compact), occupancy, scene);
         }
         let stream_label = stream
             .filter(|_| !is_compact)

@@ -30,7 +30,12 @@ impl Outlook {
                 let pill = Rect::around(disc.offset(0.0, layout.disc + 6.0), PILL);
                 pill.add_rounded_outline(PILL.height / 2.0, scene.add_layer(Role::Ground, Style::Fill));
                 pill.add_rounded_outline(PILL.height / 2.0, scene.add_layer(Role::Ink, Style::Stroke(1.0)));
-                draw_lines(&[TextLine::bold("can restart", 11.0, Role::Ink)], pill.center(), Anchor::Middle, scene);
+                draw_lines(
+                    &[TextLine::bold("can restart", 11.0, Role::Ink)],
+                    pill.center(),
+                    Anchor::Middle,
+                    scene,
+                );
                 occupancy.text_bounds.push(pill);
             } else {
                 let radius = layout.disc.min(6.0);

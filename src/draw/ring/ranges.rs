@@ -35,18 +35,26 @@ pub(super) struct Part {
 /// Magnified far enough, any ring shows its tokens.
 pub(super) fn is_dense(view: &RingView, layout: &RingLayout) -> bool {
     let owner_count = view.ingesters.iter().filter(|ingester| ingester.entry.is_some()).count();
-    view.tokens.len() > MAX_COLOURED_TOKENS_EACH * owner_count && (layout.seen.is_all() || !shows_tokens(view, layout))
+    view.tokens.len() > MAX_COLOURED_TOKENS_EACH * owner_count
+        && (layout.seen.is_all() || !shows_tokens(view, layout))
 }
 
 impl Replication {
     /// Returns the shades that it has used.
-    pub(super) fn paint(&self, view: &RingView, parts: &[Part], layout: &RingLayout, scene: &mut Scene) -> Vec<Shade> {
+    pub(super) fn paint(
+        &self,
+        view: &RingView,
+        parts: &[Part],
+        layout: &RingLayout,
+        scene: &mut Scene,
+    ) -> Vec<Shade> {
         paint_plain(layout, scene);
         let quorum = push_quorum(self.ring.config().replication_factor);
         let mut buffer = LookupBuffer::default();
         let shade_of = |slice: Slice| {
             let replicas = push_replicas(&self.ring, slice.from as u32, &mut buffer).iter();
-            let mut replicas = replicas.filter_map(|instance| parts.get(*self.places.get(*instance as usize)? as usize));
+            let mut replicas =
+                replicas.filter_map(|instance| parts.get(*self.places.get(*instance as usize)? as usize));
             if replicas.clone().filter(|part| part.takes_pushes).count() < quorum {
                 (slice, Some(FAILING))
             } else {
@@ -63,6 +71,9 @@ impl Replication {
             let layer = layers.get(shade, Style::Stroke(layout.band), scene);
             draw_key_range(layer, layout, layout.radius - layout.band / 2.0, first.from, key_count);
         }
-        [TINT, FAILING].into_iter().filter(|shade| slices.iter().any(|(_, used)| *used == Some(*shade))).collect()
+        [TINT, FAILING]
+            .into_iter()
+            .filter(|shade| slices.iter().any(|(_, used)| *used == Some(*shade)))
+            .collect()
     }
 }

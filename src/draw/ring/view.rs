@@ -207,7 +207,8 @@ impl IngesterView {
     }
 
     pub(super) fn is_active(&self) -> bool {
-        self.process == ProcessState::Up && self.entry.map(RingEntry::displayed_state) == Some(DisplayedState::ACTIVE)
+        self.process == ProcessState::Up
+            && self.entry.map(RingEntry::displayed_state) == Some(DisplayedState::ACTIVE)
     }
 
     /// A short status: `silent for 39 s`, `UNHEALTHY`, `ACTIVE`.

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use ringside_engine::internal::{Change, RunAction, run_steps, sort};
 
-use crate::simulator::story::prelude;
 use crate::base::time::Instant;
 use crate::draw::timeline::LineLevel;
 use crate::loki::service::ServiceLevel;
@@ -16,6 +15,7 @@ use crate::simulator::run::pod_events::PodChange;
 use crate::simulator::run::record::RunRecord;
 use crate::simulator::story::is_main_step;
 use crate::simulator::story::phrases::affected_pods;
+use crate::simulator::story::prelude;
 
 /// The same change in several pods is one event if they are at most this far apart. Requests must work for
 /// longer than this to count as recovered.

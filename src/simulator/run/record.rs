@@ -8,7 +8,6 @@ use litemap::LiteMap;
 
 use ringside_engine::internal::{RunAction, RunStep, run_steps};
 
-use crate::simulator::story::prelude;
 use super::health_history::HealthHistory;
 use super::line_history::LineHistory;
 use super::log_store::{LogStore, StoredLogLine};
@@ -27,6 +26,7 @@ use crate::simulator::health::reasons::cause_sentences;
 use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::story::ingester_names::list_ingesters;
 use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
+use crate::simulator::story::prelude;
 use crate::simulator::story::{is_by_user, is_main_step, main_step_times};
 use crate::simulator::view::series::Series;
 use crate::simulator::view::snapshot;

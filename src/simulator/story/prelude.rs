@@ -14,7 +14,9 @@ const MAX_WAIT_FOR_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Saved files have no field for this, and only a copy has these settings together.
 fn is_copy(options: &Options) -> bool {
-    options.settled && options.lifecycler.persist_tokens && options.groups.iter().all(|group| !group.names.is_empty())
+    options.settled
+        && options.lifecycler.persist_tokens
+        && options.groups.iter().all(|group| !group.names.is_empty())
 }
 
 pub(crate) fn duration(options: &Options) -> Duration {
@@ -28,7 +30,8 @@ pub(crate) fn end(simulation: &Simulation) -> Instant {
     if !is_copy(options) || steps.iter().all(|step| step.at != KILLED_AT) {
         return Instant::START;
     }
-    let others = steps.iter().filter(|step| step.at > GoDuration::ZERO && ![KILLED_AT, LEAVES_AT].contains(&step.at));
+    let others =
+        steps.iter().filter(|step| step.at > GoDuration::ZERO && ![KILLED_AT, LEAVES_AT].contains(&step.at));
     others.map(RunStep::instant).fold(Instant::START + duration(options), Instant::min)
 }
 

@@ -8,8 +8,8 @@ use ringside_engine::internal::sort;
 use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring_from};
 use crate::draw::ring::{
-    Replication, FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
-    Store, TracedStream, Walk,
+    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, Replication, RingEntry,
+    RingView, Store, TracedStream, Walk,
 };
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
@@ -123,7 +123,8 @@ impl RingViewBuilder {
         let now = observer_time(simulation, observer);
         let ordered = ordered_ingesters(simulation, self.ring.as_ref());
         let names: Vec<_> = ordered.iter().map(|(name, _)| Arc::clone(name)).collect();
-        let has_config_changed = self.replication.as_ref().map(|it| it.ring.config()) != self.ring.as_ref().map(Ring::config);
+        let has_config_changed =
+            self.replication.as_ref().map(|it| it.ring.config()) != self.ring.as_ref().map(Ring::config);
         if has_membership_changed || has_config_changed || names != self.names {
             self.names = names;
             self.update_token_positions();
@@ -235,7 +236,8 @@ impl RingViewBuilder {
             scratch.set_tokens(ring.topology(), &self.positions);
         }
         self.tokens = scratch.tokens;
-        self.replication = self.ring.clone().map(|ring| Replication { ring: ring.into(), places: self.positions.clone() });
+        self.replication =
+            self.ring.clone().map(|ring| Replication { ring: ring.into(), places: self.positions.clone() });
     }
 }
 

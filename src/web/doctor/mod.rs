@@ -6,6 +6,7 @@ mod breaking_points;
 mod input;
 mod live;
 pub(super) mod logs;
+mod losses;
 mod ring;
 mod session;
 mod verdict;
@@ -14,6 +15,8 @@ mod widgets;
 use std::time::Duration;
 
 use breaking_points::BreakingPoints;
+use breaking_points::pod_card::PodCard;
+use breaking_points::ranges::SortedRanges;
 use input::chips::InputList;
 use input::field::InputForm;
 use input::link::UrlState;
@@ -26,6 +29,7 @@ use live::source_failures::SourceFailures;
 use live::time_travel::{HistoryControls, SaveRecordingButton};
 use logs::LogSection;
 use logs::progress::LogProgress;
+use losses::Losses;
 use ring::canvas::RingFigure;
 use ring::instance_table::InstanceTable;
 use ring::partitions::Partitions;
@@ -37,6 +41,7 @@ use session::TrackedSource;
 use verdict::configurations::ConfigReports;
 use verdict::diagnosis::{DiagnosisMemo, describe_settings};
 use verdict::reasons::{Basis, OtherFindings, Reason};
+use verdict::status::RestartAdvice;
 use verdict::{DiagnosisSummary, ReportButtons};
 use widgets::fold::Fold;
 
@@ -51,6 +56,7 @@ pub(super) fn ClusterPage() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let diagnosis = DiagnosisMemo::new(session);
     provide_context(diagnosis);
+    provide_context(Losses::new(session, diagnosis));
     session.sync_displayed_ring(diagnosis);
     apply_url(session, &browser::hash());
 
@@ -157,8 +163,13 @@ fn FullView() -> impl IntoView {
     let has_ring = Memo::new(move |_| session.with_ring(|_| ()).is_some());
     let has_sources = Memo::new(move |_| session.tracked_sources.with(|sources| !sources.is_empty()));
     let has_inputs = Memo::new(move |_| !session.is_empty() || session.opening_count.get() > 0);
+    let losses = expect_context::<Losses>();
+    let has_card = Memo::new(move |_| losses.model.with(Option::is_some));
+    // Reports on files need the width that a column for the card would take.
+    let has_three_columns = move || has_card.get() && session.files.with(Vec::is_empty);
     view! {
-        <div class="cluster" class:filled=move || has_inputs.get() class:pictured=move || has_ring.get()>
+        <div class="cluster" class:filled=move || has_inputs.get() class:pictured=move || has_ring.get()
+            class:three-columns=has_three_columns>
             <div class="cluster-inputs">
                 <InputList />
                 <InputForm has_inputs />
@@ -168,6 +179,7 @@ fn FullView() -> impl IntoView {
                 <div class="cluster-answer">
                     <DiagnosisSummary />
                     <Reason />
+                    <RestartAdvice />
                     <Basis />
                     <OtherFindings />
                     <SourceFailures />
@@ -179,6 +191,8 @@ fn FullView() -> impl IntoView {
                 <Show when=move || has_ring.get()>
                     <div class="cluster-picture">
                         <RingFigure />
+                        <SortedRanges />
+                        <Show when=move || has_card.get()><PodCard /></Show>
                         <TracePanel />
                         <HistoryControls />
                     </div>

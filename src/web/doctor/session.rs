@@ -204,6 +204,8 @@ pub(crate) struct ClusterSession {
     pub(super) ring_version: RwSignal<u32>,
     /// The selected and the hovered element of the ring diagram.
     pub(super) focus: RwSignal<RealRingFocus>,
+    /// It only counts while no instance is selected.
+    pub(super) selected_zone: RwSignal<Option<String>>,
     /// The traced stream, or an error in its labels.
     pub(super) trace: RwSignal<Option<Result<Arc<StreamTrace>, String>>>,
     /// The key that the stream was moved to. It takes the place of the hash of its labels.
@@ -263,6 +265,7 @@ impl ClusterSession {
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),
+            selected_zone: RwSignal::new(None),
             trace: RwSignal::new(None),
             stream_position: RwSignal::new(None),
             is_tracing: RwSignal::new(false),

@@ -176,7 +176,10 @@ impl Figure {
         let mut state = self.state.borrow_mut();
         let attribute = |name: &str| state.host.get_attribute(name).unwrap_or_default();
         set_text_or_hide(&state.elements.hint, attribute("hint").trim());
-        set_text_or_hide(&state.elements.caption, &state.model.caption_with_assumptions(attribute("caption").trim()));
+        set_text_or_hide(
+            &state.elements.caption,
+            &state.model.caption_with_assumptions(attribute("caption").trim()),
+        );
         state.update_goal();
         state.request_frame();
     }

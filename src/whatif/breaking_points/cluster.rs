@@ -16,7 +16,8 @@ use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use crate::plan::tolerance::{RingMember, Rings};
 use crate::sim::{Command, GoDuration, TimedCommand};
 use crate::simulator::setup::from_ring::{
-    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters, scenario_from_ingesters,
+    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
+    scenario_from_ingesters,
 };
 use crate::simulator::setup::shape::{Strategy, switch_name};
 use crate::simulator::share::RunLink;
@@ -51,11 +52,9 @@ impl RealCluster {
         mut settings: RealSettings,
     ) -> Result<Self, FromRingError> {
         let health = HeartbeatHealth::at(now, settings.options.lifecycler.heartbeat_timeout.0);
-        let ingesters = list_ingesters(ring, |name, instance| {
-            match process_states.get(name) {
-                None | Some(ProcessState::Up) => DisplayedState::from_instance(instance, health).into(),
-                Some(_) => Condition::Down,
-            }
+        let ingesters = list_ingesters(ring, |name, instance| match process_states.get(name) {
+            None | Some(ProcessState::Up) => DisplayedState::from_instance(instance, health).into(),
+            Some(_) => Condition::Down,
         })?;
         if !settings.is_awareness_known {
             settings.options.zone_awareness_enabled = guess_zone_awareness(&ingesters);

@@ -19,10 +19,21 @@ pub(super) fn impact_with(cluster: &RealCluster, rings: &Rings, victims: &[&str]
         names
     });
     let impact = rings.exact_impact_of_losing(|name, _| lost.contains(name));
-    LossImpact { queries_fail: rings.query_spare(|index| down.contains(&**rings.ring().id(index))).is_none(), ..impact }
+    LossImpact {
+        queries_fail: rings.query_spare(|index| down.contains(&**rings.ring().id(index))).is_none(),
+        ..impact
+    }
 }
 
-fn killing(victims: &[&str]) -> Fault {
+pub(super) fn killing_zone(zone: &str) -> Fault {
+    Fault {
+        title: "loses a zone".into(),
+        commands: vec![Command::Kill { pod: format!("zone:{zone}"), dark: true }],
+        ..killing(&[])
+    }
+}
+
+pub(super) fn killing(victims: &[&str]) -> Fault {
     Fault {
         title: format!("loses {}", plural(victims.len() as u64, "ingester")),
         commands: victims.iter().map(|name| Command::Kill { pod: (*name).to_owned(), dark: false }).collect(),
@@ -130,11 +141,7 @@ pub(super) fn lose_a_zone(cluster: &RealCluster, rings: &Rings) -> Line {
         answer: describe_impact(impact),
         detail,
         outlook: if fails(impact) { Outlook::Breaks } else { Outlook::Holds },
-        fault: Fault {
-            title: "loses a zone".into(),
-            commands: vec![Command::Kill { pod: format!("zone:{zone}"), dark: true }],
-            ..killing(&[])
-        },
+        fault: killing_zone(zone),
     }
 }
 

@@ -1,17 +1,21 @@
-//! The card "Your cluster, ready to break": what a real cluster can lose, what losing a zone does, and what a
+//! The card "How much can it lose?": what a real cluster can lose, what losing a zone does, and what a
 //! restart costs. Each line comes with the fault that shows it in the simulator.
 
 mod cluster;
+mod effects;
 mod line;
 mod losses;
+mod pod_loss;
 mod restart;
 mod settings;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use cluster::{Doubt, RealCluster};
+pub(crate) use effects::Effect;
 pub(super) use line::describe_pushes;
 pub(crate) use line::{Fault, Line, Outlook};
+pub(crate) use pod_loss::{LossModel, Outcome, Victim};
 pub(crate) use settings::RealSettings;
 
 use crate::base::text::capitalize;

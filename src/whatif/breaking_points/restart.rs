@@ -156,7 +156,8 @@ fn simulate(upgrade: &Upgrade) -> Option<Cost> {
 /// The available pods that stop first.
 fn first_batch<'a>(real: &'a RealCluster, cluster: &Cluster) -> Vec<&'a str> {
     let groups = by_group(&real.ingesters).into_values();
-    let mut available = groups.map(|pods| pods.into_iter().filter(|pod| !pod.is_lost()).map(|pod| &*pod.name));
+    let mut available =
+        groups.map(|pods| pods.into_iter().filter(|pod| !pod.is_lost()).map(|pod| &*pod.name));
     match cluster.strategy {
         Some(Strategy::Rolling) => available.filter_map(|mut pods| pods.next_back()).collect(),
         _ => available.next().into_iter().flatten().take(cluster.batch_size()).collect(),

@@ -76,9 +76,12 @@ impl RealSettings {
             strategy: configs.iter().find_map(|config| Strategy::from_values(config)),
             source,
             is_factor_known: assumptions.is_factor_known,
-            is_awareness_known: assumptions.is_awareness_known && (ring.zone_awareness_enabled
-                || configs.is_empty()
-                || configs.iter().any(|config| is_set(config, "ingester.lifecycler.ring.zone_awareness_enabled"))),
+            is_awareness_known: assumptions.is_awareness_known
+                && (ring.zone_awareness_enabled
+                    || configs.is_empty()
+                    || configs
+                        .iter()
+                        .any(|config| is_set(config, "ingester.lifecycler.ring.zone_awareness_enabled"))),
             is_unregister_known: source == SettingsSource::Config
                 && config.is_some_and(|config| is_set(config, "ingester.lifecycler.unregister_on_shutdown")),
             options: with_assumed_times(options),

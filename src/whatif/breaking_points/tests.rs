@@ -11,10 +11,11 @@ use crate::doctor::config::{build_scenario, examine};
 use crate::doctor::rings::RingAssumptions;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
-use crate::sim::{GoDuration, Simulation};
-use crate::simulator::setup::from_ring::ScenarioAt;
+use crate::sim::{Command, GoDuration, Simulation};
+use crate::simulator::setup::from_ring::{Condition, ScenarioAt};
 use crate::simulator::share::{MAX_LINK_BYTES, RunLink};
 use crate::snapshots::assert_snapshots;
+use crate::sweep;
 
 const NOW: i64 = 1_000_000;
 const ZONE_AWARE: &str =
@@ -239,4 +240,95 @@ fn small_clusters_fit_any_link_larger_ones_a_long_link_and_the_largest_a_file() 
     assert_eq!(largest.to_long_query_string(), None);
     let opened = RunLink::from_file(&largest.to_file()).unwrap();
     assert!(opened == largest && opened.at > Instant::START);
+}
+
+/// A cluster with one or two ingesters down or LEAVING, whose settings are all known.
+fn random_faulty_cluster(prng: &mut Prng) -> RealCluster {
+    let zones = [1, 2, 3, 3, 3, 4][prng.index(6)];
+    let mut cluster = shape(4 + prng.index(6), zones, 0).with(ZONE_AWARE);
+    for ingester in &mut cluster.ingesters {
+        ingester.tokens = (0..64).map(|_| prng.next_u64() as u32).collect();
+        ingester.tokens.sort_unstable();
+    }
+    for _ in 0..=prng.index(4) / 3 {
+        let index = prng.index(cluster.ingesters.len());
+        cluster.ingesters[index].condition =
+            [Condition::Down, Condition::Down, Condition::Leaving][prng.index(3)];
+    }
+    let options = &mut cluster.settings.options;
+    options.zone_awareness_enabled = zones > 1 && prng.index(4) > 0;
+    options.replication_factor = [1, 2, 3, 3, 3, 3, 3, 5][prng.index(8)];
+    options.lifecycler.unregister_on_shutdown = prng.index(2) == 0;
+    options.ingester.flush_on_shutdown = true;
+    options.workload.pushes_per_second = 40;
+    options.workload.streams = 5_000;
+    options.workload.streams_per_push = 1;
+    options.workload.skew = 0;
+    cluster
+}
+
+/// The share of pushes that fail, and whether queries do, while each command is given 40 seconds.
+fn failures_after(mut simulation: Simulation, commands: Vec<Command>) -> (f64, bool) {
+    let before = simulation.world.ledger.tally;
+    for command in commands {
+        simulation.apply(command).unwrap();
+        simulation.run_until(simulation.now() + Duration::from_secs(40));
+    }
+    let tally = simulation.world.ledger.tally.since(before);
+    (tally.pushes_failed as f64 / (tally.pushes_failed + tally.pushes_ok) as f64, tally.queries_failed > 0)
+}
+
+#[test]
+fn the_simulator_agrees_on_the_loss_of_a_pod_or_a_zone_and_on_who_can_restart() {
+    for seed in sweep::seeds(10, 200) {
+        let mut prng = Prng::stream(seed, "faulty rings", 0);
+        let model = LossModel::new(random_faulty_cluster(&mut prng).into());
+        let ingesters = &model.cluster.ingesters;
+        let ScenarioAt { scenario, at } = model.cluster.scenario(&Fault::default());
+        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        simulation.run_until(at);
+
+        let chosen = &ingesters[prng.index(ingesters.len())];
+        for victim in [Victim::Pod(chosen.name.clone()), Victim::Zone(chosen.zone.clone())] {
+            let said = model.outcome(Some(&victim)).impact;
+            let (share, queries_fail) = failures_after(simulation.clone(), victim.fault().commands);
+            let case = format!("{seed}: {victim:?}, {said:?}, {share}");
+            assert_eq!(
+                (said.unwritable_share > 0.0, said.queries_fail),
+                (share > 0.0, queries_fail),
+                "{case}"
+            );
+            assert!((said.unwritable_share - share).abs() < 0.08, "{case}");
+        }
+        let restartable = model.restartable().unwrap();
+        for pod in ingesters.iter().filter(|ingester| !ingester.is_lost()).map(|active| &active.name) {
+            let restart = vec![
+                Command::Terminate { pod: pod.clone() },
+                Command::Start { pod: pod.clone(), rename: None, address: None },
+            ];
+            let failures = failures_after(simulation.clone(), restart);
+            assert_eq!(
+                restartable.contains(&&**pod),
+                failures == (0.0, false),
+                "{seed}: {pod}, {failures:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn no_pod_is_said_to_be_able_to_restart_on_a_guess() {
+    let count =
+        |config| LossModel::new(shape(9, 3, 1).with(config).into()).restartable().map(|pods| pods.len());
+
+    assert_eq!(["", ONE_COPY, NOT_ZONE_AWARE, ZONE_AWARE].map(count), [None, None, Some(0), Some(2)]);
+}
+
+#[test]
+fn the_loss_that_breaks_requests_begins_with_the_chosen_pod() {
+    let victim = Victim::Pod("acme-2".into());
+    let commands = |dead| LossModel::new(shape(3, 0, dead).with("").into()).breaking_loss(&victim).commands;
+
+    assert_eq!(commands(1), victim.fault().commands);
+    assert!(commands(0).len() == 2 && commands(0).starts_with(&commands(1)));
 }

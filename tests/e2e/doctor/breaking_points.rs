@@ -1,4 +1,4 @@
-//! Tests that the card "Your cluster, ready to break" leads from a pasted ring to the simulator.
+//! Tests that the card "How much can it lose?" leads from a pasted ring to the simulator.
 
 use ringside::simulator::share::Permalink;
 use serde_json::json;
@@ -35,5 +35,31 @@ fn a_pasted_ring_loses_a_zone_in_the_simulator_and_is_shared_without_names() {
 
     page.click("#breaking-1");
     page.wait_for_text("[data-testid=story]", "acme-zone-0");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_chosen_pod_gets_a_card_and_is_the_one_that_the_simulator_loses() {
+    let site = Site::start();
+    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    let shard = |index: u32| {
+        let (state, heartbeat) =
+            if index == 5 { ("UNHEALTHY", 1_799_999_000) } else { ("ACTIVE", 1_800_000_000) };
+        json!({
+            "id": format!("acme-{index}"), "zone": format!("zone-{}", index % 3), "state": state,
+            "timestamp": heartbeat, "tokens": [index * 700_000_000 + 1],
+        })
+    };
+    page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());
+    page.wait_for_text("#restarts", "That depends on zone awareness");
+    page.click("#pod-confirm");
+    page.wait_for_text("#restarts", "If you have to, acme-2 can restart");
+
+    page.select_option("#pod-choice", "2");
+    page.wait_for_text("#pod-card", "Queries would work");
+    page.select_option("#pod-choice", "4");
+    page.wait_for_text("#pod-card", "Queries would fail");
+    page.click("#pod-watch");
+    page.wait_for_text("[data-testid=story]", "acme-4");
     page.assert_console_is_clean();
 }

@@ -1,9 +1,9 @@
 //! Formats a diagnosis, as text or as JSON.
 
-use ringside::internal::healthy_lead;
 use ringside::base::document::Document;
 use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
+use ringside::internal::healthy_lead;
 
 use ringside::doctor::case::report::{InputsReport, NamedConfigReport};
 use ringside::doctor::case::{CheckResult, ClusterInputs};

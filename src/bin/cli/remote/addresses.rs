@@ -88,7 +88,11 @@ impl Addresses {
         configs::to_settings(&self.read_configs(self.addresses.iter(), budget).await)
     }
 
-    async fn read_configs(&self, addresses: impl Iterator<Item = &Address>, budget: &Budget) -> Vec<RunningConfig> {
+    async fn read_configs(
+        &self,
+        addresses: impl Iterator<Item = &Address>,
+        budget: &Budget,
+    ) -> Vec<RunningConfig> {
         let mut names = Vec::new();
         let mut requests = Vec::new();
         for address in addresses {

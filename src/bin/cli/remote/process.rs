@@ -68,7 +68,8 @@ impl ProcessResponses {
 
     /// For a component that isn't expected to serve every page.
     pub(super) fn forget_missing_pages(&mut self) {
-        self.results.retain(|(_, result)| !result.as_ref().is_ok_and(|it| it.status == StatusCode::NOT_FOUND));
+        self.results
+            .retain(|(_, result)| !result.as_ref().is_ok_and(|it| it.status == StatusCode::NOT_FOUND));
     }
 
     fn responses(&self) -> impl Iterator<Item = (Endpoint, &Response)> {
@@ -116,7 +117,9 @@ fn is_usable(endpoint: Endpoint, response: &Response) -> bool {
         Endpoint::READY => ready::parse(&response.text()).is_some(),
         _ if response.status != StatusCode::OK => false,
         // A frontend, a scheduler or a gateway may have no metrics about rings.
-        Endpoint::METRICS => response.text().contains("loki_build_info{") || !ring_metrics(&response.text()).is_empty(),
+        Endpoint::METRICS => {
+            response.text().contains("loki_build_info{") || !ring_metrics(&response.text()).is_empty()
+        }
         Endpoint::MEMBERLIST => {
             memberlist::parse(&response.text()).is_some()
                 || memberlist::is_memberlist_unused(&response.text())

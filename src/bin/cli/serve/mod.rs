@@ -125,7 +125,8 @@ impl ServeCommand {
             return Ok(Router::new());
         }
         let client = Arc::new(self.http.client()?);
-        let addresses = self.loki.iter().map(|address| Address::parse(address)).collect::<Result<Vec<_>, _>>()?;
+        let addresses =
+            self.loki.iter().map(|address| Address::parse(address)).collect::<Result<Vec<_>, _>>()?;
         let readable = Addresses { addresses: addresses.clone(), client: Arc::clone(&client) };
         // axum would otherwise reject a path prefix with a segment that begins with a colon (its old syntax
         // for captures).

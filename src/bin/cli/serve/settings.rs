@@ -37,7 +37,11 @@ async fn respond(State(reader): State<Arc<Reader>>, head: Parts) -> Response {
     let mut latest = reader.latest.lock().await;
     let settings = match *latest {
         Some((at, settings)) if at.elapsed() < MAX_AGE => settings,
-        _ => latest.insert((Instant::now(), reader.addresses.read_settings(&Budget::new(reader.timeout)).await)).1,
+        _ => {
+            latest
+                .insert((Instant::now(), reader.addresses.read_settings(&Budget::new(reader.timeout)).await))
+                .1
+        }
     };
     drop(latest);
     let body = serde_json::to_vec(&settings).unwrap_or_default();

@@ -247,7 +247,11 @@ pub(crate) fn collect_instance_evidence(
 
 /// Gossip can lose two heartbeats of one ingester in a row, but hardly those of several at once. So several count as
 /// late sooner than one does.
-fn add_joint_lateness(instances: &mut [InstanceEvidence], views: &[ProcessView<'_>], assumptions: &RingAssumptions) {
+fn add_joint_lateness(
+    instances: &mut [InstanceEvidence],
+    views: &[ProcessView<'_>],
+    assumptions: &RingAssumptions,
+) {
     let max_age = max_age_after_one_loss(assumptions.heartbeat_period);
     let mut late = Vec::new();
     for instance in instances.iter_mut().filter(|it| !it.is_responding && !it.is_marked_unhealthy()) {

@@ -90,7 +90,8 @@ impl ClusterEvidence<'_> {
         let is_only_news = down.is_empty()
             && certain.outcome.worst() == Availability::Works
             && maybe_down.iter().any(|instance| instance.connection_failure().is_some());
-        let possible = possible.filter(|possible| is_only_news || possible.outcome.worst() < certain.outcome.worst());
+        let possible =
+            possible.filter(|possible| is_only_news || possible.outcome.worst() < certain.outcome.worst());
         let is_uncertain = possible.is_some();
         let worst = possible.unwrap_or(certain);
         let logged_failure = self.failure_only_in_log(&worst.outcome);

@@ -162,7 +162,10 @@ pub(super) fn unverified_ingesters<'a>(
                 text.state(evidence.describe_subset(&unresponsive, not_responding_text(unresponsive.len())));
             }
             if !overdue.is_empty() {
-                text.state(evidence.describe_subset(&overdue, agree(overdue.len(), "has missed heartbeats", "have missed heartbeats")));
+                text.state(evidence.describe_subset(
+                    &overdue,
+                    agree(overdue.len(), "has missed heartbeats", "have missed heartbeats"),
+                ));
                 evidence.explain_losses(text, &overdue);
             }
             text.state(last_seen(agree(total - lost.len(), "The other", "The others")));
@@ -197,7 +200,10 @@ pub(super) fn unverified_ingesters<'a>(
 fn looks_healthy(evidence: &ClusterEvidence<'_>) -> bool {
     !evidence.has_too_few_ingesters()
         && evidence.processes.iter().all(|process| !process.is_unresponsive())
-        && evidence.instances.iter().all(|it| it.state == InstanceState::Active && it.down_evidence.is_empty())
+        && evidence
+            .instances
+            .iter()
+            .all(|it| it.state == InstanceState::Active && it.down_evidence.is_empty())
 }
 
 fn describe_views(evidence: &ClusterEvidence<'_>) -> String {

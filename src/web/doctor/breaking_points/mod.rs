@@ -1,5 +1,7 @@
-//! The card "Your cluster, ready to break". Each of its lines opens a copy of the cluster in the simulator.
+//! The card "How much can it lose?". Each of its lines opens a copy of the cluster in the simulator.
 
+pub(super) mod pod_card;
+pub(super) mod ranges;
 mod share;
 
 use std::sync::Arc;
@@ -8,6 +10,7 @@ use leptos::prelude::*;
 use share::{DocsForm, ShareForm};
 
 use super::logs::worker::ask_worker;
+use super::losses::Losses;
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
 use super::widgets::fold::Fold;
@@ -15,7 +18,7 @@ use crate::base::text::capitalize;
 use crate::simulator::setup::from_ring::FromRingError;
 use crate::web::handover::open_in_simulator;
 use crate::whatif::breaking_points::{
-    Card, Doubt, Fault, LABELS, Outlook, RealCluster, RealSettings, TOPIC, build_card,
+    Card, Doubt, Fault, LABELS, Outlook, RealCluster, TOPIC, Victim, build_card,
 };
 
 /// A card with the cluster that it is about. It stays on screen while the next one is worked out.
@@ -25,28 +28,12 @@ type Answered = Arc<(Arc<RealCluster>, Card)>;
 #[component]
 pub(super) fn BreakingPoints() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let assumptions = diagnosis.select(|result| result.assumptions.clone());
-    let process_states = diagnosis.select(|result| result.process_states.clone());
-    let settings = Memo::new(move |_| {
-        let configs = session.configs.get();
-        RealSettings::new(
-            &assumptions.get()?,
-            &configs.iter().map(|config| &config.examined).collect::<Vec<_>>(),
-        )
-    });
-    // A poll that only brings new heartbeats gives an equal cluster, so nothing after this memo runs again.
-    let observed = Memo::new(move |_| {
-        if session.with_sources(|sources| sources.iter().any(|source| source.partitions.is_some())) {
-            return None;
-        }
-        let (settings, states) = (settings.get()?, process_states.get()?);
-        session.with_ring(|shown| RealCluster::new(shown.ring(), shown.now, &states, settings).map(Arc::new))
-    });
-    let cluster = Memo::new(move |_| observed.get()?.ok());
+    let losses = expect_context::<Losses>();
+    let cluster = Memo::new(move |_| losses.observed.get()?.ok());
     let has_cluster = Memo::new(move |_| cluster.with(Option::is_some));
     let needs_attention = diagnosis.select(|result| result.diagnosis.verdict.needs_attention());
     let is_open = Memo::new(move |_| needs_attention.get() == Some(false) && !session.is_following());
-    let too_large = move || match observed.get()? {
+    let too_large = move || match losses.observed.get()? {
         Err(error @ FromRingError::TooMany(_)) => {
             Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
         }
@@ -54,7 +41,7 @@ pub(super) fn BreakingPoints() -> impl IntoView {
     };
     view! {
         <Show when=move || has_cluster.get()>
-            <Fold title="Your cluster, ready to break" open=is_open><CardView cluster /></Fold>
+            <Fold title="How much can it lose?" open=is_open><CardView cluster /></Fold>
         </Show>
         {too_large}
     }
@@ -122,8 +109,14 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
 #[component]
 fn LineView(index: usize, answered: RwSignal<Option<Answered>>) -> impl IntoView {
     let line = Memo::new(move |_| answered.get().map(|answered| answered.1[index].clone()));
+    let losses = expect_context::<Losses>();
     let open = move |_| {
-        if let Some(answered) = answered.get_untracked() {
+        let chosen = losses.victim.get_untracked().zip(losses.model.get_untracked());
+        if let (0, Some((pod @ Victim::Pod(_), model))) = (index, &chosen) {
+            open_in_simulator(&model.cluster.scenario(&model.breaking_loss(pod)));
+        } else if let (1, Some((zone @ Victim::Zone(_), model))) = (index, &chosen) {
+            open_in_simulator(&model.cluster.scenario(&zone.fault()));
+        } else if let Some(answered) = answered.get_untracked() {
             open_in_simulator(&answered.0.scenario(&answered.1[index].fault));
         }
     };

@@ -29,7 +29,8 @@ pub(crate) fn Disagreements() -> impl IntoView {
             // The last response of a pod that isn't responding is stale, so it doesn't count.
             let is_unresponsive = |source: &Source| source.history.failure_at(at).is_some();
             let frames = frames_at(sources, at).into_iter().zip(sources);
-            let frames: Vec<_> = frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source))).collect();
+            let frames: Vec<_> =
+                frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source))).collect();
             if frames.iter().flatten().count() < 2 {
                 return None;
             }

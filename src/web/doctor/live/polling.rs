@@ -14,8 +14,8 @@ use crate::cluster::access::served_settings::SETTINGS_PATH;
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
-use crate::cluster::{recording, rhythm};
 use crate::cluster::watch::{Source, SourceKind};
+use crate::cluster::{recording, rhythm};
 use crate::simulator::setup::demo;
 use crate::simulator::setup::demo::DemoCluster;
 use crate::web::doctor::session::{ClusterSession, TrackedSource};
@@ -161,7 +161,8 @@ impl ClusterSession {
         }
         self.settings_asked_at.set_value(Some(now));
         let response = fetch::fetch_from_server(SETTINGS_PATH).await;
-        self.served_settings.set(response.and_then(|it| serde_json::from_str(&it.body).ok()).unwrap_or_default());
+        self.served_settings
+            .set(response.and_then(|it| serde_json::from_str(&it.body).ok()).unwrap_or_default());
     }
 
     async fn fetch_page_or_demo(
@@ -203,9 +204,9 @@ impl ClusterSession {
                     return false;
                 }
                 Err(FetchError::Failed(request, failure)) => {
-let failure = tracked.circumstances().refine(&request, failure);
-Some((request, failure))
-}
+                    let failure = tracked.circumstances().refine(&request, failure);
+                    Some((request, failure))
+                }
                 Ok(FetchedResponse { text, latency }) => {
                     tracked.last_latency = Some(latency);
                     // Assume that the server generated the response halfway through the request.
@@ -234,7 +235,8 @@ Some((request, failure))
                 Some((_, failure)) => {
                     poller.on_failure(now);
                     // A proxy's error page usually lacks the CORS headers.
-                    let has_lost_cors = *failure == FetchFailure::CorsMissing && tracked.responded_at.is_some();
+                    let has_lost_cors =
+                        *failure == FetchFailure::CorsMissing && tracked.responded_at.is_some();
                     if failure.process_may_be_down() || has_lost_cors {
                         // The headline rests on this pod, so it can't wait for the backoff.
                         if does_another_respond {

@@ -1,6 +1,8 @@
 //! The zoomable ring diagram: which instances respond, whose heartbeat is fresh, and who owns which keys,
 //! down to single tokens.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use super::readout::describe_focus;
@@ -8,6 +10,7 @@ use crate::draw::camera::Camera;
 use crate::draw::geometry::{Point, Size};
 use crate::draw::ring::{PaintedRing, StreamInteraction};
 use crate::draw::scene::Scene;
+use crate::web::doctor::losses::Losses;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
 use crate::web::{browser, pointer};
@@ -155,8 +158,14 @@ pub(crate) fn RingFigure() -> impl IntoView {
     let node = canvas_for(viewport, move |viewport, size, scene| viewport.paint(session, size, scene));
     let canvas = RingCanvas { viewport, session };
     pointer::attach(node, canvas);
+    let losses = expect_context::<Losses>();
     Effect::new(move || {
-        session.ring_version.track();
+        let ring = losses.model.get().map(|model| Arc::clone(&model.ring));
+        let outlook = session.with_ring(|displayed| losses.outlook(&displayed.diagram)).flatten();
+        session.with_ring_mut(|displayed| displayed.diagram.set_outlook(ring.zip(outlook)));
+        viewport.notify();
+    });
+    Effect::new(move || {
         session.focus.track();
         session.trace.track();
         session.is_tracing.track();

@@ -104,6 +104,12 @@ impl ClusterSession {
 
     pub(super) fn select_instance(self, instance: Option<u32>) {
         self.focus.update(|focus| (focus.instance, focus.token) = (instance, None));
+        self.selected_zone.set(None);
+    }
+
+    pub(super) fn select_zone(self, zone: Option<String>) {
+        self.select_instance(None);
+        self.selected_zone.set(zone);
     }
 
     /// Selects a token and its owner.

@@ -44,7 +44,7 @@ impl GestureHandler for RingCanvas {
             (Some(StreamPart::Labels), _) => browser::focus(LABELS_FIELD_ID),
             (None, Some(RealRingTarget::Instance(instance))) => self.session.select_instance(Some(instance)),
             (None, Some(RealRingTarget::Token(position))) => self.session.select_token(position),
-            (None, None) => self.session.select_instance(None),
+            (None, None) => self.session.select_zone(self.zone_at(at, tolerance)),
         }
     }
 
@@ -69,6 +69,19 @@ impl RingCanvas {
     fn hit_test(self, point: Point, tolerance: f64) -> Option<RealRingTarget> {
         let camera = self.viewport.with_untracked(|viewport| viewport.camera)?;
         self.session.with_ring_untracked(|displayed| displayed.diagram.hit_test(&camera, point, tolerance))?
+    }
+
+    fn zone_at(self, point: Point, tolerance: f64) -> Option<String> {
+        let viewport = self.viewport.read_untracked();
+        self.session.with_ring_untracked(|displayed| {
+            let view = displayed.diagram.painter().view;
+            let RingTarget::Zone(zone) =
+                viewport.painted.as_ref()?.layout.hit_test(view, point, tolerance)?
+            else {
+                return None;
+            };
+            view.zones.get(usize::from(zone)).filter(|name| !name.is_empty()).map(ToString::to_string)
+        })?
     }
 
     fn stream_part_at(self, point: Point, tolerance: f64) -> Option<StreamPart> {

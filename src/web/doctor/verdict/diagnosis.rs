@@ -220,7 +220,8 @@ impl ClusterSession {
         let settings = self.settings.read();
         let (user_config, defaults) = (settings.to_config().0, RingSettings::default());
         let confirmed = self.confirmed.get();
-        let has_factor = confirmed.replication_factor || settings.replication_factor != defaults.replication_factor;
+        let has_factor =
+            confirmed.replication_factor || settings.replication_factor != defaults.replication_factor;
         if has_factor && settings.to_config().2.replication_factor.is_none() {
             assumptions.ring.replication_factor = user_config.replication_factor;
             assumptions.is_factor_known = true;

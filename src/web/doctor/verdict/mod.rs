@@ -5,12 +5,14 @@ pub(super) mod configurations;
 pub(super) mod diagnosis;
 mod pending;
 pub(super) mod reasons;
+pub(super) mod status;
 
 use std::sync::Arc;
 
 use diagnosis::{DiagnosisMemo, PageDiagnosis};
 use leptos::prelude::*;
 use pending::NoVerdict;
+use status::StatusRows;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
@@ -109,6 +111,7 @@ fn VerdictDetails() -> impl IntoView {
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
+        {(!expect_context::<ClusterSession>().page.is_embedded).then(StatusRows)}
         <Show when=move || looks_healthy.get() == Some(true) fallback=move || steps>
             <Fold id="to-be-sure" title="To be sure, read every ingester">{steps}</Fold>
         </Show>

@@ -1,0 +1,148 @@
+//! The displayed cluster, the pod or zone that the user has chosen, and what its loss would do.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::session::ClusterSession;
+use super::verdict::diagnosis::DiagnosisMemo;
+use crate::base::text::{common_prefix, ellipsize};
+use crate::doctor::finding::FindingKind;
+use crate::doctor::rings::Verdict;
+use crate::draw::RealRingDiagram;
+use crate::draw::palette::Role;
+use crate::draw::ring::Outlook;
+use crate::simulator::setup::from_ring::{FromRingError, RealIngester};
+use crate::whatif::breaking_points::{LossModel, Outcome, RealCluster, RealSettings, Victim};
+
+/// `None` unless the displayed ring decides whether pushes and queries work.
+type Observed = Option<Result<Arc<RealCluster>, FromRingError>>;
+
+/// Which pods can restart while others are unavailable.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Restarts {
+    NeedSettings,
+    Only(Vec<String>),
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Losses {
+    pub(super) observed: Memo<Observed>,
+    pub(super) model: Memo<Option<Arc<LossModel>>>,
+    pub(super) victim: Memo<Option<Victim>>,
+    /// The cluster as it is. `None` if the diagnosis knows more about requests than this ring shows.
+    pub(super) present: Memo<Option<Outcome>>,
+    /// The cluster without the victim, or else as it is.
+    pub(super) shown: Memo<Option<Outcome>>,
+    pub(super) restarts: Memo<Option<Restarts>>,
+}
+
+impl Losses {
+    pub(super) fn new(session: ClusterSession, diagnosis: DiagnosisMemo) -> Self {
+        let observed = observe(session, diagnosis);
+        let model = Memo::new(move |_| Some(Arc::new(LossModel::new(observed.get()?.ok()?))));
+        let victim = Memo::new(move |_| {
+            let victim = match session.focus.get().instance {
+                Some(index) => {
+                    Victim::Pod(session.with_ring(|shown| Some(shown.rows.get(index as usize)?.id.clone()))??)
+                }
+                None => Victim::Zone(session.selected_zone.get()?),
+            };
+            model.get()?.cluster.ingesters.iter().any(|ingester| victim.includes(ingester)).then_some(victim)
+        });
+        let by_ring = Memo::new(move |_| Some(model.get()?.outcome(None)));
+        let top_finding = diagnosis
+            .select(|result| Some((result.diagnosis.findings.first()?.kind(), result.diagnosis.verdict)));
+        let present = Memo::new(move |_| {
+            let (FindingKind::Requests | FindingKind::Unverified, verdict) = top_finding.get()?? else {
+                return None;
+            };
+            let outcome = by_ring.get()?;
+            let fails = outcome.impact.queries_fail || outcome.impact.unwritable_share > 0.0;
+            (fails == (verdict == Verdict::Act)).then_some(outcome)
+        });
+        let shown = Memo::new(move |_| match victim.get() {
+            Some(victim) => Some(model.get()?.outcome(Some(&victim))),
+            None => by_ring.get(),
+        });
+        let restarts = Memo::new(move |_| {
+            let model =
+                model.get().filter(|model| model.cluster.ingesters.iter().any(RealIngester::is_lost))?;
+            let Some(pods) = model.restartable() else { return Some(Restarts::NeedSettings) };
+            present.get()?;
+            Some(Restarts::Only(pods.into_iter().map(str::to_owned).collect()))
+        });
+        Self { observed, model, victim, present, shown, restarts }
+    }
+
+    /// A name such as `a-1`, unless only a number would be left.
+    pub(super) fn short_name(self, name: &str) -> String {
+        let model = self.model.get();
+        let prefix =
+            common_prefix(model.iter().flat_map(|model| &model.cluster.ingesters).map(|it| &*it.name));
+        let short = name.strip_prefix(prefix).filter(|rest| rest.contains('-'));
+        ellipsize(short.unwrap_or(name), 40).to_string()
+    }
+
+    pub(super) fn victim_name(self) -> Option<String> {
+        let (Victim::Pod(name) | Victim::Zone(name)) = self.victim.get()?;
+        Some(self.short_name(&name))
+    }
+
+    /// What to mark on the displayed ring.
+    pub(super) fn outlook(self, diagram: &RealRingDiagram) -> Option<Outlook> {
+        let view = diagram.painter().view;
+        let place = |name: &str| view.ingester_index(diagram.ring().index_of(name)?);
+        let model = self.model.get()?;
+        let victim = self.victim.get();
+        let lost = model
+            .cluster
+            .ingesters
+            .iter()
+            .filter(|it| victim.as_ref().is_some_and(|victim| victim.includes(it)));
+        let lost: Vec<_> = lost.filter_map(|ingester| place(&ingester.name)).collect();
+        let zone = match (&victim, lost.first()) {
+            (Some(Victim::Zone(_)), Some(index)) => Some(view.ingesters[*index as usize].zone),
+            _ => None,
+        };
+        let restartable = match self.restarts.get() {
+            Some(Restarts::Only(pods)) => pods.iter().filter_map(|pod| place(pod)).collect(),
+            _ => Vec::new(),
+        };
+        let caption = match (self.victim_name(), self.shown.get()?.unwritable_streams()) {
+            (Some(name), Some(streams)) => {
+                Some(([format!("If {name} goes,"), streams, "would take no pushes".into()], Role::Bad))
+            }
+            (Some(name), None) => Some((
+                [format!("If {name} goes,"), "all streams".into(), "would take pushes".into()],
+                Role::Ink,
+            )),
+            (None, Some(streams)) => {
+                Some((["By this ring, pushes to".into(), streams, "fail".into()], Role::Bad))
+            }
+            (None, None) => None,
+        };
+        Some(Outlook { lost, zone, restartable, caption })
+    }
+}
+
+fn observe(session: ClusterSession, diagnosis: DiagnosisMemo) -> Memo<Observed> {
+    let assumptions = diagnosis.select(|result| result.assumptions.clone());
+    let process_states = diagnosis.select(|result| result.process_states.clone());
+    let settings = Memo::new(move |_| {
+        let configs = session.configs.get();
+        let reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
+        let mut settings = RealSettings::new(&assumptions.get()?, &reports)?;
+        settings.is_awareness_known |= session.confirmed.get().zone_awareness;
+        Some(settings)
+    });
+    // A poll that only brings new heartbeats gives an equal cluster, so nothing after this memo runs again.
+    Memo::new(move |_| {
+        if session.with_sources(|sources| sources.iter().any(|source| source.partitions.is_some())) {
+            return None;
+        }
+        let settings = settings.get()?;
+        let states = process_states.get()?;
+        session.with_ring(|shown| RealCluster::new(shown.ring(), shown.now, &states, settings).map(Arc::new))
+    })
+}

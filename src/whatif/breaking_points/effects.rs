@@ -1,0 +1,112 @@
+//! Words what the loss of a pod or a zone would do.
+
+use super::line::describe_streams;
+use super::pod_loss::Outcome;
+use crate::base::text::capitalize;
+use crate::dskit::ring::{RingConfig, push_quorum};
+use crate::loki::service::Availability;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Effect {
+    pub(crate) level: Availability,
+    pub(crate) title: &'static str,
+    pub(crate) detail: String,
+}
+
+fn effect(level: Availability, title: &'static str, detail: impl Into<String>) -> Effect {
+    Effect { level, title, detail: detail.into() }
+}
+
+const fn unit(config: &RingConfig) -> &'static str {
+    if config.zone_awareness_enabled { "zone" } else { "ingester" }
+}
+
+impl Outcome {
+    /// For example, `10 % of streams`.
+    pub(crate) fn unwritable_streams(&self) -> Option<String> {
+        match self.impact.unwritable_share {
+            0.0 => None,
+            1.0 => Some("all streams".into()),
+            share => Some(describe_streams(share)),
+        }
+    }
+
+    /// Pushes and queries in the cluster as it is. A ring doesn't show them, so the words aren't certain.
+    pub(crate) fn describe_present(&self, config: &RingConfig) -> [Effect; 2] {
+        let working = |title, has_spare| {
+            let detail = if has_spare { String::new() } else { format!("no spare {}", unit(config)) };
+            effect(Availability::Works, title, detail)
+        };
+        let pushes = match self.unwritable_streams() {
+            Some(streams) => effect(Availability::Fails, "Pushes probably fail", streams),
+            None => working("Pushes should work", self.do_pushes_have_spare),
+        };
+        let queries = if self.impact.queries_fail {
+            effect(Availability::Fails, "Queries probably fail", "")
+        } else {
+            working("Queries should work", self.do_queries_have_spare)
+        };
+        [pushes, queries]
+    }
+
+    /// Pushes, queries and log lines after the loss.
+    pub(crate) fn describe_loss(&self, config: &RingConfig) -> [Effect; 3] {
+        let unit = unit(config);
+        let working = |title, has_spare| {
+            let spare = if has_spare {
+                format!("One more {unit} could go.")
+            } else {
+                format!("They would have no spare {unit}.")
+            };
+            effect(Availability::Works, title, spare)
+        };
+        let pushes = match self.unwritable_streams() {
+            Some(_) if self.impact.unwritable_share == 1.0 => effect(
+                Availability::Fails,
+                "All pushes would fail",
+                "No stream would have enough ingesters left.",
+            ),
+            Some(streams) => effect(
+                Availability::Fails,
+                "Some pushes would fail",
+                format!(
+                    "{} would have too few ingesters left. Any push that includes one would fail.",
+                    capitalize(&streams)
+                ),
+            ),
+            None => working("Pushes would work", self.do_pushes_have_spare),
+        };
+        let queries = if self.impact.queries_fail {
+            let lacking = if config.zone_awareness_enabled { "complete zones" } else { "ingesters" };
+            effect(
+                Availability::Fails,
+                "Queries would fail",
+                format!("Too few {lacking} would be left to answer for recent logs."),
+            )
+        } else {
+            working("Queries would work", self.do_queries_have_spare)
+        };
+        [pushes, queries, self.describe_lines(config)]
+    }
+
+    fn describe_lines(&self, config: &RingConfig) -> Effect {
+        if self.min_copies == 0 {
+            let streams = if self.copyless_share > 0.999_999 {
+                "all streams".into()
+            } else {
+                describe_streams(self.copyless_share)
+            };
+            let detail = format!(
+                "{} would have no running copy. Their unflushed lines return with the volumes, and are lost without them.",
+                capitalize(&streams)
+            );
+            return effect(Availability::Fails, "Log lines could be lost", detail);
+        }
+        let mut detail =
+            "That holds if the pods keep their volumes, and no line already lacks a copy.".to_owned();
+        if self.min_copies < push_quorum(config.replication_factor) {
+            detail += " If the disks go too, some lines keep so few copies that queries can miss them.";
+        }
+        effect(Availability::NoSpare, "No accepted line should be lost", detail)
+    }
+}
