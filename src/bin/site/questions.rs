@@ -180,7 +180,7 @@ mod tests {
         let mut all: Vec<_> = ringside::whatif::QUESTIONS
             .iter()
             .map(|question| question.name)
-            .chain([plan::NAME, "compare"])
+            .chain(["plan", "compare"])
             .collect();
         grouped.sort_unstable();
         all.sort_unstable();
