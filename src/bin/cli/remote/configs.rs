@@ -37,7 +37,10 @@ impl RunningConfig {
     }
 
     fn text_of(&self, key: &str) -> Option<&str> {
-        self.report.value(key).and_then(ConfigValue::as_text)
+        match &self.report.get(key)?.value {
+            ConfigValue::Text(text) => Some(text),
+            _ => None,
+        }
     }
 
     pub(super) fn uses_ring(&self) -> bool {
@@ -51,7 +54,7 @@ pub(super) fn to_files(mut configs: Vec<RunningConfig>, secrets: &mut Secrets) -
     let mut kinds = BTreeSet::new();
     let mut files = Vec::new();
     for config in &configs {
-        let values = COMPARED_KEYS.map(|key| config.report.value(key).map(ToString::to_string));
+        let values = COMPARED_KEYS.map(|key| config.report.get(key).map(|setting| setting.value.to_string()));
         let rules: Vec<_> = config.report.findings.iter().map(|finding| finding.rule).collect();
         if kinds.insert((values, rules)) {
             let own_ip = config.text_of("ingester.lifecycler.address").unwrap_or_default();
