@@ -292,7 +292,7 @@ kubernetes: .tools/kubernetes-$(KUBERNETES) .tools/etcd-$(ETCD)
 
 browsers: chromium firefox webkit
 chromium:
-	@scripts/install.sh system chromedriver 'chromium chromium-driver fonts-liberation' '--cask chromium chromedriver'
+	@scripts/install.sh system chromedriver 'chromium chromium-driver chromium-headless-shell fonts-liberation' '--cask chromium chromedriver'
 firefox: .tools/geckodriver-$(GECKODRIVER)
 	@scripts/install.sh system firefox firefox-esr '--cask firefox'
 webkit:

@@ -5,8 +5,8 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::os::unix::process::CommandExt as _;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::{Arc, Mutex};
-use std::thread;
 use std::time::Duration;
+use std::{env, thread};
 
 use serde_json::{Value, json};
 use ureq::Agent;
@@ -90,7 +90,7 @@ impl Browser {
         match self {
             Self::Chromium => json!({
                 "browserName": "chrome",
-                "goog:chromeOptions": { "args": CHROMIUM_ARGS },
+                "goog:chromeOptions": chromium_options(),
                 "goog:loggingPrefs": { "browser": "ALL" },
             }),
             Self::Firefox => {
@@ -98,6 +98,16 @@ impl Browser {
             }
             Self::WebKit => json!({}),
         }
+    }
+}
+
+/// The headless shell has the same engine, and saves the work of drawing a browser around each tab.
+fn chromium_options() -> Value {
+    let path = env::var_os("PATH").unwrap_or_default();
+    let mut shells = env::split_paths(&path).map(|folder| folder.join("chromium-headless-shell"));
+    match shells.find(|shell| shell.exists()) {
+        Some(shell) => json!({ "args": CHROMIUM_ARGS, "binary": shell }),
+        None => json!({ "args": CHROMIUM_ARGS }),
     }
 }
 
