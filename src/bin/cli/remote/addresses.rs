@@ -104,7 +104,8 @@ impl Addresses {
             let response = result.ok().filter(|response| response.status.is_success())?;
             RunningConfig::parse(name, response.text().into_owned())
         });
-        configs.collect()
+        // Parsing takes long enough to make other requests time out.
+        tokio::task::spawn_blocking(|| configs.collect()).await.unwrap_or_default()
     }
 
     fn name_and_host(&self, address: &Address) -> (String, Option<String>) {
