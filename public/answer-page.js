@@ -13,7 +13,7 @@ looks.forEach(([key]) => given.delete(key));
 /** @param {Record<string, string>} settings */
 export const updateAddress = (settings) => {
   try {
-    history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings)])}`);
+    history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings)])}${location.hash}`);
   } catch {
     // WebKit allows 100 updates in 10 seconds, which a slider can exceed. The answer mustn't depend on it.
   }

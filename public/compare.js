@@ -97,7 +97,10 @@ const compute = async () => {
     show(answer);
     return answer.markdown;
   } catch (error) {
-    if (mine === turn) element("refused").textContent = messageOf(error);
+    if (mine !== turn) return "";
+    element("refused").textContent = messageOf(error);
+    element("watch").removeAttribute("href");
+    element("watch").ariaDisabled = "true";
     return "";
   } finally {
     if (mine === turn) [isSimulating, main.ariaBusy] = [false, null];

@@ -25,6 +25,10 @@ impl Step {
         let waiting = rounds.len() - usize::from(matches!(self.action, Action::Drain(_)));
         for round in &mut rounds[..waiting] {
             round.stages.extend(self.wait.map(|wait| Stage::pause(StageEnd::Waited(wait.duration(timers)))));
+            // Otherwise the retries of a query would outlast the skipped wait.
+            if self.wait == Some(Wait::Alarm) {
+                round.stages.push(Stage::pause(StageEnd::Elapsed(Duration::from_secs(15))));
+            }
         }
         rounds
     }

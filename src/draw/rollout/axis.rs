@@ -118,9 +118,11 @@ impl Axis<'_> {
             scene.add_layer(Role::Ink, Style::Fill).disc(center, STEP_RADIUS);
             scene.add_text(center, Role::Surface, Anchor::Middle, &step.number.to_string()).strong = true;
 
-            let half_width = label_width(&step.label).max(56.0) * 0.55;
+            let half_width = label_width(&step.label).max(56.0) * 0.6;
             let label_x = x.min(self.right - half_width).max(half_width);
-            if label_x - half_width >= labelled_until + 8.0 {
+            let label_x = label_x.max(labelled_until + 8.0 + half_width);
+            // A label may move aside, as long as it stays below its disc.
+            if label_x - half_width <= x - STEP_RADIUS && label_x + half_width <= self.right + 0.5 {
                 labelled_until = label_x + half_width;
                 scene
                     .add_text(Point::new(label_x, y + 24.0), Role::Ink, Anchor::Middle, &step.label)

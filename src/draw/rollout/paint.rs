@@ -51,7 +51,12 @@ impl RolloutLanes {
         let grid = scene.reserve_layer(Role::Line, Style::Stroke(1.0));
 
         let mut y = top;
-        for (index, set) in (0..).zip(pods.chunk_by(|a, b| a.set == b.set)) {
+        let sets: Vec<_> = pods.chunk_by(|a, b| a.set == b.set).collect();
+        // Zones get the first colours, as in every other picture.
+        let mut by_colour: Vec<_> = sets.iter().map(|set| &set[0]).collect();
+        by_colour.sort_by_key(|pod| !pod.name.contains("zone-"));
+        for set in sets {
+            let index = by_colour.iter().position(|pod| pod.set == set[0].set).unwrap_or(0) as u32;
             for pod in set {
                 let middle = y + POD_HEIGHT / 2.0;
                 if is_wide {

@@ -80,7 +80,7 @@ pub(super) fn paint_phase(phase: IngesterPhase, span: Range<f64>, y: f64, colour
     };
     if !note.is_empty() && label_width(note) + 14.0 <= width {
         scene.add_text(from.offset(7.0, 0.0), Role::InkSoft, Anchor::Start, note);
-        from.x += label_width(note) + 12.0;
+        from.x += (label_width(note) * 1.1 + 14.0).min(width);
     }
 
     let (role, style) = match phase {

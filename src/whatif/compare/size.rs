@@ -9,7 +9,7 @@ use super::model::Comparison;
 use crate::base::text::{format_count, plural_without_separators as plural};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::ChartUnit;
-use crate::whatif::notes::{AnswerNote, render_notes};
+use crate::whatif::notes::AnswerNote;
 
 const GUIDE: &str = "https://grafana.com/docs/loki/latest/setup/size/";
 /// The bytes per second on each ingester at the upper ends of that guide's tiers, with three copies: 3 TB a day on 6
@@ -19,6 +19,11 @@ const SMALLEST_TIER: u64 = 6;
 
 fn mean_load(shape: ClusterShape, rate: f64) -> f64 {
     rate * shape.replica_count() as f64 / shape.ingesters as f64
+}
+
+/// A distributor ignores its own zone.
+fn crossing_rate(replicated: f64, zones: usize) -> f64 {
+    replicated * (zones - 1) as f64 / zones as f64
 }
 
 fn format_daily(bytes_per_second: f64) -> String {
@@ -35,25 +40,28 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
     let replicated = rate * copies as f64;
     let [most, fewest] = [GUIDE_LOAD.start(), GUIDE_LOAD.end()]
         .map(|load| ((replicated / load).ceil() as u64).max(copies as u64));
-    let count =
-        if most == fewest { format_count(most) } else { [fewest, most].map(format_count).join(" to ") };
+    let count = if most == fewest {
+        plural(most as usize, "ingester")
+    } else {
+        format!("{} to {} ingesters", format_count(fewest), format_count(most))
+    };
     let tier = if most < SMALLEST_TIER {
-        format!(", though its smallest tier has {SMALLEST_TIER}")
+        format!(", though Grafana starts at {SMALLEST_TIER}")
     } else {
         String::new()
     };
     let size = format!(
-        "After, each gets {} on average. As a rule of thumb, Grafana’s sizing guide implies 7 to 17\u{202f}MB/s. For {}, \
-         that makes {count}{tier}.",
-        ChartUnit::BytesPerSecond.format(mean_load(after, rate)),
+        "For {}, about {count}{tier}. That is a rule of thumb: Grafana’s sizing guide implies 7 to \
+         17\u{202f}MB/s on each. After the change, each gets {} on average.",
         format_daily(rate),
+        ChartUnit::BytesPerSecond.format(mean_load(after, rate)),
     );
 
-    // A distributor ignores its own zone.
-    let crossing = |zones: usize| format_daily(replicated * (zones - 1) as f64 / zones as f64);
+    let crossing = |zones| format_daily(crossing_rate(replicated, zones));
     let traffic = if after.is_zone_aware {
         format!(
-            "By arithmetic, {} before compression. One ring across zones can’t avoid that.",
+            "By arithmetic, {} before compression. One ring across zones can’t avoid that, because a distributor sends each \
+             copy to its ingester, whatever the zone.",
             crossing(after.zones)
         )
     } else {
@@ -77,20 +85,51 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
     ]
 }
 
+/// A bar for each quantity. The part between the ends of a range is paler.
+fn draw_rates(rows: &[(&str, RangeInclusive<f64>)], format: fn(f64) -> String) -> Markup {
+    let max = rows.iter().map(|(_, range)| *range.end()).fold(f64::MIN_POSITIVE, f64::max);
+    html! {
+        dl class="rates" {
+            @for (label, range) in rows {
+                div style=(format!("--from:{:.1}%;--to:{:.1}%", 100.0 * range.start() / max, 100.0 * range.end() / max)) {
+                    dt { (label) }
+                    dd { @if range.start() < range.end() { "up to " } (format(*range.end())) }
+                }
+            }
+        }
+    }
+}
+
 pub(super) fn to_html(comparison: &Comparison) -> Markup {
-    let loads = comparison.shapes.map(|shape| mean_load(shape, comparison.assumptions.bytes_per_second));
-    let end = 1.15 * loads.into_iter().fold(*GUIDE_LOAD.end(), f64::max);
-    let percent = |load: f64| format!("{:.1}%", 100.0 * load / end);
-    let [size, others @ ..] = describe(comparison);
+    let [now, after] = comparison.shapes;
+    let rate = comparison.assumptions.bytes_per_second;
+    let replicated = rate * after.replica_count() as f64;
+    let zones = if after.is_zone_aware { after.zones } else { 3 };
+    let exactly = |value: f64| value..=value;
+    let loads = [
+        ("On each, Now", exactly(mean_load(now, rate))),
+        ("On each, After", exactly(mean_load(after, rate))),
+        ("Grafana’s guide", GUIDE_LOAD),
+    ];
+    let across = format!("Across {zones} zones");
+    let crossings = [
+        ("You send", exactly(rate)),
+        (&*across, exactly(crossing_rate(replicated, zones))),
+        ("With all pods in one zone", exactly(0.0)),
+    ];
+    let copies = [
+        ("You send", exactly(rate)),
+        ("Ingesters get", exactly(replicated)),
+        ("The store gets", rate..=replicated),
+    ];
+    let [size, traffic, stored] = describe(comparison);
     html! {
         div {
             h2 { (size.title) }
-            div class="gauge" aria-hidden="true" {
-                i style={ "left:" (percent(*GUIDE_LOAD.start())) ";right:" (percent(end - GUIDE_LOAD.end())) } {}
-                @for (label, load) in ["Now", "After"].into_iter().zip(loads) { span style={ "left:" (percent(load)) } { (label) } }
-            }
-            p { (size.text) " The green band is the range of " a href=(GUIDE) { "that guide" } "." }
+            (draw_rates(&loads, |load| ChartUnit::BytesPerSecond.format(load)))
+            p { (size.text) " For CPUs and memory, see " a href=(GUIDE) { "that guide" } "." }
         }
-        (render_notes(&others))
+        div { h2 { (traffic.title) } (draw_rates(&crossings, format_daily)) p { (traffic.text) } }
+        div { h2 { (stored.title) } (draw_rates(&copies, format_daily)) p { (stored.text) " The bars leave out compression." } }
     }
 }

@@ -58,7 +58,9 @@ impl Verdict {
                 describe_harm("Ringside finds no safe route. With these steps", &run.harm, route),
             )
         };
-        let in_steps = join_sentences([&*outcome, &*describe_duration(run)]);
+        let has_hidden_new_lines = run.harm.is_safe() && run.harm.hidden.is_some();
+        let caveat = if has_hidden_new_lines { "Some new lines can be hidden for a while." } else { "" };
+        let in_steps = join_sentences([&*outcome, caveat, &*describe_duration(run)]);
         Self { heading, in_steps, on_the_way: describe_new_lines(run.harm.hidden, route), at_once }
     }
 }

@@ -198,7 +198,7 @@ impl Comparison {
                 format!("One lost ingester is enough, so failed pushes go from {from} to {to} a month.")
             }
             (Metric::RestartFailures, Trend::Worse, _) if after.strategy == Strategy::Rolling => {
-                "The rollout operator avoids that: it restarts zone after zone.".into()
+                "The rollout operator avoids that: it restarts zone after zone. Choose it for After to get its steps.".into()
             }
             (Metric::LostLines, Trend::Worse, _) => "Ingesters need volumes, or a flush on shutdown.".into(),
             (Metric::LostLines | Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
@@ -233,7 +233,7 @@ impl Comparison {
         let Some(first) = self.route.steps.first() else { return String::new() };
         if self.limit.refused_share > 0.0 {
             return format!(
-                "Raise the stream limit first, or up to {} of new streams are refused.",
+                "Raise the stream limit first, or up to {} of new streams are refused on the way.",
                 format_share(self.limit.refused_share)
             );
         }
