@@ -8,7 +8,7 @@ use crate::draw::geometry::Size;
 use crate::draw::palette::Role;
 use crate::draw::scene::{Anchor, Scene, Style};
 
-const PILL: Size = Size { width: 76.0, height: 19.0 };
+const PILL: Size = Size { width: 82.0, height: 19.0 };
 
 /// Ingesters are given by their index in the view.
 #[derive(Debug, Clone)]
@@ -39,7 +39,9 @@ impl Outlook {
                 occupancy.text_bounds.push(pill);
             } else {
                 let radius = layout.disc.min(6.0);
-                let center = disc.offset(layout.disc - radius / 2.0, layout.disc - radius / 2.0);
+                // A dot is too small to have a badge beside it.
+                let shift = if layout.disc > 8.0 { layout.disc * 0.86 } else { 0.0 };
+                let center = disc.offset(shift, shift);
                 scene.add_layer(Role::Ink, Style::Fill).disc(center, radius);
                 let tick = scene.add_layer(Role::Ground, Style::Stroke(1.4));
                 tick.move_to(center.offset(-0.5 * radius, 0.0));

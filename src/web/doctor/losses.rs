@@ -12,6 +12,7 @@ use crate::doctor::rings::Verdict;
 use crate::draw::RealRingDiagram;
 use crate::draw::palette::Role;
 use crate::draw::ring::Outlook;
+use crate::draw::table::natural_cmp;
 use crate::simulator::setup::from_ring::{FromRingError, RealIngester};
 use crate::whatif::breaking_points::{LossModel, Outcome, RealCluster, RealSettings, Victim};
 
@@ -68,8 +69,9 @@ impl Losses {
         let restarts = Memo::new(move |_| {
             let model =
                 model.get().filter(|model| model.cluster.ingesters.iter().any(RealIngester::is_lost))?;
-            let Some(pods) = model.restartable() else { return Some(Restarts::NeedSettings) };
+            let Some(mut pods) = model.restartable() else { return Some(Restarts::NeedSettings) };
             present.get()?;
+            pods.sort_by(|a, b| natural_cmp(a, b));
             Some(Restarts::Only(pods.into_iter().map(str::to_owned).collect()))
         });
         Self { observed, model, victim, present, shown, restarts }

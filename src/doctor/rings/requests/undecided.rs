@@ -164,7 +164,7 @@ pub(super) fn unverified_ingesters<'a>(
             if !overdue.is_empty() {
                 text.state(evidence.describe_subset(
                     &overdue,
-                    agree(overdue.len(), "has missed heartbeats", "have missed heartbeats"),
+                    agree(overdue.len(), "has an overdue heartbeat", "have overdue heartbeats"),
                 ));
                 evidence.explain_losses(text, &overdue);
             }

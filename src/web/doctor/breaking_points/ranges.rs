@@ -13,11 +13,9 @@ pub(crate) fn SortedRanges() -> impl IntoView {
         let failing = outcome.impact.unwritable_share;
         let affected = failing + outcome.weakened_share;
         let [fail, weakened, others] = match losses.victim_name() {
-            Some(name) => {
-                ["would fail".into(), format!("use {name}, and keep enough"), "don’t use it".into()]
-            }
+            Some(name) => ["would fail".into(), format!("use {name}, but would work"), "don’t use it".into()],
             None if affected > 0.0 => {
-                ["fail", "lack an ingester, but have enough", "have all theirs"].map(String::from)
+                ["fail", "lack an ingester, but work", "are complete"].map(String::from)
             }
             None => return None,
         };

@@ -60,7 +60,7 @@ pub(crate) fn RestartAdvice() -> impl IntoView {
     move || {
         let text = match losses.restarts.get()? {
             Restarts::NeedSettings => {
-                "That depends on zone awareness and the replication factor. Confirm them beside the ring, or paste a \
+                "That depends on zone awareness and the replication factor. Confirm them in the card at the ring, or paste a \
                  distributor’s /config."
                     .to_owned()
             }
