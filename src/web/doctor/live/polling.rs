@@ -265,7 +265,12 @@ impl ClusterSession {
             (PARTITIONS_PATH, Some(text)) => tracked.source.partitions = partition_ring::parse(text),
             (_, Some(text)) => tracked.source.metrics = metrics::parse(text),
         });
-        self.tracked_sources.notify();
+        // The diagnosis runs every second anyway, and once more for each response would keep the page busy.
+        if path == PARTITIONS_PATH
+            || self.update_source(id, |it| it.source.history.recorded_count()) == Some(1)
+        {
+            self.tracked_sources.notify();
+        }
     }
 
     pub(crate) fn set_paused(self, id: u32, paused: bool) {
