@@ -2,5 +2,6 @@
 
 pub(super) mod capture;
 pub(super) mod incidents;
+mod live;
 pub(super) mod replay;
 mod watched;
