@@ -35,7 +35,7 @@ pub(crate) struct Migration {
 /// Who has zone awareness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Awareness {
-    Nobody,
+    Off,
     Writers,
     All,
 }
@@ -72,7 +72,7 @@ impl Release {
         match self.migration {
             Some(migration) => migration.awareness,
             None if self.shape.is_zone_aware => Awareness::All,
-            None => Awareness::Nobody,
+            None => Awareness::Off,
         }
     }
 
@@ -82,7 +82,7 @@ impl Release {
         let Some(Migration { unzoned, awareness }) = self.migration else { return shape };
         shape.resized(
             shape.ingesters + unzoned,
-            if awareness == Awareness::Nobody { 1 } else { shape.zones + 1 },
+            if awareness == Awareness::Off { 1 } else { shape.zones + 1 },
         )
     }
 

@@ -197,7 +197,7 @@ impl Planner {
             self.upgrade(Purpose::SwitchReaders, with(Awareness::All));
         } else {
             self.upgrade(Purpose::SwitchReaders, with(Awareness::Writers));
-            self.upgrade(Purpose::SwitchWriters, with(Awareness::Nobody));
+            self.upgrade(Purpose::SwitchWriters, with(Awareness::Off));
         }
         self.retire(self.resized(shape.ingesters, self.goal.zones));
     }

@@ -61,7 +61,7 @@ pub(crate) enum Wait {
     IndexAfterFlush,
     /// Loki's guide to zones waits until queries no longer ask ingesters for lines from before the switch.
     QueryWindow,
-    /// For somebody to notice the outage.
+    /// Until the outage is noticed.
     Alarm,
 }
 

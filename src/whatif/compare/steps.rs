@@ -213,7 +213,7 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         }
         Purpose::SwitchWriters => switch("distributors", after.write_factor),
         Purpose::SwitchReaders => switch("queriers and rulers", after.read_factor),
-        Purpose::StartMigration if after.awareness() == Awareness::Nobody => format!(
+        Purpose::StartMigration if after.awareness() == Awareness::Off => format!(
             "Run {} beside the old ones, which the chart has put in `zone-default`. Pin each zone to its own cloud zone, on \
              nodes without an ingester.",
             describe_size(after.shape)

@@ -85,6 +85,22 @@ fn flushed_lines_are_hidden_until_the_predicted_download() {
 }
 
 #[test]
+fn a_skipped_wait_brings_the_index_if_it_is_long_enough() {
+    let gaps_after = |time: &str| {
+        let steps = [(5, on("shutdown", "i-1")), (30, json!({"skip": {"time": time}}))];
+        gaps_at(&mut cluster(2, &[("replication_factor", "1"), ("index.worst_case", "true")], &steps), 35)
+    };
+    assert_eq!(gaps_after("20m"), [(LineState::Hidden, Cause::IndexPending)]);
+    assert_eq!(gaps_after("25m"), []);
+}
+
+#[test]
+fn the_rollout_that_adds_volumes_starts_with_empty_disks() {
+    let steps = [(5, json!({"configure": {"pod": "group:i", "set": {"volume": true}}})), (10, rollout())];
+    assert_eq!(shares_at(&mut cluster(3, &[("volumes", "false")], &steps), 200).of(LineState::Lost), 1.0);
+}
+
+#[test]
 fn a_querier_that_starts_downloads_the_index_at_once() {
     let steps = [(5, on("terminate", "i-1")), (40, on("kill", "q-0")), (41, on("start", "q-0"))];
     let mut simulation =
