@@ -63,7 +63,7 @@ fn joins_changes_and_departures_are_recorded_in_order() {
 #[test]
 fn heartbeat_gaps_and_regressions_are_recorded() {
     let mut history = SourceHistory::default();
-    for (now, heartbeat) in [(100, 100), (131, 130), (165, 165), (170, 150)] {
+    for (now, heartbeat) in [(100, 100), (131, 130), (160, 130), (165, 165), (170, 150)] {
         history.record(at_secs(now), &ring_page(now, &[("a", "ACTIVE", heartbeat, &[1])]), MAX_HEARTBEAT_GAP);
     }
     let (gap, regression) = (Duration::from_secs(35), Duration::from_secs(15));
@@ -71,6 +71,17 @@ fn heartbeat_gaps_and_regressions_are_recorded() {
         changes(&history),
         [("a", &ChangeKind::HeartbeatGap(gap)), ("a", &ChangeKind::HeartbeatBack(regression))]
     );
+}
+
+#[test]
+fn a_time_without_polls_is_a_gap_and_no_missed_heartbeat() {
+    let mut history = SourceHistory::default();
+    for now in [100, 105, 110, 400, 405] {
+        history.record(at_secs(now), &ring_page(now, &[("a", "ACTIVE", now, &[1])]), MAX_HEARTBEAT_GAP);
+    }
+    let gaps: Vec<_> = history.gaps().iter().map(|gap| (gap.start, gap.end)).collect();
+    assert_eq!(gaps, [(at_secs(115), at_secs(400))]);
+    assert_eq!(changes(&history), []);
 }
 
 #[test]
