@@ -80,10 +80,8 @@ impl Release {
     pub(crate) fn write_ring(self) -> ClusterShape {
         let shape = ClusterShape { replication_factor: self.write_factor, ..self.shape };
         let Some(Migration { unzoned, awareness }) = self.migration else { return shape };
-        shape.resized(
-            shape.ingesters + unzoned,
-            if awareness == Awareness::Off { 1 } else { shape.zones + 1 },
-        )
+        shape
+            .resized(shape.ingesters + unzoned, if awareness == Awareness::Off { 1 } else { shape.zones + 1 })
     }
 
     /// `client_count` is the number of distributors, and that of queriers.

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use tokio::runtime::Runtime;
 
-use crate::input::InputError;
+use crate::input::{self, InputError};
 use crate::kubernetes::{self, Client, KubernetesArgs, KubernetesError};
-use crate::remote::{self, Addresses, Budget, HttpArgs, Snapshot};
+use crate::remote::{self, Address, Addresses, Budget, HttpArgs, Snapshot};
 
 pub(super) struct LiveCluster {
     source: Source,
@@ -27,7 +27,7 @@ impl LiveCluster {
 
     pub(super) fn at_addresses(addresses: &[&str], options: &HttpArgs) -> Result<Self, InputError> {
         let runtime = remote::runtime().map_err(InputError::scenario)?;
-        Ok(Self { source: Source::Addresses(Box::new(Addresses::new(addresses, options)?)), runtime })
+        Ok(Self { source: Source::Addresses(Box::new(parse_addresses(addresses, options)?)), runtime })
     }
 
     /// Returns one snapshot for each Loki, and at least one.
@@ -40,4 +40,19 @@ impl LiveCluster {
             }
         })
     }
+}
+
+fn parse_addresses(arguments: &[&str], options: &HttpArgs) -> Result<Addresses, InputError> {
+    let mut addresses = Vec::new();
+    for argument in arguments {
+        let address = Address::parse(argument).map_err(|error| {
+            // The query may be a token.
+            let name = input::display_name(argument.as_ref());
+            InputError::Address { name: name.split('?').next().unwrap_or_default().to_owned(), error }
+        })?;
+        if !addresses.contains(&address) {
+            addresses.push(address);
+        }
+    }
+    Ok(Addresses { addresses, client: options.client()?.into() })
 }

@@ -9,10 +9,9 @@ use ringside::internal::ServedSettings;
 
 use super::configs::{self, RunningConfig};
 use super::{
-    Address, Budget, Endpoint, Failure, HttpArgs, HttpClient, Obstacle, ProcessResponses, RING_LABEL,
-    Response, Snapshot, check_endpoint, check_readiness, watch_traffic,
+    Address, Budget, Endpoint, Failure, HttpClient, Obstacle, ProcessResponses, RING_LABEL, Response,
+    Snapshot, check_endpoint, check_readiness, watch_traffic,
 };
-use crate::input::{self, InputError};
 
 pub(crate) struct Addresses {
     pub(crate) addresses: Vec<Address>,
@@ -20,21 +19,6 @@ pub(crate) struct Addresses {
 }
 
 impl Addresses {
-    pub(crate) fn new(arguments: &[&str], options: &HttpArgs) -> Result<Self, InputError> {
-        let mut addresses = Vec::new();
-        for argument in arguments {
-            let address = Address::parse(argument).map_err(|error| {
-                // The query may be a token.
-                let name = input::display_name(argument.as_ref());
-                InputError::Address { name: name.split('?').next().unwrap_or_default().to_owned(), error }
-            })?;
-            if !addresses.contains(&address) {
-                addresses.push(address);
-            }
-        }
-        Ok(Self { addresses, client: Arc::new(options.client()?) })
-    }
-
     /// Asks all processes at once, so that the times in their responses can be compared.
     pub(crate) async fn read(&self, budget: &Budget) -> Snapshot {
         let mut processes =

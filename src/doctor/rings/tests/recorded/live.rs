@@ -19,10 +19,12 @@ const POLL_SECS: i64 = 5;
 fn replay(name: &str) -> impl Fn(i64) -> ClusterDiagnosis + use<> {
     let bytes = fs::read(fixtures_path().join(format!("live/{name}.json.gz"))).unwrap();
     let text = String::from_utf8_lossy(&decode_text(&bytes, recording::MAX_RECORDING_BYTES)).into_owned();
-    let sources: Vec<_> = recording::parse(&text, Duration::MAX).unwrap().into_iter().map(Source::from).collect();
+    let sources: Vec<_> =
+        recording::parse(&text, Duration::MAX).unwrap().into_iter().map(Source::from).collect();
     move |seconds| {
         let at = WallTime::from_unix_secs(KILLED_AT + seconds);
-        let processes: Vec<_> = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, at)).collect();
+        let processes: Vec<_> =
+            sources.iter().filter_map(|source| ProcessEvidence::from_source(source, at)).collect();
         let heartbeat_period = rhythm::cluster_period(&sources, at).unwrap();
         diagnose(&processes, &RingAssumptions { heartbeat_period, ..RingAssumptions::default() })
     }
