@@ -180,7 +180,7 @@ mod tests {
         let mut all: Vec<_> = ringside::whatif::QUESTIONS
             .iter()
             .map(|question| question.name)
-            .chain(["plan", "compare"])
+            .chain([PLAN, "compare"])
             .collect();
         grouped.sort_unstable();
         all.sort_unstable();
@@ -190,8 +190,13 @@ mod tests {
     #[test]
     fn the_index_has_an_answer_for_each_question() {
         let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::WhatIf);
-        let headlines = BTreeMap::from([("size", Preview::of_diff("In <1 s.".to_owned()))]);
-        let page = render_index_page(&layout, &headlines);
-        assert!(page.contains("<a href=\"size.html\">") && page.contains("<p>In &lt;1 s.</p>"), "{page}");
+        let previews = names().map(|name| (name, Preview::of_diff(format!("<{name}>")))).collect();
+        let page = render_index_page(&layout, &previews);
+        for name in names() {
+            let item =
+                page.split("<li>").find(|item| item.contains(&format!("<a href=\"{name}.html\">"))).unwrap();
+            let answer = if name == "custom" { "<p>".to_owned() } else { format!("<p>&lt;{name}&gt;</p>") };
+            assert!(item.contains(&answer), "{item}");
+        }
     }
 }

@@ -229,6 +229,6 @@ fn external_links_of_incidents_send_no_referrer() {
     page.wait_for_verdict("act");
     page.wait_until("links", |page| !page.texts(".doctor-links a").is_empty());
     let script = "return [...document.querySelectorAll('.doctor-links a')]
-        .every(link => link.href.startsWith('https://') && link.rel.includes('noopener') && link.target === '_blank')";
+        .every(link => link.href.startsWith('https://') && link.relList.contains('noreferrer') && link.target === '_blank')";
     assert_eq!(page.eval(script, &[]), json!(true));
 }
