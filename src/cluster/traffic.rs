@@ -59,7 +59,9 @@ impl RequestCounts {
                 Some(300..500) => &mut counts.rejected,
                 _ => &mut counts.failed,
             };
-            *count = count.saturating_add(rest.rsplit(' ').next()?.parse::<f64>().ok()? as u64);
+            // A timestamp may follow the value.
+            let value = rest.rsplit('}').next()?.split_whitespace().next()?;
+            *count = count.saturating_add(value.parse::<f64>().ok()? as u64);
         }
         counts
     }

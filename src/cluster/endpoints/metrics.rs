@@ -58,7 +58,10 @@ type MetricSample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
 
 /// Parses `name{label="value",…} 3`. `None` for anything else, such as a value that is not a whole number.
 fn parse_sample(line: &str) -> Option<MetricSample<'_>> {
-    let (series, value) = line.rsplit_once(' ')?;
+    let series_end = line.rfind('}').map(|brace| brace + 1).or_else(|| line.find([' ', '\t']))?;
+    let (series, rest) = line.split_at(series_end);
+    // A timestamp may follow.
+    let value = rest.split_whitespace().next()?;
     let value = value.parse::<f64>().ok().filter(|value| *value >= 0.0 && value.fract() == 0.0)?;
     // The cast saturates, so that sums of counts can't overflow.
     let value = u64::from(value as u32);
@@ -93,6 +96,13 @@ mod tests {
         assert_eq!(page.tombstones["collectors/ring"], 2);
         let tempo = parse("tempo_ring_members{name=\"ingester\",state=\"Unhealthy\"} 2");
         assert_eq!(tempo.map(|page| page.ring_members.len()), Some(1));
+    }
+
+    #[test]
+    fn a_timestamp_is_not_the_value() {
+        let text =
+            "loki_ring_members{name=\"a b\",state=\"ACTIVE\"} 2\nloki_distributor_replication_factor 3\n";
+        assert_eq!(parse(&text.replace('\n', " 1790000000000\n")).unwrap(), parse(text).unwrap());
     }
 
     #[test]
