@@ -55,7 +55,17 @@ impl Base {
             git(arguments).map(|out| String::from_utf8_lossy(&out).trim_end().to_owned())
         };
         let root = resolve(Path::new(&text(&["rev-parse", "--show-toplevel"])?));
-        let commit = text(&["rev-parse", "--verify", "--end-of-options", reference])?;
+        let tip = text(&["rev-parse", "--verify", "--end-of-options", reference])?;
+        // What the other branch has gained since this one began is no part of the change.
+        let commit = text(&["merge-base", &tip, "HEAD"]).unwrap_or_else(|_| {
+            // A job in a shallow clone has no history, and names the very commit that it means.
+            if !tip.starts_with(reference) {
+                crate::terminal::print_error(&format!(
+                    "git finds no merge base with {reference}, so its last commit is used; fetch more history"
+                ));
+            }
+            tip.clone()
+        });
         let diff = text(&["diff", "-z", "--name-status", "--no-relative", "--find-renames", &commit, "--"])?;
         let (mut fields, mut changes) = (diff.split('\0'), BTreeMap::new());
         while let Some((status, path)) = fields.next().zip(fields.next()) {

@@ -36,7 +36,7 @@ pub(crate) struct PlanCommand {
     /// The new file, or a diff
     #[arg(value_name = "NEW", group = "other_side")]
     new: Option<PathBuf>,
-    /// Compare the one file, its layers and a local chart with their state in this commit of git. Prints nothing if none of them changed
+    /// Compare the one file, its layers and a local chart with their state at the merge base with this branch or commit. Prints nothing if none of them changed
     #[arg(long, value_name = "REF", group = "other_side")]
     base: Option<String>,
     /// Let Loki verify each workload's configuration: its binary, or docker or podman to run the workload's own image
