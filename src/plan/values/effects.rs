@@ -214,13 +214,24 @@ fn recorded_effect(change: &ConfigChange, old: &Side<'_>, new: &Side<'_>) -> Eff
     // Unless a section is on, its keys may or may not reach Loki's pods.
     let may_be_hidden = *effect > Effect::OtherPods && old.hides(recorded_key) && new.hides(recorded_key);
     let may_be_default = matches!(effect, Effect::Refused(_)) && is_null;
+    // The table may have been made without the claim, which Kubernetes refuses to add or to change.
+    let may_alter_claim = is_about_claims(key) && (Effect::OtherPods..Effect::Unclear).contains(effect);
     if spells_out_default {
         Effect::Nothing
-    } else if adds_or_removes_pods || may_be_hidden || may_be_default || changes_risky_setting(change) {
+    } else if adds_or_removes_pods
+        || may_be_hidden
+        || may_be_default
+        || may_alter_claim
+        || changes_risky_setting(change)
+    {
         Effect::Unclear
     } else {
         effect.clone()
     }
+}
+
+fn is_about_claims(key: &str) -> bool {
+    key.split('.').any(|segment| segment == "persistence") && !key.ends_with(".mountPath")
 }
 
 /// The most that a key can do for which rendering showed nothing.

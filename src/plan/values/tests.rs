@@ -195,3 +195,24 @@ fn a_repair_that_deploys_no_ingester_fails_every_gate() {
     let review = PlanRequest { old, new, ..PlanRequest::default() }.review(&gate).unwrap();
     assert_eq!(review.gated_verdict(), PlanVerdict::Worse);
 }
+
+#[test]
+fn no_change_to_the_claims_of_any_component_passes() {
+    let components =
+        ["ingester", "compactor", "indexGateway", "ruler", "patternIngester", "bloomGateway", "bloomPlanner"];
+    let values = |version, persistence| {
+        let sections =
+            components.map(|name| format!("{name}:\n  replicas: 3\n  persistence: {{{persistence}}}\n"));
+        let base = SIMPLE_SCALABLE.replace("SimpleScalable", "Distributed");
+        format!("# helm.sh/chart: loki-{version}{base}{}", sections.concat())
+    };
+    for version in ["6.55.0", "18.11.0"] {
+        for new in ["enabled: false", "enabled: true, size: 77Gi, storageClass: a, claims: [{name: a}]"] {
+            let old = values(version, "enabled: true");
+            let request = PlanRequest { old, new: values(version, new), ..PlanRequest::default() };
+            for (key, effect) in request.build_comparison().unwrap().effects.iter() {
+                assert!(*effect >= Effect::Unclear, "{version} {key}: {effect:?}");
+            }
+        }
+    }
+}
