@@ -19,6 +19,13 @@ pub(super) fn sanitize_line(text: &str) -> String {
     sanitize(text).replace('\n', "\\n")
 }
 
+/// Like `sanitize`, but keeps what `patch` has to find in the file: CRLF and tabs. Neither can hide or
+/// overwrite text if the pipe ends in a terminal after all.
+pub(super) fn sanitize_diff(diff: &str) -> String {
+    let escape_line = |line: &str| line.split('\t').map(escape_controls).collect::<Vec<_>>().join("\t");
+    redact(diff).split("\r\n").map(escape_line).collect::<Vec<_>>().join("\r\n")
+}
+
 /// Escapes control characters as JSON does, so that JSON output keeps its meaning.
 fn escape_controls(text: &str) -> Cow<'_, str> {
     // U+202F, the narrow no-break space, is allowed because Ringside prints it before a percent sign.

@@ -8,7 +8,7 @@ use terminal_size::{Width, terminal_size_of};
 use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
 
-use super::escape::sanitize;
+use super::escape::{sanitize, sanitize_diff};
 
 /// Longer lines are hard to read, however wide the terminal is.
 pub(super) const MAX_WIDTH: usize = 100;
@@ -46,7 +46,8 @@ impl Layout {
                     let command = self.paint(ansi_style(Style::Code), &sanitize(command));
                     out += &format!("{:indent$}{command}\n", "");
                 }
-                Block::Diff(diff) => out += &self.render_diff(&sanitize(diff)),
+                Block::Diff(diff) if self.width.is_none() => out += &self.render_diff(&sanitize_diff(diff)),
+                Block::Diff(diff) => out += &self.render_diff(&sanitize(&diff.replace("\r\n", "\n"))),
                 Block::Verbatim(text) => out += &sanitize(text),
             }
         }
@@ -157,6 +158,14 @@ mod tests {
     #[test]
     fn a_pipe_gets_the_plain_text() {
         assert_eq!(PIPE.render(&sample()), sample().to_string());
+    }
+
+    #[test]
+    fn a_diff_keeps_its_line_ends_in_a_pipe_but_no_other_carriage_return() {
+        let mut document = Document::default();
+        document.diff("-a\rb\r\n");
+        assert_eq!(PIPE.render(&document), "-a\\u000db\r\n");
+        assert_eq!(NARROW.render(&document), "-a\\u000db\n");
     }
 
     #[test]
