@@ -8,6 +8,7 @@ mod catalogue;
 mod causes;
 mod commands;
 mod exports;
+mod false_alarms;
 mod formats;
 mod fragments;
 mod hostile;

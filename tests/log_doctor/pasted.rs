@@ -109,7 +109,7 @@ fn a_process_that_finds_its_own_heartbeat_stale_stood_still() {
         OWN_ENTRY_STALE.replace("error getting addresses from ring", "POST /loki/api/v1/push (500) 1ms");
     assert_report(
         &analyze_log(&timed(&[(0, &push.replace("1 healthy replica", "1 live replicas"))])),
-        Urgency::Act,
+        Urgency::Look,
         "stalled",
         &[],
     );

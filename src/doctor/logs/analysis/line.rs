@@ -64,6 +64,13 @@ impl LogAnalysis<'_> {
             fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
+        if mark == Some(LifecycleMark::Start) {
+            self.unit.is_stopping = false;
+        }
+        let is_leaving = self.unit.is_stopping || fields.get("new_state") == Some("LEAVING");
+        if is_leaving && let Some(run) = source_process.run_mut(run) {
+            run.leaving_at = run.leaving_at.or(time);
+        }
         let entry = classified.matches.first().map(|entry_match| entry_match.key.entry);
         self.is_file_understood |= entry.is_some() || fields.is_log_line();
         if entry.is_some() {

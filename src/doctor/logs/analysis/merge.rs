@@ -175,6 +175,7 @@ impl ProcessRun {
         self.started_at = earliest(self.started_at, part.started_at);
         self.up_at = earliest(self.up_at, part.up_at);
         self.joined_at = earliest(self.joined_at, part.joined_at);
+        self.leaving_at = earliest(self.leaving_at, part.leaving_at);
         self.stopping_at = earliest(self.stopping_at, part.stopping_at);
         self.stopped_at = earliest(self.stopped_at, part.stopped_at);
         self.crashed_at = earliest(self.crashed_at, part.crashed_at);

@@ -15,6 +15,7 @@ pub(super) mod root_error;
 pub(super) mod routine;
 mod secrets;
 mod stack_trace;
+mod systemd;
 pub(super) mod unknown;
 
 use std::borrow::Cow;
@@ -26,6 +27,7 @@ use line_facts::LogObservations;
 use process::{LogProcess, ProcessRun, host_of, strip_random_suffix};
 use routine::RoutineLines;
 use stack_trace::{MAX_TRACE_LINES, StackTrace};
+use systemd::UnitState;
 use unknown::UnknownLineCounter;
 
 use super::catalogue::message::MessageCache;
@@ -33,10 +35,10 @@ use super::catalogue::recognise::recognise;
 use super::catalogue::{Catalogue, EntryRole, fragment, program};
 use super::model::LogTotals;
 use super::parse::csv::CsvColumns;
-use super::parse::envelope;
 use super::parse::envelope::UnwrappedLine;
 use super::parse::fields::LogFields;
 use super::parse::lines::{LineSink, ParseReason};
+use super::parse::{envelope, quoted};
 use super::report::quote::truncate;
 use super::timestamp::{LogTime, earliest};
 use crate::base::redact::redact;
@@ -135,6 +137,7 @@ pub(super) struct LogAnalysis<'o> {
     pub(super) totals: LogTotals,
     /// What the lines so far show about the platform.
     pub(super) environment: Environment,
+    unit: UnitState,
     /// The columns of the current file, if it is a CSV export.
     csv_columns: Option<CsvColumns>,
     /// The first line of the current file, which may turn out to be the header of a table.
@@ -180,9 +183,21 @@ impl<'o> LogAnalysis<'o> {
     pub(super) fn end_file(&mut self) {
         self.flush_pending();
         self.flush_routine_lines();
+        self.record_uptime();
         self.csv_columns = None;
         self.lines_since_wrap = None;
         self.stack_trace = None;
+    }
+
+    /// `systemctl status` ends with the last lines of the unit, so the process has logged nothing since.
+    fn record_uptime(&mut self) {
+        let Some((start, end)) = std::mem::take(&mut self.unit).running_period() else { return };
+        let run = self.last_process.and_then(|index| self.processes[index as usize].runs.last_mut());
+        if let Some(run) = run.filter(|run| run.last_time >= Some(start) && !run.has_logged_exit()) {
+            run.started_at.get_or_insert(start);
+            run.last_time = run.last_time.max(Some(end));
+            self.record_time(Some(end));
+        }
     }
 
     pub(super) fn process_of(&self, group: &LineGroup) -> &LogProcess {
@@ -430,12 +445,14 @@ impl<'o> LogAnalysis<'o> {
 impl LineSink for LogAnalysis<'_> {
     fn line(&mut self, bytes: &[u8], line_number: u64, reason: ParseReason) -> bool {
         self.read_prompt(bytes, line_number);
+        self.unit.read(bytes);
         let text = std::str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed);
         if let Some(previous) = self.routine_lines.undated_line(line_number - 1) {
             let previous = String::from_utf8_lossy(previous).into_owned();
             self.set_previous_line(&previous);
         }
-        let wants_next_line = self.handle_line(&text, line_number, reason);
+        let wants_next_line =
+            !self.try_record_quoted(&text, line_number) && self.handle_line(&text, line_number, reason);
         self.detect_program(&text, reason);
         self.set_previous_line(&text);
         wants_next_line
@@ -443,9 +460,12 @@ impl LineSink for LogAnalysis<'_> {
 
     fn routine(&mut self, bytes: &[u8], line_number: u64) {
         self.read_prompt(bytes, line_number);
+        self.unit.read(bytes);
         if line_number <= LEADING_LINES {
             let text = String::from_utf8_lossy(bytes);
-            if self.try_read_table_header(&text, line_number) || self.try_record_fragment(&text, line_number)
+            if self.try_record_quoted(&text, line_number)
+                || self.try_read_table_header(&text, line_number)
+                || self.try_record_fragment(&text, line_number)
             {
                 return;
             }
@@ -476,6 +496,17 @@ impl LogAnalysis<'_> {
             process.program_check_count += 1;
             process.program = program::detect(text);
         }
+    }
+
+    /// Records the log lines in the strings of `text`. Returns whether it has any.
+    fn try_record_quoted(&mut self, text: &str, line_number: u64) -> bool {
+        let lines = if self.csv_columns.is_none() { quoted::find_lines(text) } else { Vec::new() };
+        for line in &lines {
+            self.flush_pending();
+            let unwrapped = envelope::unwrap_line(line);
+            self.record_line(&unwrapped, &unwrapped.body.fields(), line_number);
+        }
+        !lines.is_empty()
     }
 
     fn set_previous_line(&mut self, text: &str) {

@@ -90,6 +90,8 @@ pub(crate) struct ProcessRun {
     pub(crate) joined_at: Option<LogTime>,
     /// When the process began to shut down.
     pub(crate) stopping_at: Option<LogTime>,
+    /// When its ingester began to leave, or systemd to stop it. A log may show that without the signal.
+    pub(crate) leaving_at: Option<LogTime>,
     /// When the shutdown was complete.
     pub(crate) stopped_at: Option<LogTime>,
     /// When the process exited because of an error.

@@ -8,8 +8,13 @@ use super::line_facts::{MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
 use super::process::{ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
 use crate::doctor::finding::Urgency;
-use crate::doctor::logs::catalogue::{Catalogue, FailureEffect, Rating, RatingRule, RuleCondition};
+use crate::doctor::logs::catalogue::{
+    Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition,
+};
 use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
+
+/// Twice the longest pause between two retries of a client.
+const CLIENT_QUIET_SECS: i64 = 600;
 
 /// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -44,7 +49,10 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     let rule = rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule));
     let rating = rule.map_or(catalogue.entries[group.canonical_index()].verdict, |(_, rule)| rule.verdict);
-    let is_over = || group.effect().is_some() && context.is_quiet_after(WINDOW_GAP_SECS);
+    let is_over = || {
+        group.effect().is_some() && context.is_quiet_after(WINDOW_GAP_SECS)
+            || group.has_role(EntryRole::Client) && context.is_quiet_after(CLIENT_QUIET_SECS)
+    };
     let rating = match rating {
         Rating::Wait if is_over() => Rating::Harmless,
         // The failures may only have stopped for lack of requests.
@@ -148,6 +156,13 @@ impl GroupContext<'_, '_> {
     /// entry about the same peer.
     fn is_quiet_after(&self, seconds: i64) -> bool {
         let Some(last) = self.group.last_time else { return false };
+        // A client's retries may go on for another reason, and then end together.
+        if self.group.has_role(EntryRole::Client) {
+            let last_retry = self.same_peer().filter_map(|other| other.last_time).max();
+            if is_at_least_apart(last_retry, self.run.and_then(|run| run.last_time), seconds) {
+                return true;
+            }
+        }
         let mut repeats = self.same_peer().filter_map(|other| other.first_time);
         is_at_least_apart(Some(last), self.run.and_then(|run| run.last_time), seconds)
             && !repeats.any(|time| time > last && time <= last.plus_secs(seconds))

@@ -41,7 +41,7 @@ causes! {
     Clock "clock" { ClockAhead "", ClockRemoves "/removes", ClockBehind "/behind", ClockFuture "/future" }
     Exit "exit" { Exit "", ExitNoReason "/no-reason", ExitPort "/port", ExitPortTwice "/port-twice" }
     Crash "crash" { Crash "", CrashMemory "/memory", CrashConfig "/configuration" }
-    Stopped "stopped" { Stopped "", StoppedInReplay "/replay" }
+    Stopped "stopped" { Stopped "", StoppedInReplay "/replay", StoppedLeaving "/leaving" }
     RejectedConfig "config" { RejectedConfig "" }
     TooFew "few" {
         Few "", FewZones "/zones", FewUnhealthy "/unhealthy", FewUnhealthyZones "/unhealthy-zones",
@@ -64,6 +64,6 @@ causes! {
     }
     ShortTimeout "time-out" { ShortTimeout "" }
     OtherProgram "other" { Swarm "", Alloy "/alloy", AlloyPeer "/alloy-peer", AlloyStranger "/alloy-stranger" }
-    Stalled "stalled" { Stalled "", StalledOften "/often" }
+    Stalled "stalled" { Stalled "", StalledOften "/often", StalledOrStopping "/or-stopping", StalledOrStoppingOften "/or-stopping-often" }
     JoinAddress "join" { JoinAddress "", JoinAddressDiffers "/differs" }
 }

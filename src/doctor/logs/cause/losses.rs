@@ -82,7 +82,9 @@ fn explains_loss(cause: &Cause, loss: &MemberLoss) -> bool {
     let is_same_pod = cause.incident.pods.contains(&loss.name);
     match (cause.case.kind(), loss.kind) {
         // After a stall, all heartbeats look stale to the process, not only its own.
-        (CauseKind::Stalled, MemberLossKind::Stale) => {
+        (kind, MemberLossKind::Stale)
+            if kind == CauseKind::Stalled || cause.case == CauseCase::StoppedLeaving =>
+        {
             is_same_pod
                 || cause.incident.first.map(|time| time.plus_secs(-STALL_LAG_SECS)) <= loss.lost_at
                     && loss.lost_at <= cause.incident.last.map(|time| time.plus_secs(STALL_LAG_SECS))

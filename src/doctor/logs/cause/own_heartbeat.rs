@@ -1,5 +1,5 @@
-//! Explains why a process finds its own heartbeat stale: it stood still, or its `heartbeat_timeout` is shorter
-//! than the heartbeat period.
+//! Explains why a process finds its own heartbeat stale: it was stopping, it stood still, or its
+//! `heartbeat_timeout` is shorter than the heartbeat period.
 
 use std::net::IpAddr;
 
@@ -25,6 +25,12 @@ const STARTUP_SECS: i64 = 75;
 
 /// The catalogue entry in which auto-forget finds its own process unhealthy.
 const OWN_ID_UNHEALTHY: &str = "G27";
+
+/// The catalogue entry for a failed health check, which a process that stands still also logs about itself.
+const HEALTH_CHECK_FAILED: &str = "G19";
+
+/// An ingester that flushes its chunks may be LEAVING for this long.
+const MAX_SHUTDOWN_SECS: i64 = 1_800;
 
 pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Option<Cause> {
     detect_short_timeout(analysis).or_else(|| {
@@ -53,8 +59,10 @@ fn detect_short_timeout(analysis: &LogAnalysis<'_>) -> Option<Cause> {
             // A few lines that are hours apart are separate stalls.
             let is_persistent =
                 (MIN_PERSISTENT_SECS..instance.count as i64 * WINDOW_GAP_SECS).contains(&duration_secs);
-            (is_persistent && reporter.addresses.contains(host))
-                .then(|| (subject_name(analysis, reporter), instance.first_time))
+            (is_persistent
+                && reporter.addresses.contains(host)
+                && !is_stopping_at(reporter, instance.first_time))
+            .then(|| (subject_name(analysis, reporter), instance.first_time))
         });
     let (name, since) = stays_unhealthy.or_else(keeps_forgetting_itself)?;
     let cause = Cause::new(CauseCase::ShortTimeout, &[]);
@@ -74,10 +82,37 @@ fn detect_stall(analysis: &LogAnalysis<'_>, impact: &UserImpact, index: u32) -> 
         return None;
     }
     let is_repeated = is_at_least_apart(first, last, MIN_PERSISTENT_SECS);
-    let case = if is_repeated { CauseCase::StalledOften } else { CauseCase::Stalled };
-    let cause =
-        Cause::new(case, &[]).urgent_if(impact.is_ongoing()).with_pods([subject_name(analysis, process)]);
+    let case = if is_stopping_at(process, first) && is_stopping_at(process, last) {
+        CauseCase::StoppedLeaving
+    } else if rules_out_stop(analysis, index, first) {
+        if is_repeated { CauseCase::StalledOften } else { CauseCase::Stalled }
+    } else if is_repeated {
+        CauseCase::StalledOrStoppingOften
+    } else {
+        CauseCase::StalledOrStopping
+    };
+    let may_be_restart = matches!(case, CauseCase::StoppedLeaving | CauseCase::StalledOrStopping);
+    let cause = Cause::new(case, &[])
+        .urgent_if(impact.is_ongoing() && !may_be_restart)
+        .with_pods([subject_name(analysis, process)]);
     Some(cause.with_times(first, last).with_evidence(analysis, Some(index)))
+}
+
+fn is_stopping_at(process: &LogProcess, time: Option<LogTime>) -> bool {
+    process.runs.iter().filter(|run| time <= run.last_time).any(|run| {
+        let times = earliest(run.stopping_at, run.leaving_at).zip(time);
+        times.is_some_and(|(stop, time)| (-1..MAX_SHUTDOWN_SECS).contains(&time.seconds_since(stop)))
+    })
+}
+
+/// Whether the log shows more than an unhealthy entry, which may be LEAVING. One that has the start of the process
+/// would also have its stop.
+fn rules_out_stop(analysis: &LogAnalysis<'_>, index: u32, time: Option<LogTime>) -> bool {
+    let has_logged = |id| analysis.groups_of_entry(index, None, id).next().is_some();
+    analysis.processes[index as usize].runs.iter().any(|run| run.has_start_line && run.started_at < time)
+        || analysis.process_groups_with_role(index, None, EntryRole::Forgets).next().is_some()
+        || has_logged(OWN_ID_UNHEALTHY)
+        || has_logged(HEALTH_CHECK_FAILED)
 }
 
 /// Returns the first and last time of each series of lines in which a process calls its own entry stale.

@@ -6,9 +6,9 @@ use std::borrow::Cow;
 
 use serde_json::{Map, Value};
 
-use super::console;
 use super::fields::LogFields;
 use super::labels::{LINE_KEYS, NAMESPACE_LABELS, POD_LABELS, find_label, find_log_line, split_label_set};
+use super::{console, windows};
 use crate::base::redact::redact;
 use crate::cluster::command::{Environment, Runtime};
 use crate::cluster::platform::neutralize_commands;
@@ -80,6 +80,7 @@ pub(crate) fn unwrap_line(line: &str) -> UnwrappedLine {
     let mut unwrapped = UnwrappedLine::default();
     let mut text =
         neutralize_commands(&redact(&straighten_quotes(&strip_markup(&strip_ansi(line))))).into_owned();
+    text = windows::translate_errors(text);
     for _ in 0..MAX_WRAPPER_DEPTH {
         if let Some(line) = console::zerolog_to_logfmt(&text) {
             text = line;
@@ -312,7 +313,9 @@ fn structured_start_offset(text: &str) -> usize {
     let word_starts = leading_text.match_indices([' ', '\t', ':', '|', ']']).map(|(offset, _)| offset + 1);
     let starts_line =
         |offset: &usize| LINE_START_MARKERS.iter().any(|marker| leading_text[*offset..].starts_with(marker));
-    word_starts.take_while(|offset| *offset <= first_quote).find(starts_line).unwrap_or(0)
+    let start = word_starts.take_while(|offset| *offset <= first_quote).find(starts_line).unwrap_or(0);
+    // Unknown markup may touch the level, which must not be cut off with it.
+    ["level=warn", "level=error"].iter().find_map(|level| leading_text[..start].find(level)).unwrap_or(start)
 }
 
 /// Extracts the time, the pod and the platform from a prefix into `unwrapped`.

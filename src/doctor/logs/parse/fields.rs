@@ -54,6 +54,9 @@ impl<'l> LogFields<'l> {
             let has_content = |(key, _): &FieldPair<'_>| *key == "msg" || ERROR_KEYS.contains(&key.as_ref());
             let is_incomplete = is_incomplete || !pairs.iter().any(has_content);
             let mut fields = Self { is_incomplete, ..Self::from_pairs(pairs) };
+            if !fields.is_log_line() {
+                fields.level = buried_level(line);
+            }
             // If only the end of a line was copied, the start of the message is missing: `failed to flush" err=x`.
             if fields.msg.is_empty()
                 && let Some((before, _)) = line.split_once("\" ")
@@ -143,8 +146,15 @@ fn unstructured_level(line: &str) -> Level {
     } else if prefix.contains("[warn") {
         Level::Warn
     } else {
-        Level::Info
+        buried_level(line)
     }
+}
+
+/// Finds the level of a line whose wrapper wasn't understood, so that a warning in it doesn't pass unseen.
+fn buried_level(line: &str) -> Level {
+    let Some((_, rest)) = line.split_once("level") else { return Level::Info };
+    let value = rest.trim_start_matches(['\\', '"']).strip_prefix(['=', ':']).unwrap_or_default();
+    if line.contains("msg") { parse_level(value.trim_start_matches(['\\', '"', ' '])) } else { Level::Info }
 }
 
 /// Returns the fields of a logfmt line, and whether it ends inside a quoted value.

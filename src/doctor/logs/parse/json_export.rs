@@ -66,7 +66,8 @@ impl JsonExport {
         };
         let (all, line) = (compact(first_bytes), compact(first_line));
         let has_array = line.windows(3).any(|part| part == b"\":[");
-        all.starts_with(b"[{") || all.starts_with(b"{\"") && (line == b"{" || has_array)
+        let is_list_of_lines = line.starts_with(b"[\"") && is_log_line(&line);
+        is_list_of_lines || all.starts_with(b"[{") || all.starts_with(b"{\"") && (line == b"{" || has_array)
     }
 
     /// Reads the next bytes. If other text follows the document, returns that text.
@@ -183,7 +184,9 @@ impl JsonExport {
     }
 
     fn end_string(&mut self, emit: &mut impl FnMut(&[u8])) {
-        let Some(record) = self.records.last_mut() else { return };
+        let Some(record) = self.records.last_mut() else {
+            return emit(&[&b"\""[..], &self.string, b"\""].concat());
+        };
         let is_any = |key: &[u8], names: &[&str]| names.iter().any(|name| name.as_bytes() == key);
         if self.expects_key {
             record.has_message |= self.string == b"msg";

@@ -9,4 +9,6 @@ mod json_export;
 pub(super) mod kubernetes_events;
 pub(super) mod labels;
 pub(super) mod lines;
+pub(super) mod quoted;
 pub(super) mod stream;
+mod windows;

@@ -12,7 +12,7 @@ use crate::doctor::logs::analysis::groups::LineGroup;
 use crate::doctor::logs::analysis::merge::merge_processes;
 use crate::doctor::logs::analysis::process::host_of;
 use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
-use crate::doctor::logs::catalogue::{Catalogue, LifecycleMark, Rating};
+use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
 use crate::doctor::logs::cause;
 use crate::doctor::logs::model::{Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines};
 use crate::doctor::logs::timestamp::LogTime;
@@ -136,7 +136,8 @@ fn collect_messages(
     let mut inherited_verdicts = BTreeMap::new();
     for (own, cause) in lines.iter().zip(find_root_causes(&lines)) {
         let root = cause.map_or(own, |index| &lines[index]);
-        let (roots, symptoms) = messages.entry((root.entry, root.rating as u8)).or_default();
+        let (roots, symptoms) =
+            messages.entry((root.entry, root.rating as u8, client_reason(root.groups[0]))).or_default();
         if cause.is_some() {
             symptoms.push(own)
         } else {
@@ -150,13 +151,19 @@ fn collect_messages(
     (candidates.collect(), inherited_verdicts)
 }
 
+/// A client logs the same message whatever went wrong, so each of its rules is an event of its own.
+fn client_reason((group, rating): RatedGroup<'_>) -> Option<usize> {
+    if group.has_role(EntryRole::Client) { rating.rule_index } else { None }
+}
+
 fn split_by_pod<'a>(analysis: &'a LogAnalysis<'_>, groups: &[RatedGroup<'a>]) -> Vec<PodLines<'a>> {
     let mut by_key = BTreeMap::<_, Vec<RatedGroup<'a>>>::new();
     for &(group, rated) in groups.iter().filter(|(group, _)| !group.key.is_inner) {
-        let key = (group.canonical_index(), rated.rating as u8, &analysis.process_of(group).display_name);
+        let pod = &analysis.process_of(group).display_name;
+        let key = (group.canonical_index(), rated.rating as u8, client_reason((group, rated)), pod);
         by_key.entry(key).or_default().push((group, rated));
     }
-    let all = by_key.into_iter().map(|((entry, _, pod), groups)| PodLines {
+    let all = by_key.into_iter().map(|((entry, _, _, pod), groups)| PodLines {
         entry,
         rating: groups[0].1.rating,
         pod,
