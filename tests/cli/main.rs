@@ -10,6 +10,7 @@ mod check;
 mod command;
 mod config;
 mod credentials;
+mod false_alarms;
 mod figure;
 mod gate;
 mod helm;

@@ -140,6 +140,11 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
 /// Reads a file, or standard input for `-`, as text. Reads up to one byte more than `max_bytes`, so that the
 /// caller's parser can detect that the input is too large.
 pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
+    read_with_bytes(path, max_bytes).map(|(text, _)| text)
+}
+
+/// Like `read`, and also returns the bytes from which the text was decoded.
+pub(crate) fn read_with_bytes(path: &Path, max_bytes: usize) -> Result<(String, Vec<u8>), InputError> {
     let mut bytes = Vec::new();
     let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
     result.map_err(|error| InputError::in_file(path, error))?;
@@ -149,7 +154,7 @@ pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> 
     let text = archive::decode_text(&bytes, max_bytes + 1);
     match unsupported::detect(&text, true) {
         Some(binary @ UnsupportedInput::Binary(_)) => Err(InputError::in_file(path, binary)),
-        _ => Ok(String::from_utf8_lossy(&text).into_owned()),
+        _ => Ok((String::from_utf8_lossy(&text).into_owned(), bytes)),
     }
 }
 

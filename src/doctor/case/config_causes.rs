@@ -1,7 +1,7 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
 use crate::cluster::command::Environment;
-use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport, Severity};
+use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::finding::Verdict;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::report::commands::DraftReport;
@@ -66,9 +66,8 @@ fn responsible_finding<'c>(
 ) -> Option<(&'c str, &'c ConfigFinding)> {
     let mut findings =
         configs.iter().flat_map(|&(name, config)| config.findings.iter().map(move |finding| (name, finding)));
-    // If Loki rejected its config, any finding of severity `Act` can be the reason.
     if is_rejection(incident) {
-        return findings.find(|(_, finding)| finding.severity == Severity::Act);
+        return findings.find(|(_, finding)| finding.may_be_fatal());
     }
     // A finding that is only informational by itself can still explain an incident.
     findings.find(|(_, finding)| Catalogue::embedded().is_explained_by(&incident.id, finding.rule))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::cross_check::{LogFacts, RingObservation};
-use super::{ClusterInputs, config_causes, cross_check};
+use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
 use crate::cluster::platform::neutralize_commands;
@@ -72,7 +72,14 @@ pub(super) fn check_all(
     let from_files = own_findings
         .chain(differences)
         .chain(unread_files(unread.iter().chain(&census.damaged_files).collect()));
-    let (diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
+    let (mut diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
+    // A live check reads the logs unasked, and sees for itself whether requests work.
+    if !is_live
+        && !diagnosis.verdict.needs_attention()
+        && let Some(log) = log
+    {
+        unknown_lines::add_to(&mut diagnosis, log, evidence.log_failures.newest_response_at);
+    }
     // If the configurations have different labels, so do the logs.
     let do_labels_differ = contradictions.iter().any(|finding| finding.rule == "FILES-LABEL");
     if !do_labels_differ && let Some(log) = &log_facts {

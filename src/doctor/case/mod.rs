@@ -8,6 +8,7 @@ pub(crate) mod diagnosis;
 pub(crate) mod followed;
 pub(crate) mod live;
 pub mod report;
+mod unknown_lines;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -15,7 +16,8 @@ use std::io::Read;
 
 pub use diagnosis::CheckResult;
 
-use super::config::{self, ConfigReport, NamedConfigReport};
+use super::config::setup::{SetupFile, examine_setup};
+use super::config::{ConfigReport, NamedConfigReport};
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
 use super::input::kind::InputKind;
@@ -34,6 +36,8 @@ pub struct ClusterInputs<'a> {
     /// The Loki processes, each with the responses of its endpoints.
     pub witnesses: Vec<ProcessEvidence>,
     configs: Cow<'a, [NamedConfigReport]>,
+    /// The files behind `configs`, each with its index there. Their reports depend on each other.
+    setup: Vec<(usize, SetupFile)>,
     /// The analyzer for the logs that `add_input` receives. It is only finished at diagnosis, because more
     /// logs may be added until then.
     log_analyzer: Option<LogAnalyzer<'static>>,
@@ -88,16 +92,8 @@ impl ClusterInputs<'static> {
                 self.unread.push(name.clone());
             }
             let is_dump = name.ends_with("/config") && file.buffer.starts_with(b"target:");
-            let result = self.add_file(file);
+            let result = self.add_file(file, is_dump);
             match &result {
-                // Loki would refuse it too, unless it is what a running Loki returned.
-                Err(UnusableInput::Config(error))
-                    if !is_dump && let Some(report) = config::syntax_error_report(&name, error) =>
-                {
-                    self.add_config(name, report);
-                    kinds.extend((!is_packed).then_some(Ok(InputKind::Config)));
-                    continue;
-                }
                 Ok(_) => {}
                 Err(_) if is_dump || file::is_named_like_page(&name) => self.unread.push(name.clone()),
                 // A quiet process has an empty log.
@@ -115,13 +111,17 @@ impl ClusterInputs<'static> {
         Ok(kind.map_or(DetectedInput::Archive { passed_over: skipped_files }, DetectedInput::One))
     }
 
-    fn add_file(&mut self, mut file: OpenedFile<'_>) -> Result<InputKind, UnusableInput> {
+    fn add_file(&mut self, mut file: OpenedFile<'_>, is_dump: bool) -> Result<InputKind, UnusableInput> {
         let kind = file.kind()?;
         match kind {
             InputKind::Log => self.add_log(file)?,
             InputKind::Config => {
-                let config_report = config::examine(&file.read_text()?)?;
-                self.add_config(file.name, config_report);
+                // What a running Loki returned can only have been damaged on the way.
+                let read = if is_dump { SetupFile::read } else { SetupFile::read_leniently };
+                let text = file.read_text()?;
+                let setup_file = read(&file.name, &text)?.decoded_from(&file.buffer);
+                self.add_config(file.name, setup_file.report().clone());
+                self.setup.push((self.configs.len() - 1, setup_file));
             }
             InputKind::Page => {
                 let text = file.read_text()?;
@@ -209,6 +209,7 @@ impl<'a> ClusterInputs<'a> {
         for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
             pages.at.get_or_insert(now);
         }
+        self.finish_configs();
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref(), now);
         let report = report::InputsReport {
@@ -222,6 +223,7 @@ impl<'a> ClusterInputs<'a> {
     /// Diagnoses the cluster with explicit ring settings, such as those the user entered. Unlike `diagnose`,
     /// it doesn't fill in the missing timestamps of responses.
     pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
+        self.finish_configs();
         let new_log_report = self.finish_logs();
         let log = new_log_report.as_ref().or(self.log_report);
         diagnosis::check_all(&self, assumptions, log, now)
@@ -229,6 +231,7 @@ impl<'a> ClusterInputs<'a> {
 
     /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.
     pub fn decode(&mut self) -> (LogReport, LineVerdicts) {
+        self.finish_configs();
         let (draft, verdicts) = self.log_analyzer.take().unwrap_or_default().finish_draft();
         let known = detect_environment(&self.witnesses, &self.census, None);
         self.census.add_environment(&draft.environment);
@@ -236,6 +239,13 @@ impl<'a> ClusterInputs<'a> {
             draft.unread_files.iter().filter(|name| !self.possibly_unrelated.contains(*name)).cloned(),
         );
         (config_causes::render_with_configs(draft, &known, &self.configs), verdicts)
+    }
+
+    fn finish_configs(&mut self) {
+        let (indexes, files): (Vec<_>, Vec<_>) = std::mem::take(&mut self.setup).into_iter().unzip();
+        for (index, report) in indexes.into_iter().zip(examine_setup(&files)) {
+            self.configs.to_mut()[index] = report;
+        }
     }
 
     fn finish_logs(&mut self) -> Option<LogReport> {
@@ -246,6 +256,7 @@ impl<'a> ClusterInputs<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::doctor::config;
     use crate::doctor::rings::Verdict;
 
     const SINGLE_INGESTER_PAGE: &str =

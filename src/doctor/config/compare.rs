@@ -7,6 +7,7 @@ use super::rules::{ConfigRule, JOIN_MEMBERS_KEY, MemberAddress, RULES, build_fin
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
 use crate::doctor::finding::templates::TemplateArgs;
 
+const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 const LABEL_KEY: &str = "memberlist.cluster_label";
 const SKIP_LABEL_CHECK_KEY: &str = "memberlist.cluster_label_verification_disabled";
 const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
@@ -30,6 +31,11 @@ const UNIQUE_SETTINGS: [(&str, &str, bool); 6] = [
 pub fn compare(files: &[(&str, &ConfigReport)]) -> Vec<ConfigFinding> {
     let files = files.iter().filter(|(_, report)| !matches!(report.flavour, ConfigFlavour::Sibling(_)));
     let files: Vec<_> = files.copied().collect();
+    // Processes whose rings are in memory have nothing to agree on.
+    let stores: Vec<_> = files.iter().filter_map(|(_, report)| report.value(STORE_KEY)?.as_text()).collect();
+    if !stores.is_empty() && stores.iter().all(|store| *store == "inmemory") {
+        return Vec::new();
+    }
     let mismatches = RULES.iter().filter(|rule| rule.shared).filter_map(|rule| find_mismatch(rule, &files));
     let mut findings: Vec<_> = mismatches.collect();
     findings.dedup_by_key(|finding| finding.rule);

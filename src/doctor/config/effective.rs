@@ -33,6 +33,10 @@ pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
 pub(super) const IPV6_FIELD: &str = "instance_enable_ipv6";
 /// The first Loki version that copies `IPV6_FIELD` from `common.ring` to the rings.
 pub(super) const COMMON_IPV6_SINCE: (u32, u32) = (3, 6);
+/// The first Loki version that is known to take a text for `join_members`.
+const JOIN_TEXT_SINCE: (u32, u32) = (3, 7);
+/// The only fraction among the settings. It is kept as a text.
+const RATE_KEY: &str = "limits_config.ingestion_rate_mb";
 /// Defaults that have changed, as (key, the Loki version that changed it, the default before that).
 const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_timeout", (3, 1), "10s")];
 
@@ -94,9 +98,28 @@ impl ValueResolver<'_, '_> {
         self.values.push(EffectiveValue { key: key.to_owned(), value, origin, note: note.to_owned() });
     }
 
+    fn flag_values(&self, key: &str) -> Option<&Option<Vec<String>>> {
+        let flags = &self.file.startup.flags;
+        if flags.is_empty() { None } else { flags.get(&keys::flag_name(key)) }
+    }
+
+    /// Whether the file or a flag sets the value.
+    fn is_set(&self, value: &EffectiveValue) -> bool {
+        value.is_explicit() || self.flag_values(&value.key).is_some()
+    }
+
     /// Returns the value that the file sets for `key`, if any. It is `Unknown` if it may be set elsewhere,
     /// such as by a flag. An invalid value is also `Unknown`, and is recorded in `invalid_values`.
     fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
+        if let Some(values) = self.flag_values(key) {
+            let text = values.as_ref().and_then(|values| match kind {
+                ValueKind::List => Some(values.join(",")),
+                _ => values.last().cloned(),
+            });
+            let value = text.and_then(|text| ConfigValue::from_text(kind, &text));
+            let origin = ValueOrigin::derived(format!("-{}", keys::flag_name(key)), None);
+            return Some((value.unwrap_or(ConfigValue::Unknown), origin));
+        }
         let flags = &self.file.flags;
         if self.file.has_config_template || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
             return Some((ConfigValue::Unknown, ValueOrigin::Default));
@@ -105,10 +128,21 @@ impl ValueResolver<'_, '_> {
             return self.file.is_partial.then_some((ConfigValue::Unknown, ValueOrigin::Default));
         };
         let node = self.file.tree.node(entry.value.node);
-        let value = match ConfigValue::from_node(kind, &self.file.tree, node) {
+        // Argo CD's parameters are always texts, which Helm converts.
+        let is_text = node.is_quoted() && self.file.applied_parameters.is_none();
+        let parsed = match ConfigValue::from_node(kind, &self.file.tree, node) {
+            Ok(ConfigValue::Int(_)) if is_text => Err("a number without quotes"),
+            Ok(ConfigValue::Text(_)) if is_text && key == RATE_KEY => Err("a number without quotes"),
+            Ok(ConfigValue::Bool(_)) if is_text => Err("true or false without quotes"),
+            parsed => parsed,
+        };
+        let takes_text = key == "memberlist.join_members"
+            && node.text().is_some()
+            && self.file.loki_version >= Some(JOIN_TEXT_SINCE);
+        let value = match parsed {
             Ok(value) => value,
             // `/config` writes some lists as one text with commas.
-            Err(_) if self.file.is_dump() => node
+            Err(_) if self.file.is_dump() || takes_text => node
                 .text()
                 .and_then(|text| ConfigValue::from_text(kind, text))
                 .unwrap_or(ConfigValue::Unknown),
@@ -173,7 +207,7 @@ impl ValueResolver<'_, '_> {
 
     /// Copies the value of `from` to `key`, if `from` is set explicitly and `key` isn't.
     fn derive_from(&mut self, key: &str, from: &str) {
-        if let Some(source) = self.get(from).filter(|source| source.is_explicit() && !source.value.is_empty())
+        if let Some(source) = self.get(from).filter(|source| self.is_set(source) && !source.value.is_empty())
         {
             self.override_default(key, source.value.clone(), ValueOrigin::derived(from, source.line()));
         }
@@ -181,6 +215,9 @@ impl ValueResolver<'_, '_> {
 
     /// Replaces the value of `key`, unless it is set explicitly or unknown.
     fn override_default(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin) {
+        if self.flag_values(key).is_some() {
+            return;
+        }
         let entry = self.values.iter_mut().find(|entry| entry.key == key && !entry.is_explicit());
         if let Some(entry) = entry.filter(|entry| entry.value != ConfigValue::Unknown) {
             (entry.value, entry.origin) = (value, origin);
@@ -263,7 +300,7 @@ impl ValueResolver<'_, '_> {
                     let from = ingester.key_path(field);
                     let Some(entry) = self.get(&from) else { continue };
                     let (value, line) = (entry.value.clone(), entry.line());
-                    if entry.is_explicit() || field == "heartbeat_period" {
+                    if self.is_set(entry) || field == "heartbeat_period" {
                         self.override_default(&ring.key_path(field), value, ValueOrigin::derived(from, line));
                     }
                 }

@@ -1,6 +1,7 @@
 //! Checks a pasted configuration in any form: plain YAML, YAML with broken indentation, a document that
 //! embeds one, or command-line flags.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::edit::YamlEditor;
@@ -8,12 +9,15 @@ use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
+use super::source::service::{LokiService, find_services};
+use super::source::startup::Startup;
 use super::source::wrapper::ChartRef;
-use super::source::{compose, flags, helm_set, recognise};
+use super::source::{flags, helm_set, recognise};
 use super::syntax::{encoded, indent};
 use super::value::display_value;
 use super::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, effective, rules,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, assumed_version,
+    effective, rules,
 };
 use crate::base::redact::redact;
 use crate::base::text::plural_without_separators;
@@ -23,22 +27,55 @@ use crate::doctor::finding::templates::TemplateArgs;
 /// fewer findings than this. The limit keeps the time linear in the size of the text.
 const MAX_FIXES_TO_VERIFY: usize = 40;
 
+/// What it takes for a finding to be urgent.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Certainty {
+    /// It holds for the likeliest version, in a cluster. A gate must not pass what it can't rule out.
+    Likely,
+    /// It holds for every version and number of processes that the files allow.
+    Proven,
+}
+
 /// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
 /// document that wraps one, or the flags of a command line.
 pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
+    let result = examine_with(text, &Startup::default(), Certainty::Likely);
+    let findings =
+        if text.contains("healthcheck") { rules::health::check(&find_services(text)) } else { Vec::new() };
+    if findings.is_empty() {
+        return result;
+    }
+    let mut report = result.or_else(|_| unknown_config_report())?;
+    report.findings.splice(..0, findings);
+    report.findings.sort_by_key(|finding| Reverse(finding.severity));
+    Ok(report)
+}
+
+pub(super) fn examine_with(
+    text: &str,
+    startup: &Startup,
+    certainty: Certainty,
+) -> Result<ConfigReport, ConfigError> {
+    let examine_copy = |copy: &str| {
+        let file = ConfigFile::parse(copy).ok()?.started_with(startup);
+        let mut report = examine_file(&file);
+        clear_fixes(&mut report);
+        Some(qualify(file, report, certainty))
+    };
     let parse_error = match ConfigFile::parse(text) {
-        Ok(mut file) => {
+        Ok(file) => {
+            let mut file = file.started_with(startup);
             let mut report = examine_file(&file);
             // What `/config` returns isn't a file that the user can edit.
             if file.is_dump() {
                 clear_fixes(&mut report);
             }
-            verify_fixes(text, &mut report);
+            verify_fixes(text, startup, &mut report);
             if let Some(finding) = check_other_chart_versions(&mut file, &report) {
                 let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
                 report.findings.insert(index, finding);
             }
-            return Ok(report);
+            return Ok(qualify(file, report, certainty));
         }
         Err(ConfigError::TooLarge { bytes }) => return Err(ConfigError::TooLarge { bytes }),
         Err(error) => error,
@@ -47,9 +84,8 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
         let reindented =
             indent::reindent_first_line(text).filter(|_| matches!(parse_error, ConfigError::Indent { .. }));
         if let Some((text, line, indent)) = reindented
-            && let Ok(mut report) = examine_yaml(&text)
+            && let Some(mut report) = examine_copy(&text)
         {
-            clear_fixes(&mut report);
             let spaces = plural_without_separators(indent, "space");
             report.findings.insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
             return Ok(report);
@@ -60,22 +96,34 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
             return Err(parse_error);
         }
     } else if let Some((key, embedded)) = encoded::find(text)
-        && let Ok(mut report) = examine_yaml(&embedded)
+        && let Some(mut report) = examine_copy(&embedded)
     {
-        clear_fixes(&mut report);
         report.place = key;
         return Ok(report);
     }
     if let Some(values) = helm_set::parse(text) {
-        return examine_generated_yaml(&values, ChartRef::from_text(text), false);
+        return examine_generated_yaml(&values, ChartRef::from_text(text), false, certainty);
     }
-    let result = flags::parse(text).map_or(Err(parse_error), |command| examine_flags(&command));
-    let findings = compose::health_check_findings(text);
-    if findings.is_empty() {
-        return result;
+    // A file that starts Loki may also start Prometheus or Tempo, which have flags of the same names.
+    let command = match &find_services(text)[..] {
+        [] => flags::parse(text),
+        services => flags::to_settings(services.iter().flat_map(|service| &service.flags)),
+    };
+    examine_flags(&command.ok_or(parse_error)?, certainty)
+}
+
+/// Lowers the urgent findings that are less certain than required.
+fn qualify(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> ConfigReport {
+    if certainty == Certainty::Proven {
+        assumed_version::qualify(&mut file, &mut report, examine_file);
+        // The versions that were tried may deploy other pods.
+        file.topology.clone_from(&report.topology);
+        let values = report.effective.iter().map(|value| (value.key.as_str(), value)).collect();
+        let context = rules::RuleContext { values, file: &file, invalid_values: Vec::new() };
+        rules::chart_doubts::qualify(&context, &mut report.findings);
+        rules::peers::qualify(&context, &mut report.findings);
     }
-    let report = result.or_else(|_| unknown_config_report())?;
-    Ok(ConfigReport { findings: [findings, report.findings].concat(), ..report })
+    report
 }
 
 /// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
@@ -84,11 +132,12 @@ pub fn build_setting_fix(text: &str, key: &str, value: &str) -> Option<Fix> {
     let path = if file.entry_at(key).is_some() { key.to_owned() } else { file.path_for_key(key) };
     let editor = YamlEditor { text, tree: &file.tree };
     let edit = editor.set(file.root, &path.split('.').collect::<Vec<_>>(), value)?;
-    Fix::new(text, vec![edit], "").filter(|fix| recheck(&fix.apply(text), &examine_file(&file)).is_some())
+    Fix::new(text, vec![edit], "")
+        .filter(|fix| recheck(&fix.apply(text), &file.startup, &examine_file(&file)).is_some())
 }
 
 /// Returns a report in which all values are unknown, for a configuration whose content isn't available.
-fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
+pub(super) fn unknown_config_report() -> Result<ConfigReport, ConfigError> {
     let mut file = ConfigFile::parse("common: {}\n")?;
     file.is_partial = true;
     Ok(examine_file(&file))
@@ -100,10 +149,6 @@ pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigRepo
     let finding = build_finding("YAML", None, &[("name", &name), ("error", error)]);
     let report = unknown_config_report().ok().filter(|_| error.is_syntax())?;
     Some(ConfigReport { findings: vec![finding], ..report })
-}
-
-fn examine_yaml(text: &str) -> Result<ConfigReport, ConfigError> {
-    Ok(examine_file(&ConfigFile::parse(text)?))
 }
 
 fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
@@ -175,8 +220,8 @@ fn clear_fixes(report: &mut ConfigReport) {
 }
 
 /// Examines an edited text. `None` if it doesn't parse, or if a rule has more urgent findings than before.
-fn recheck(edited: &str, before: &ConfigReport) -> Option<ConfigReport> {
-    let after = examine_yaml(edited).ok()?;
+fn recheck(edited: &str, startup: &Startup, before: &ConfigReport) -> Option<ConfigReport> {
+    let after = examine_file(&ConfigFile::parse(edited).ok()?.started_with(startup));
     let mut growth = BTreeMap::<&str, isize>::new();
     for (report, step) in [(before, -1), (&after, 1)] {
         actionable_rules(report).into_iter().for_each(|rule| *growth.entry(rule).or_default() += step);
@@ -185,9 +230,15 @@ fn recheck(edited: &str, before: &ConfigReport) -> Option<ConfigReport> {
 }
 
 /// Whether a fix removes its finding without bringing an urgent one.
-pub(super) fn resolves(fix: &Fix, finding: &ConfigFinding, text: &str, before: &ConfigReport) -> bool {
+pub(super) fn resolves(
+    fix: &Fix,
+    finding: &ConfigFinding,
+    text: &str,
+    startup: &Startup,
+    before: &ConfigReport,
+) -> bool {
     let edited = fix.apply(text);
-    let Some(after) = recheck(&edited, before) else { return false };
+    let Some(after) = recheck(&edited, startup, before) else { return false };
     let has_same_rule = |other: &&ConfigFinding| other.rule == finding.rule;
     match after.findings.iter().filter(has_same_rule).collect::<Vec<_>>()[..] {
         ref left if left.len() < before.findings.iter().filter(has_same_rule).count() => true,
@@ -200,11 +251,11 @@ pub(super) fn resolves(fix: &Fix, finding: &ConfigFinding, text: &str, before: &
     }
 }
 
-fn verify_fixes(text: &str, report: &mut ConfigReport) {
+fn verify_fixes(text: &str, startup: &Startup, report: &mut ConfigReport) {
     let fixes =
         report.findings.iter_mut().enumerate().filter_map(|(index, it)| Some((index, it.fix.take()?)));
     for (index, fix) in fixes.collect::<Vec<_>>().into_iter().take(MAX_FIXES_TO_VERIFY) {
-        if resolves(&fix, &report.findings[index], text, report) {
+        if resolves(&fix, &report.findings[index], text, startup, report) {
             report.findings[index].fix = Some(fix);
         }
     }
@@ -212,11 +263,12 @@ fn verify_fixes(text: &str, report: &mut ConfigReport) {
 
 /// Checks the settings on a command line. Any setting that isn't a flag may be in a configuration file, if
 /// the command names one.
-fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
+fn examine_flags(command: &CommandLine, certainty: Certainty) -> Result<ConfigReport, ConfigError> {
     if let Some((path, line)) = command.config_file.clone().filter(|_| command.yaml.is_empty()) {
         return Err(ConfigError::Named { path: redact(&path).chars().take(80).collect(), line });
     }
-    let mut report = examine_generated_yaml(command, ChartRef::default(), command.config_file.is_some())?;
+    let mut report =
+        examine_generated_yaml(command, ChartRef::default(), command.config_file.is_some(), certainty)?;
     report.findings.push(match &command.config_file {
         Some((path, line)) => {
             build_finding("FLAGS-ONLY/file", Some(*line), &[("path", &display_value(path))])
@@ -226,11 +278,21 @@ fn examine_flags(command: &CommandLine) -> Result<ConfigReport, ConfigError> {
     Ok(report)
 }
 
+/// Checks the flags of services, whose other settings are in a file.
+pub(super) fn examine_service_flags(services: &[LokiService]) -> Result<ConfigReport, ConfigError> {
+    let command = flags::to_settings(services.iter().flat_map(|service| &service.flags)).unwrap_or_default();
+    let is_cluster = services.len() > 1 || services.iter().any(|service| service.replicas > Some(1));
+    let certainty = if is_cluster { Certainty::Likely } else { Certainty::Proven };
+    examine_generated_yaml(&command, ChartRef::default(), true, certainty)
+        .or_else(|_| unknown_config_report())
+}
+
 /// Examines settings that were converted to YAML, and maps line numbers back to the original text.
 fn examine_generated_yaml(
     command: &CommandLine,
     chart: ChartRef,
     is_partial: bool,
+    certainty: Certainty,
 ) -> Result<ConfigReport, ConfigError> {
     let mut file = ConfigFile::parse(&command.yaml)?;
     file.is_partial = is_partial;
@@ -238,7 +300,8 @@ fn examine_generated_yaml(
         file.chart = chart;
         file.set_chart_version(chart_version);
     }
-    let mut report = examine_file(&file);
+    let report = examine_file(&file);
+    let mut report = qualify(file, report, certainty);
     clear_fixes(&mut report);
     let original_line = |line: usize| command.source_lines.get(line.wrapping_sub(1)).copied().unwrap_or(line);
     for finding in &mut report.findings {

@@ -7,6 +7,7 @@
 //! If a value is unknown (it is a template, a flag on only some pods, or a key of another Loki version), the
 //! rules that need it are skipped. Unlike Loki, this module parses as much of an invalid file as it can.
 
+mod assumed_version;
 pub(crate) mod compare;
 pub(crate) mod edit;
 mod effective;
@@ -16,6 +17,7 @@ mod keys;
 mod request_path;
 mod rules;
 mod scenario;
+pub(crate) mod setup;
 mod source;
 mod syntax;
 pub(crate) mod target;
@@ -43,6 +45,7 @@ pub use source::flags::FLAGS_COMMENT;
 pub use source::product::Product;
 pub(super) use source::recognise::has_known_section;
 pub(crate) use source::recognise::is_loki_value;
+pub(super) use source::service::find_services;
 pub(crate) use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 pub(crate) use syntax::frames::strip_frames;
@@ -159,6 +162,20 @@ pub struct ConfigFinding {
 }
 
 impl ConfigFinding {
+    /// Lowers an urgent finding that the files don't prove. Its fix could break a setup that works.
+    fn make_conditional(&mut self, condition: &str) {
+        self.severity = Severity::Look;
+        self.what = format!("{} {condition}", self.what);
+        self.fix = None;
+    }
+
+    /// Whether Loki may refuse to start because of it.
+    pub(super) fn may_be_fatal(&self) -> bool {
+        self.severity == Severity::Act
+            || self.severity == Severity::Look
+                && matches!(self.rule, "KEY-REMOVED" | "HEARTBEAT-ZERO" | "VALUE-FORM")
+    }
+
     /// Converts this for the cluster's diagnosis.
     pub(super) fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
         Diagnostic::new(kind, self.severity.into(), Step::in_words(&self.advice)).describe(|text| {

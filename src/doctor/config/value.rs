@@ -100,11 +100,21 @@ impl ConfigValue {
         let items = text.split(',').filter(|item| !item.is_empty());
         match kind {
             ValueKind::Bool => parse_bool(text).map(Self::Bool),
-            ValueKind::Count { .. } => text.replace('_', "").parse().ok().map(Self::Int),
+            ValueKind::Count { .. } => parse_int(text).map(Self::Int),
             ValueKind::Span { .. } => duration::parse(text).ok().map(Self::Span),
             ValueKind::Text | ValueKind::Store => Some(Self::Text(strip_credentials_on_parse(text))),
             ValueKind::List => Some(Self::List(items.map(strip_credentials_on_parse).collect())),
         }
+    }
+}
+
+/// Parses a whole number in the forms that Loki takes, such as `1_000`, `3.0` and `0x10`.
+fn parse_int(text: &str) -> Option<i64> {
+    let digits = text.strip_suffix(".0").unwrap_or(text).replace('_', "");
+    match digits.strip_prefix("0x") {
+        _ if text.starts_with('_') => None,
+        Some(hex) => i64::from_str_radix(hex, 16).ok(),
+        None => digits.parse().ok(),
     }
 }
 
@@ -117,9 +127,9 @@ pub(super) fn parse_bool(text: &str) -> Option<bool> {
     }
 }
 
-/// Whether the node's value is hidden by a template or a redaction.
-fn is_unknown(node: &Node) -> bool {
-    node.is_template || node.text().is_some_and(paste::is_redacted)
+/// Whether the node's value is hidden by a template, a variable such as `$HOST`, or a redaction.
+pub(super) fn is_unknown(node: &Node) -> bool {
+    node.is_template || node.text().is_some_and(|text| text.contains('$') || paste::is_redacted(text))
 }
 
 const fn expected_format(kind: ValueKind) -> &'static str {

@@ -114,7 +114,7 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     let is_config = whole_text.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
-        Err(_) => config::has_known_section(text),
+        Err(_) => config::has_known_section(text) || !config::find_services(text).is_empty(),
     });
     Ok(if is_config {
         InputKind::Config

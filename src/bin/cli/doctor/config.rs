@@ -8,11 +8,12 @@ use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;
 use ringside::doctor::config::{
-    ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES, Severity, ValueOrigin,
+    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES, Severity, ValueOrigin,
 };
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
+use ringside::internal::{SetupFile, examine_setup};
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -79,9 +80,17 @@ impl ConfigCommand {
         let mut files = Vec::new();
         let mut errors = Vec::new();
         for path in &self.paths {
-            let text = input::read(path, MAX_BYTES)?;
-            match config::examine(&text) {
-                Ok(report) => files.push((input::display_name(path), report)),
+            let (text, bytes) = input::read_with_bytes(path, MAX_BYTES)?;
+            match SetupFile::read(&input::display_name(path), &text) {
+                // Alone, a file that only names its configuration leaves nothing to check.
+                Ok(file)
+                    if self.paths.len() == 1
+                        && file.needs_config()
+                        && let Err(error @ ConfigError::Named { .. }) = config::examine(&text) =>
+                {
+                    return Err(InputError::unusable(input::display_name(path), error));
+                }
+                Ok(file) => files.push(file.decoded_from(&bytes)),
                 Err(error) => {
                     let name = input::display_name(path);
                     let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
@@ -99,6 +108,7 @@ impl ConfigCommand {
         if files.is_empty() || self.json {
             errors.drain(..).next().map_or(Ok(()), Err)?;
         }
+        let files = named_reports(&files);
         let prefix_len = common_dir_len(files.iter().map(|(name, _)| name.as_str()));
         let mut inputs = ClusterInputs::default();
         files
@@ -188,11 +198,16 @@ impl ConfigCommand {
 
 /// Checks one configuration. Other commands call this when the user passes them one by mistake.
 pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, CommandOutcome), InputError> {
-    let report = config::examine(text).map_err(|error| InputError::unusable(name, error))?;
-    let needs_action = report.max_severity() == Some(Severity::Act);
+    let file = SetupFile::read(name, text).map_err(|error| InputError::unusable(name, error))?;
+    let files = named_reports(&[file]);
+    let needs_action = files.iter().any(|(_, report)| report.max_severity() == Some(Severity::Act));
     let command = ConfigCommand { paths: Vec::new(), json: false, all: false };
-    let text = command.format_report(&[(name.to_owned(), report)], &[], &[]);
+    let text = command.format_report(&files, &[], &[]);
     Ok((text, if needs_action { CommandOutcome::Unhealthy } else { CommandOutcome::Healthy }))
+}
+
+fn named_reports(files: &[SetupFile]) -> Vec<(String, ConfigReport)> {
+    examine_setup(files).into_iter().map(|report| (report.name, report.examined)).collect()
 }
 
 /// The length of the directory prefix that all names share.

@@ -69,7 +69,7 @@ pub struct Topology {
 const MAX_REPLICAS: usize = 1_000_000;
 
 /// The last chart version without `deploymentMode`.
-const LAST_WITHOUT_MODES: Version = Version::new(5, 48, 0);
+pub(super) const LAST_WITHOUT_MODES: Version = Version::new(5, 48, 0);
 
 /// From this chart version on, `enabled: false` removes the pods of any component.
 const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);

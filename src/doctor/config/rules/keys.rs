@@ -1,13 +1,16 @@
 //! Checks a configuration for unknown and duplicate keys, and for invalid values.
 
+use std::collections::BTreeSet;
+
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, misplaced, yaml_scalar};
 use crate::base::go::duration;
 use crate::doctor::config::Severity::Look;
 use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
+use crate::doctor::config::helm::LAST_WITHOUT_MODES;
 use crate::doctor::config::keys::KEY_LISTS;
 use crate::doctor::config::syntax::paste;
 use crate::doctor::config::syntax::yaml::{MapEntry, Node};
-use crate::doctor::config::value::display_value;
+use crate::doctor::config::value::{display_value, is_unknown};
 use crate::doctor::config::{ConfigFinding, ConfigFlavour};
 use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKind};
 
@@ -17,6 +20,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
         check_section(context, &format!("{}.kvstore", section.path), &KVSTORE_KEYS, findings);
     }
     check_top_level(context, findings);
+    check_shapes(context, findings);
     findings.extend(check_ignored_by_chart(context));
     findings.extend(context.invalid_values.iter().map(|invalid| invalid_value_finding(context, invalid)));
     findings.extend(context.values.keys().filter_map(|key| check_store_name(context, key)));
@@ -43,6 +47,27 @@ fn check_section(
                 );
             }
             findings.extend(check_duplicate_key(context, node, index));
+        }
+    }
+}
+
+/// Checks that the sections around the settings are mappings, and that none has a key twice.
+fn check_shapes(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    if context.is_helm() {
+        return;
+    }
+    let paths = context.values.keys().flat_map(|key| key.match_indices('.').map(|(end, _)| &key[..end]));
+    for path in paths.collect::<BTreeSet<_>>() {
+        let Some(node) = context.file.explicit_node(path) else { continue };
+        if !node.is_map() && !is_unknown(node) {
+            let args: &TemplateArgs<'_> = &[("key", &path), ("wanted", &"a section, with its keys below it")];
+            findings.push(build_finding("VALUE-FORM/type", Some(node.line), args));
+        }
+        let is_checked = SECTIONS.iter().any(|section| section.path == path.trim_end_matches(".kvstore"));
+        for (index, entry) in node.entries().iter().enumerate().take(MAX_KEYS_PER_SECTION) {
+            if !is_checked && !entry.is_template && entry.key != "<<" {
+                findings.extend(check_duplicate_key(context, node, index));
+            }
         }
     }
 }
@@ -135,7 +160,14 @@ fn check_ignored_by_chart(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             context.file.entry_at(&format!("loki.{chart_name}")).is_none() && !chart_name.contains('.');
         let fix = context.build_fix([context.editor().rename_key(entry, chart_name).filter(|_| can_rename)]);
         let rule = if loki_name == "schema_config" { "CHART-IGNORED/schema" } else { "CHART-IGNORED" };
-        return Some(context.finding_for(rule, &key, &[("meant", &chart_name)]).with_fix(fix));
+        let finding = context.finding_for(rule, &key, &[("meant", &chart_name)]).with_fix(fix);
+        let has_default = loki_name == "schema_config" && context.file.chart_version <= LAST_WITHOUT_MODES;
+        // Those charts use a schema of their own instead, and replacing it would hide the stored logs.
+        return Some(if has_default {
+            ConfigFinding { severity: Look, fix: None, ..finding }
+        } else {
+            finding
+        });
     }
     let node = tree.node(context.file.entry_at("memberlist")?.value.node);
     let ignored_entry =
@@ -159,6 +191,7 @@ fn invalid_value_finding(context: &RuleContext<'_>, invalid: &InvalidValue) -> C
             duration::parse(&text).ok().and_then(|_| context.fix_value(key, &text))
         }
         ValueKind::List if !found.is_empty() => context.fix_value(key, &format!("[{}]", yaml_scalar(found))),
+        ValueKind::Bool | ValueKind::Count { .. } if !found.is_empty() => context.fix_value(key, found),
         _ => None,
     };
     let rule = match found.as_str() {
@@ -197,6 +230,7 @@ fn check_fixed_values(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_key = |key: &str| context.file.entry_at(key).is_some();
     let is_complete = context.file.flavour == ConfigFlavour::Loki
+        && !context.file.is_partial
         && has_key("server")
         && has_key("auth_enabled")
         && !has_key("scrape_configs")

@@ -7,15 +7,18 @@
 
 mod addresses;
 mod chart;
+pub(super) mod chart_doubts;
+pub(super) mod health;
 mod heartbeat;
 mod join;
 mod keys;
 pub(super) mod misplaced;
 mod modes;
+pub(super) mod peers;
 mod replication_factor;
 mod stores;
 mod table;
-mod text;
+pub(super) mod text;
 mod validate;
 mod versions;
 mod zones;

@@ -10,6 +10,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings.extend(check_no_ingesters(context));
     findings.extend(check_missing_component(context));
     findings.extend(check_ingester_count(context).or_else(|| check_ignored_component(context)));
+    findings.extend(super::peers::check_process_count(context));
     findings.extend(check_even_factor(context));
 }
 

@@ -53,6 +53,7 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let (rule, fix) = match context.ingester_count() {
         Some(2..) => ("INMEMORY/several", switch_to_memberlist()),
         _ if target.is_some() => ("INMEMORY/target", switch_to_memberlist().filter(|_| has_join_list)),
+        _ if context.file.startup.is_one_cluster => ("INMEMORY/processes", None),
         count if count.is_some() || context.replication_factor()? < 2 => return None,
         _ if has_join_list => ("INMEMORY", switch_to_memberlist()),
         _ => ("INMEMORY", context.fix_value("factor", "1")),
@@ -103,7 +104,11 @@ fn check_forgotten_address(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         "etcd" => ("kvstore.etcd.endpoints", "STORE-NONE/endpoints"),
         _ => return None,
     };
-    let own_keys = [RINGS[0].key_path(setting), format!("common.ring.{setting}")];
+    if ["consul.hostname", "etcd.endpoints"].iter().any(|flag| context.file.startup.flags.contains_key(*flag))
+    {
+        return None;
+    }
+    let own_keys = [format!("ingester.lifecycler.ring.{setting}"), format!("common.ring.{setting}")];
     let mut other_keys = RINGS[1..].iter().map(|ring| ring.key_path(setting));
     let (key, entry) = other_keys.find_map(|key| context.file.entry_at(&key).map(|entry| (key, entry)))?;
     (!context.is_helm() && own_keys.iter().all(|key| context.file.entry_at(key).is_none()))

@@ -26,6 +26,8 @@ pub(crate) struct ConfigRule {
     severity: Severity,
     /// Whether the rule only holds for some versions of Loki. Loki's own configuration names no version.
     assumes_version: bool,
+    /// Whether the mistake does no harm to a single process.
+    pub(super) needs_peers: bool,
     /// Whether the rule also applies to Mimir, Tempo and Cortex.
     siblings: bool,
     /// Whether the rule requires all processes to have the same value for `key`.

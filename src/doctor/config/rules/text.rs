@@ -3,6 +3,7 @@
 
 use super::{RuleContext, build_finding};
 use crate::doctor::config::syntax::paste;
+use crate::doctor::config::syntax::repair::Repair;
 use crate::doctor::config::{ConfigFinding, ConfigFlavour};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
@@ -14,6 +15,17 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     findings
         .extend(file.excerpt_section.map(|name| build_finding("CONFIG-PART", None, &[("section", &name)])));
     findings.extend(check_redacted_lines(context));
+    findings.extend(file.repair.map(|(repair, line)| repair_finding(repair, line)));
+}
+
+pub(crate) fn repair_finding(repair: Repair, line: usize) -> ConfigFinding {
+    let rule = match repair {
+        Repair::NoBreakSpace => "TEXT-REPAIRED",
+        Repair::Invisible => "TEXT-REPAIRED/invisible",
+        Repair::CurlyQuote => "TEXT-REPAIRED/quote",
+        Repair::Markup => "TEXT-REPAIRED/markup",
+    };
+    build_finding(rule, Some(line), &[("line", &line)])
 }
 
 /// Reports lines that were replaced with a note such as `<redacted>`.

@@ -36,4 +36,12 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     for change in KEY_CHANGES.brought.iter().filter(is_ahead) {
         change.paths().for_each(|path| report("KEY-TOO-NEW", &path, &[("since", &change.release)]));
     }
+    if !context.is_helm() {
+        for change in KEY_CHANGES.removed.iter().filter(is_ahead) {
+            findings.extend(change.paths().filter_map(|path| {
+                let args: &TemplateArgs<'_> = &[("key", &path), ("own", &own), ("release", &change.release)];
+                Some(build_finding("KEY-REMOVED/later", Some(file.explicit_entry(&path)?.line), args))
+            }));
+        }
+    }
 }

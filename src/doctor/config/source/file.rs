@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::product::{CHART_BEFORE_V3, LEGACY_CHARTS};
+use super::startup::Startup;
 use super::wrapper::{ChartRef, ConfigLocation};
 use super::{layers, product, recognise, wrapper};
 use crate::base::redact::redact;
@@ -13,6 +14,7 @@ use crate::cluster::version::Version;
 use crate::doctor::config::helm::{Topology, versions};
 use crate::doctor::config::syntax::error::MAX_BYTES;
 use crate::doctor::config::syntax::paste;
+use crate::doctor::config::syntax::repair::{self, Repair};
 use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, Subtree, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour, helm};
 
@@ -24,6 +26,9 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) parsed_range: Range<usize>,
     /// Whether lines of prose had to be skipped to parse the text.
     pub(crate) has_prose: bool,
+    /// What had to be repaired to parse the text, and in which line.
+    pub(crate) repair: Option<(Repair, usize)>,
+    pub(crate) startup: Startup,
     /// The mapping to examine: a whole document, or a mapping nested in a wrapper such as a ConfigMap.
     pub(crate) root: NodeId,
     pub(crate) flavour: ConfigFlavour,
@@ -117,7 +122,12 @@ impl<'a> ConfigFile<'a> {
                 flavour = ConfigFlavour::Loki;
             }
         }
+        // These charts merge the settings into a configuration of their own.
+        let is_merged =
+            legacy_chart.is_some_and(|name| name != "loki-distributed" || tree.get(root, "server").is_none());
         let mut file = Self {
+            repair: find_repair(text, clean_text, range.clone()),
+            startup: Startup::default(),
             text,
             tree,
             parsed_range: range,
@@ -127,7 +137,7 @@ impl<'a> ConfigFile<'a> {
             topology: None,
             flags: super::flags::names_in_comment(text),
             has_config_template: false,
-            is_partial: excerpt_section.is_some(),
+            is_partial: excerpt_section.is_some() || is_merged,
             applied_parameters,
             root_path: path,
             chart,
@@ -140,6 +150,23 @@ impl<'a> ConfigFile<'a> {
             file.read_chart_settings();
         }
         Ok(file)
+    }
+
+    pub(crate) fn started_with(self, startup: &Startup) -> Self {
+        Self { loki_version: startup.version.or(self.loki_version), startup: startup.clone(), ..self }
+    }
+
+    /// Whether the values began as a copy of the chart's own values.yaml.
+    pub(crate) fn is_copy_of_defaults(&self) -> bool {
+        !self.has_config_template && self.tree.text_at(self.root, "loki.config").is_some()
+    }
+
+    /// Whether this configures a program that sends logs to Loki.
+    pub(crate) fn is_for_client(&self) -> bool {
+        let has_any = |keys: &[&str]| keys.iter().any(|key| self.entry_at(key).is_some());
+        self.flavour == ConfigFlavour::Loki
+            && has_any(&["scrape_configs", "clients", "integrations", "logs", "metrics"])
+            && !has_any(&["schema_config", "common", "ingester", "memberlist"])
     }
 
     fn read_chart_settings(&mut self) {
@@ -216,6 +243,12 @@ impl<'a> ConfigFile<'a> {
         }
         helm::candidate_paths(self.values(), path).iter().filter_map(|path| self.entry_at(path)).collect()
     }
+}
+
+fn find_repair(text: &str, clean_text: &str, range: Range<usize>) -> Option<(Repair, usize)> {
+    let first_line = text.get(..range.start)?.lines().count() + 1;
+    let (repair, index) = repair::find(text.get(range.clone())?, clean_text.get(range)?)?;
+    Some((repair, first_line + index))
 }
 
 /// Whether `loki.config` is the chart's default, as in a copy of its values.yaml. That template passes the

@@ -18,6 +18,13 @@ pub(super) fn names_in_comment(text: &str) -> BTreeSet<String> {
     names.unwrap_or_default().split_whitespace().take(MAX_FLAGS).map(str::to_owned).collect()
 }
 
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Flag {
+    pub(crate) name: String,
+    pub(crate) value: String,
+    pub(crate) line: usize,
+}
+
 /// The settings that a text passes as flags.
 #[derive(Debug, Default)]
 pub(crate) struct CommandLine {
@@ -32,19 +39,27 @@ pub(crate) struct CommandLine {
 /// Collects the settings from the flags in a text. `None` if no flag is recognised. A flag whose value
 /// differs between processes is left out.
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
+    let flags: Vec<_> =
+        uncommented_lines(text).flat_map(|line| scan_command([line])).take(MAX_FLAGS).collect();
+    to_settings(&flags)
+}
+
+/// Like `parse`, for flags that were already found.
+pub(crate) fn to_settings<'a>(flags: impl IntoIterator<Item = &'a Flag>) -> Option<CommandLine> {
     let settings_by_flag: BTreeMap<_, _> =
         all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
     // Maps each key path to (kind, its distinct values, line).
     let mut settings_by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<&str>, usize)> = BTreeMap::new();
     let mut config_file = None;
-    for (name, value, line) in scan_flags(text).take(MAX_FLAGS) {
+    for Flag { name, value, line } in flags.into_iter().take(MAX_FLAGS) {
+        let value = value.as_str();
         if name == "config.file" {
-            config_file.get_or_insert((value.to_owned(), line));
+            config_file.get_or_insert((value.to_owned(), *line));
             continue;
         }
         let Some((key, kind)) = settings_by_flag.get(name) else { continue };
         let (_, values, _) =
-            settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), line));
+            settings_by_path.entry(key.split('.').collect()).or_insert((*kind, Vec::new(), *line));
         match kind {
             // Several pods may repeat the same value.
             _ if values.contains(&value) => {}
@@ -57,6 +72,7 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     let rendered = settings_by_path.into_iter().map(|(path, (kind, values, line))| {
         let value = match kind {
             ValueKind::List => format!("{values:?}"),
+            _ if values[0].parse::<f64>().is_ok() => values[0].to_owned(),
             ValueKind::Text | ValueKind::Store => format!("{:?}", values[0]),
             _ => values[0].to_owned(),
         };
@@ -96,25 +112,41 @@ fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
     general_settings.chain(ring_settings)
 }
 
-/// Yields (name, value, line) for anything that looks like a Go flag: `-a.b=c` or `--a.b c`, quoted or not.
-fn scan_flags(text: &str) -> impl Iterator<Item = (&str, &str, usize)> {
+/// Each line with its number.
+pub(super) fn uncommented_lines(text: &str) -> impl Iterator<Item = (&str, usize)> {
+    text.lines().zip(1..).filter(|(line, _)| !line.trim_start().starts_with('#'))
+}
+
+/// Finds anything that looks like a Go flag, `-a.b=c` or `--a.b c`, in the parts of a command. Each part comes with
+/// its line.
+pub(super) fn scan_command<'a>(parts: impl IntoIterator<Item = (&'a str, usize)>) -> Vec<Flag> {
     let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '[' | ']' | '`');
-    let lines = text.lines().zip(1..).filter(|(line, _)| !line.trim_start().starts_with('#'));
-    lines.flat_map(move |(line, number)| {
-        let mut words = line.split(is_separator).filter(|word| !word.is_empty() && *word != ",").peekable();
-        std::iter::from_fn(move || {
-            let mut flags =
-                words.by_ref().filter_map(|word| word.strip_prefix("--").or(word.strip_prefix('-')));
-            let flag = flags.find(|flag| flag.starts_with(|c: char| c.is_ascii_lowercase()))?;
-            let mut next_value = || words.next_if(|next| !next.starts_with('-'));
-            let (name, value) = match flag.split_once('=') {
-                Some((name, "")) => (name, next_value().unwrap_or_default()),
-                Some(pair) => pair,
-                None => (flag, next_value().unwrap_or("true")),
-            };
-            Some((name, value.trim_end_matches([',', '\\']), number))
-        })
-    })
+    let words =
+        parts.into_iter().flat_map(|(part, line)| part.split(is_separator).map(move |word| (word, line)));
+    let mut words =
+        words.filter(|(word, _)| !matches!(*word, "" | "," | "\\")).take(2 * MAX_FLAGS).peekable();
+    let mut flags = Vec::new();
+    while let Some((word, line)) = words.next() {
+        let flag = word.strip_prefix("--").or(word.strip_prefix('-')).unwrap_or_default();
+        if !flag.starts_with(|c: char| c.is_ascii_lowercase()) {
+            continue;
+        }
+        let mut next_value = || words.next_if(|(next, _)| !next.starts_with('-')).map(|(next, _)| next);
+        let (name, value) = match flag.split_once('=') {
+            Some((name, "")) => (name, next_value().unwrap_or_default()),
+            Some(pair) => pair,
+            None => (flag, next_value().unwrap_or("true")),
+        };
+        let mut value = value.trim_end_matches([',', '\\']).to_owned();
+        // The spaces in a template don't end the value.
+        let mut is_open = value.ends_with("{{");
+        while is_open && let Some((next, _)) = words.next() {
+            value.extend([" ", next]);
+            is_open = !next.contains("}}") || next.ends_with("{{");
+        }
+        flags.push(Flag { name: name.to_owned(), value, line });
+    }
+    flags
 }
 
 #[cfg(test)]

@@ -2,12 +2,13 @@
 //! command-line flags and in Docker Compose files.
 
 pub(super) mod blind_spots;
-pub(super) mod compose;
 pub(super) mod file;
 pub(super) mod flags;
 pub(super) mod helm_set;
 mod layers;
 pub(super) mod product;
 pub(super) mod recognise;
+pub(super) mod service;
+pub(super) mod startup;
 pub(super) mod unread;
 pub(super) mod wrapper;

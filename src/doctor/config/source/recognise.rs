@@ -27,12 +27,39 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         return Some((ConfigFlavour::Sibling(product), loki_score + shared_score + 1));
     }
     if chart_score > loki_score {
-        Some((ConfigFlavour::Helm, chart_score + shared_score))
+        let is_chart = nested_chart_key_count > 0 || has_keys_of_chart(tree, root);
+        is_chart.then_some((ConfigFlavour::Helm, chart_score + shared_score))
     } else if loki_score > 0 || shared_score > 0 {
         Some((ConfigFlavour::Loki, loki_score + shared_score))
     } else {
         None
     }
+}
+
+/// Other programs and charts also have keys such as `global` and `gateway`. So values need a key that only
+/// Loki's chart has, or must consist mostly of its keys.
+fn has_keys_of_chart(tree: &YamlTree, root: NodeId) -> bool {
+    const DISTINCTIVE_KEYS: [&str; 7] =
+        ["loki", "deploymentMode", "singleBinary", "write", "lokiCanary", "chunksCache", "indexGateway"];
+
+    let known_count =
+        count_keys(tree, root, &KEY_LISTS.only_chart) + count_keys(tree, root, &KEY_LISTS.loki_and_chart);
+    count_keys(tree, root, &DISTINCTIVE_KEYS) > 0 || 2 * known_count > tree.node(root).entries().len()
+}
+
+/// In a Compose file, services and volumes are named like sections: `ingester`, `minio`, `tempo`.
+pub(super) fn is_config_in_compose(tree: &YamlTree, map: NodeId) -> bool {
+    const KEYS: [&str; 7] = [
+        "auth_enabled",
+        "schema_config",
+        "limits_config",
+        "common.ring",
+        "common.replication_factor",
+        "ingester.lifecycler",
+        "memberlist.join_members",
+    ];
+
+    KEYS.iter().any(|key| tree.find(map, key).is_some())
 }
 
 fn count_keys(tree: &YamlTree, map: NodeId, names: &[&str]) -> usize {

@@ -5,7 +5,7 @@
 //! and the mapping with the most Loki keys is chosen, wherever it is.
 
 use super::product::{self, LEGACY_CHARTS};
-use super::recognise;
+use super::{recognise, service};
 use crate::cluster::version::Version;
 use crate::doctor::config::helm::versions::parse_loki_version;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
@@ -87,7 +87,8 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
             return Some(ConfigLocation::unwrapped(root, ConfigFlavour::Sibling(product)));
         }
         let wrapper_keys = ["apiVersion", "kind", "services", "helmCharts"];
-        let is_wrapper = wrapper_keys.iter().any(|key| tree.own_entry(document, key).is_some());
+        let is_compose = service::compose_root(tree, document).is_some();
+        let is_wrapper = is_compose || wrapper_keys.iter().any(|key| tree.own_entry(document, key).is_some());
         if let Some((flavour, _)) = recognise::detect_flavour(tree, document).filter(|_| !is_wrapper) {
             let other_product =
                 product::detect_in_documents(tree, document).filter(|_| flavour == ConfigFlavour::Loki);
@@ -102,7 +103,9 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
                 continue;
             }
             let chart = chart_in_mapping(tree, map).unwrap_or(chart);
-            let candidate = recognise::detect_nested_flavour(tree, map).filter(|_| !path.is_empty());
+            let may_be_config =
+                !path.is_empty() && (!is_compose || recognise::is_config_in_compose(tree, map));
+            let candidate = if may_be_config { recognise::detect_nested_flavour(tree, map) } else { None };
             // Prefer candidates in a Loki chart, because the charts of Tempo and Mimir share keys with
             // Loki's.
             let may_be_loki = chart.name.as_ref().is_none_or(|name| name.contains("loki"));

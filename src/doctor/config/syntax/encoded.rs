@@ -11,7 +11,12 @@ use crate::doctor::config::source::recognise;
 pub(crate) fn find(text: &str) -> Option<(String, String)> {
     let tree = YamlTree::parse(text, 0..text.len()).ok()?;
     let candidates = tree.all_entries().filter_map(|entry| {
-        let text = decode_multiline(tree.node(entry.value.node).text()?)?;
+        let node = tree.node(entry.value.node);
+        let mut text = decode_multiline(node.text()?)?;
+        if node.is_template {
+            // The tree has masked the templates with letters, which would now be read as values.
+            text = text.replace("xxxx", "${x}");
+        }
         let section_count = text.lines().filter(|line| recognise::opens_section(line.trim())).count();
         (section_count > 0).then_some((section_count, entry, text))
     });

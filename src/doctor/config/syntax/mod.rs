@@ -6,5 +6,6 @@ pub(super) mod frames;
 pub(super) mod indent;
 pub(super) mod json;
 pub(super) mod paste;
-mod template_mask;
+pub(super) mod repair;
+pub(super) mod template_mask;
 pub(super) mod yaml;

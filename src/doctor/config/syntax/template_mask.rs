@@ -3,6 +3,63 @@
 
 use std::ops::Range;
 
+/// How the actions of Go's templates, Jinja, ERB and Terraform begin and end. Comments come first, because they
+/// may hold other actions.
+const DELIMITERS: [(&str, &str); 7] =
+    [("{{/*", "*/"), ("{{- /*", "*/"), ("{#", "#}"), ("{{", "}}"), ("{%", "%}"), ("<%", "%>"), ("%{", "}")];
+
+/// Whether a line of the text begins with an action. What Loki gets may then be valid although the text isn't.
+pub(crate) fn is_template(text: &str) -> bool {
+    text.lines().any(|line| DELIMITERS.iter().any(|(opening, _)| line.trim_start().starts_with(opening)))
+}
+
+/// Rewrites each line of an action as `{{  }}` of the same length, so that only one form has to be masked.
+fn normalize_actions(text: &str) -> String {
+    let mut normalized = String::with_capacity(text.len());
+    let mut delimiters = DELIMITERS.to_vec();
+    let mut rest = text;
+    while let Some(start) = rest.find(['{', '<', '%']) {
+        normalized.push_str(&rest[..start]);
+        rest = &rest[start..];
+        let may_span_lines =
+            normalized.trim_end_matches(' ').chars().next_back().is_none_or(|last| "\n:".contains(last));
+        let mut length = 1;
+        // In the middle of a word, such as a password, these characters begin no action.
+        if (may_span_lines || normalized.ends_with([' ', '"']))
+            && let Some(index) = delimiters.iter().position(|(opening, _)| rest.starts_with(opening))
+        {
+            match action_length(rest, delimiters[index]) {
+                Some(found) => length = found,
+                // No later one is closed either, and searching again would take quadratic time.
+                None => _ = delimiters.remove(index),
+            }
+        }
+        let action;
+        (action, rest) = rest.split_at(length);
+        let is_multiline = action.contains('\n');
+        if length == 1 || is_multiline && !may_span_lines || !is_multiline && action.starts_with("{{") {
+            normalized.push_str(action);
+        } else {
+            normalized.extend(action.split_inclusive('\n').map(empty_action));
+        }
+    }
+    normalized + rest
+}
+
+fn action_length(text: &str, (opening, closing): (&str, &str)) -> Option<usize> {
+    let end = opening.len() + text[opening.len()..].find(closing)? + closing.len();
+    if closing == "*/" { Some(end + text[end..].find("}}")? + 2) } else { Some(end) }
+}
+
+fn empty_action(line: &str) -> String {
+    let content = line.trim_ascii();
+    let filler = match content.len().checked_sub(4) {
+        Some(inner) => ["{{", &" ".repeat(inner), "}}"].concat(),
+        None => " ".repeat(content.len()),
+    };
+    line.replacen(content, &filler, 1)
+}
+
 /// A text in which templates and HTTP headers are replaced with placeholders of the same byte length.
 #[derive(Default)]
 pub(crate) struct TemplateMask {
@@ -27,7 +84,7 @@ impl TemplateMask {
         let mut is_in_http_header = body.starts_with("HTTP/");
         // The indentation of the line that opened the block scalar that the current line is in.
         let mut block_indent = None;
-        for line in body.split_inclusive('\n') {
+        for line in normalize_actions(body).split_inclusive('\n') {
             let content = line.trim_end_matches(['\n', '\r']);
             let line_ending = &line[content.len()..];
             if is_in_http_header {

@@ -78,6 +78,11 @@ impl Node {
         self.text().filter(|_| !self.is_template)
     }
 
+    /// Whether this is a text, even if it looks like a number.
+    pub(crate) const fn is_quoted(&self) -> bool {
+        matches!(self.kind, NodeKind::Scalar { is_plain: false, .. })
+    }
+
     pub(crate) fn is_null(&self) -> bool {
         let NodeKind::Scalar { text, is_plain: true } = &self.kind else { return false };
         matches!(text.as_str(), "" | "~" | "null" | "Null" | "NULL")

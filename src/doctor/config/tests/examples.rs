@@ -333,6 +333,10 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
          distributor:\n  replicas: 3\nwrite: {replicas: 0}\nread: {replicas: 0}\nbackend: {replicas: 0}\n",
     ),
     ("CHART-CONFIG", "deploymentMode: SimpleScalable\nconfig:\n  auth_enabled: false\n"),
+    ("TEXT-REPAIRED", "common:\n  replication_factor:\u{a0}3\n"),
+    ("TEXT-REPAIRED", "common:\n  path_prefix: “/loki”\n"),
+    ("TEXT-REPAIRED", "> common:\n>   replication_factor: 3\n"),
+    ("VALUE-FORM", "common:\n  replication_factor: \"3\"\n"),
     ("TEXT-TAKEN-OUT", "common:\n  replication_factor: 3\n  <redacted>\n"),
     (
         "HEALTH-HIDES",

@@ -11,7 +11,7 @@ fn is_offered(replacement: &str) -> bool {
     let edit = Edit { range: start..start + 2, replacement: replacement.to_owned() };
     let report = examine(text).unwrap();
     let finding = report.findings.iter().find(|finding| finding.rule == "PULL-PUSH").unwrap();
-    resolves(&Fix::new(text, vec![edit], "").unwrap(), finding, text, &report)
+    resolves(&Fix::new(text, vec![edit], "").unwrap(), finding, text, &Default::default(), &report)
 }
 
 fn fix_count(text: &str, rule: &str) -> usize {

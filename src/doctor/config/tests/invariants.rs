@@ -9,7 +9,7 @@ use crate::doctor::config::{Severity, examine, redact_changed_config};
 use crate::sweep;
 
 /// Rules without a fix, because none exists or because it would be a guess.
-const RULES_WITHOUT_FIX: [&str; 22] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 23] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -31,6 +31,7 @@ const RULES_WITHOUT_FIX: [&str; 22] = [
     "OTHER-PRODUCT",
     "SCALABLE-GONE",
     "SCHEMA-NONE",
+    "TEXT-REPAIRED",
     "TEXT-TAKEN-OUT",
 ];
 

@@ -146,8 +146,7 @@ fn prose_around_a_configuration_is_ignored() {
 
 #[test]
 fn keys_are_checked_against_the_loki_version_in_the_text() {
-    let rule_ids =
-        |text: &str| examine_ok(text).findings.into_iter().map(|finding| finding.rule).collect::<Vec<_>>();
+    let rule_ids = |text: &str| super::triggered_rules(text, Severity::Look);
     let removed_key_config = "ingester: {max_transfer_retries: 0}\ncommon: {replication_factor: 1}\n";
     let new_key_config = "common: {replication_factor: 1, scratch_path: /tmp}\n";
     let zero_timeout = "common: {replication_factor: 1}\ndistributor: {ring: {heartbeat_timeout: 0}}\n";

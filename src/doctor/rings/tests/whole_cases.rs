@@ -115,8 +115,7 @@ fn each_case_has_its_verdict_and_its_findings() {
 fn a_sure_mistake_in_a_configuration_comes_before_a_guess_about_the_version() {
     let diagnosis = check_case("config-guess-and-mistake", |_| true);
     assert!(diagnosis.headline.contains("instance_addr"), "{diagnosis:#?}");
-    let with_removed_key =
-        "limits_config:\n  enforce_metric_name: false\nmemberlist:\n  join_members: [dns+a:7946]\n";
+    let with_removed_key = "# grafana/loki:3.4.2\nlimits_config:\n  enforce_metric_name: false\nmemberlist:\n  join_members: [dns+a:7946]\n";
     assert_eq!(check(&[with_removed_key]).verdict, Verdict::Act);
     assert_eq!(check(&[with_removed_key, &healthy_loop_output()]).verdict, Verdict::CantTell, "it runs");
 }
@@ -349,7 +348,7 @@ fn a_line_that_lost_its_backslashes_gets_the_same_answer() {
 
 #[test]
 fn a_key_that_later_versions_refuse_is_not_urgent_if_the_log_shows_that_loki_started() {
-    let config = "storage_config:\n  boltdb_shipper:\n    shared_store: s3\n";
+    let config = "# grafana/loki:3.4.2\nstorage_config:\n  boltdb_shipper:\n    shared_store: s3\n";
     assert_eq!(check(&[config]).verdict, Verdict::Act);
     assert_ne!(check(&[config, &log(&[(5, r#"level=info msg="Loki started""#)])]).verdict, Verdict::Act);
 }

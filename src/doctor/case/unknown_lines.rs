@@ -1,0 +1,53 @@
+//! Names the warnings and errors that weren't understood, beside rings that show nothing wrong.
+
+use crate::base::text::plural_without_separators;
+use crate::cluster::command::Environment;
+use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
+use crate::doctor::logs::{LogReport, LogTime, UnknownLine};
+use crate::doctor::rings::ClusterDiagnosis;
+use crate::doctor::rings::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
+
+/// A healthy Loki warns whenever a caller gives up, and about its settings when it starts.
+const ROUTINE_PHRASES: [&str; 3] = ["context canceled", "deprecated", "will be ignored"];
+
+/// They prevent Healthy, unless they ended well before `rings_at`, the time of the newest ring.
+pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at: Option<i64>) {
+    let may_be_current = |line: &&UnknownLine| {
+        let times = rings_at.zip(last_possible_time(line, log));
+        times.is_none_or(|(now, last)| now - unix_secs(last) <= MAX_LOG_AGE_SECS)
+    };
+    let mut unknown =
+        log.unknown.iter().filter(|line| !ROUTINE_PHRASES.iter().any(|phrase| line.text.contains(phrase)));
+    let current = unknown.clone().find(may_be_current);
+    let Some(example) = current.or(unknown.next()) else { return };
+    let (verdict, step) = match current {
+        Some(_) => (Verdict::CantTell, Step::in_words("Read those lines. `ringside decode` lists them")),
+        None => (Verdict::Healthy, Step::default()),
+    };
+    let mut finding =
+        Diagnostic::new(FindingKind::Unread, verdict, step).into_finding(&Environment::default());
+    let lines = plural_without_separators(log.totals.unknown as usize, "line");
+    finding.state(format!(
+        "The logs have {lines} at warn or error that Ringside doesn’t know: “{}”.",
+        example.text
+    ));
+    if current.is_none() {
+        finding.explain("That was minutes or more before the rings were read.");
+        diagnosis.findings.push(finding);
+        return;
+    }
+    finding.explain("The rings show nothing wrong, but such a line may report a problem that no ring shows.");
+    diagnosis.verdict = verdict;
+    diagnosis.since = None;
+    diagnosis.headline.clone_from(&finding.what);
+    diagnosis.first = finding.first.clone();
+    diagnosis.findings.insert(0, finding);
+}
+
+/// A report only keeps the first line of each kind.
+fn last_possible_time(line: &UnknownLine, log: &LogReport) -> Option<LogTime> {
+    let (_, rest) =
+        line.example.text.split_once("ts=").or_else(|| line.example.text.split_once("\"ts\":\""))?;
+    let first = LogTime::parse(rest.split([' ', '"']).next()?)?;
+    if line.count == 1 && log.unknown_others == 0 { Some(first) } else { log.totals.last }
+}

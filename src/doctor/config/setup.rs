@@ -1,0 +1,231 @@
+//! Checks files that were given together as one setup. A file that starts Loki gives the version, the flags and
+//! the number of processes for the configuration that it names.
+
+use super::examine::{
+    Certainty, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
+};
+use super::rules::{build_finding, health, text};
+use super::source::file::ConfigFile;
+use super::source::service::{LokiService, find_services};
+use super::source::startup::Startup;
+use super::syntax::repair::{self, Repair};
+use super::syntax::template_mask::is_template;
+use super::value::display_value;
+use super::{ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport};
+use crate::doctor::finding::Verdict;
+
+/// Each service is compared with each file, so further ones are left without a configuration.
+const MAX_LINKS: usize = 256;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Role {
+    LokiConfig,
+    /// It starts Loki, whose configuration is elsewhere.
+    Launcher,
+    /// The configuration of Promtail or a similar client, which shares the section `server` with Loki's.
+    ClientConfig,
+    /// Helm values, or the configuration of another database.
+    Other,
+}
+
+/// A configuration, or a file that starts Loki.
+#[derive(Debug, Clone, PartialEq)]
+pub struct SetupFile {
+    name: String,
+    text: String,
+    role: Role,
+    services: Vec<LokiService>,
+    /// What decoding has repaired.
+    repair: Option<ConfigFinding>,
+    /// What it shows without the other files.
+    report: ConfigReport,
+}
+
+impl SetupFile {
+    pub fn read(name: &str, text: &str) -> Result<Self, ConfigError> {
+        let services = find_services(text);
+        let result = examine_with(text, &Startup::default(), Certainty::Proven);
+        if let Err(ConfigError::OldChart { name: "loki-stack" }) = result {
+            let findings = vec![build_finding("CHART-OLD/defaults", None, &[])];
+            let report = ConfigReport { findings, effective: Vec::new(), ..unknown_config_report()? };
+            return Ok(Self::without_settings(name, report));
+        }
+        let parsed = ConfigFile::parse(text);
+        let own_role = match (&parsed, &result) {
+            (Ok(file), _) if file.is_for_client() => Role::ClientConfig,
+            // A configuration that is written into the file must not pass unread.
+            (Err(error), _)
+                if error.is_syntax() && !services.is_empty() && text.contains("schema_config:") =>
+            {
+                return Err(error.clone());
+            }
+            (Err(_), Ok(report)) if report.place.is_empty() && !services.is_empty() => Role::Launcher,
+            (_, Ok(report)) if report.flavour == ConfigFlavour::Loki => Role::LokiConfig,
+            _ => Role::Other,
+        };
+        let is_helm = result.as_ref().is_ok_and(|report| report.flavour == ConfigFlavour::Helm);
+        let (role, report) = if services.is_empty() || own_role == Role::LokiConfig || is_helm {
+            (own_role, result?)
+        } else {
+            (Role::Launcher, examine_service_flags(&services)?)
+        };
+        Ok(Self { name: name.to_owned(), text: text.to_owned(), role, services, repair: None, report })
+    }
+
+    /// Like `read`, but a syntax error becomes a finding, because Loki would also refuse the file.
+    pub(crate) fn read_leniently(name: &str, text: &str) -> Result<Self, ConfigError> {
+        Self::read(name, text).or_else(|error| {
+            let mut report = syntax_error_report(name, &error).ok_or(error)?;
+            if is_template(text) {
+                for finding in &mut report.findings {
+                    finding.make_conditional("This is a template, so check the file that it produces.");
+                }
+            }
+            Ok(Self::without_settings(name, report))
+        })
+    }
+
+    fn without_settings(name: &str, report: ConfigReport) -> Self {
+        Self {
+            name: name.to_owned(),
+            text: String::new(),
+            role: Role::Other,
+            services: Vec::new(),
+            repair: None,
+            report,
+        }
+    }
+
+    /// Takes the bytes from which the text was decoded, to report the characters that decoding has replaced.
+    #[must_use]
+    pub fn decoded_from(self, bytes: &[u8]) -> Self {
+        let found = str::from_utf8(bytes).ok().and_then(|original| repair::find(original, &self.text));
+        // A text in UTF-16 differs in every line.
+        let found = found.filter(|(repair, _)| *repair != Repair::Markup);
+        Self { repair: found.map(|(repair, index)| text::repair_finding(repair, index + 1)), ..self }
+    }
+
+    /// Whether it starts Loki with a configuration that is in another file.
+    pub fn needs_config(&self) -> bool {
+        self.role == Role::Launcher && !self.services.iter().all(LokiService::uses_config_of_image)
+    }
+
+    pub(crate) const fn report(&self) -> &ConfigReport {
+        &self.report
+    }
+
+    /// How many segments at the end of its name agree with `path`. A key of a ConfigMap also counts as a name.
+    fn likeness(&self, path: &[&str]) -> usize {
+        let name =
+            [".j2", ".tpl", ".tmpl", ".template"].iter().find_map(|suffix| self.name.strip_suffix(suffix));
+        let own = segments(name.unwrap_or(&self.name));
+        let shared_count = own.iter().rev().zip(path.iter().rev()).take_while(|(a, b)| a == b).count();
+        let is_key = path.last().is_some_and(|file| self.report.place.split('"').any(|key| key == *file));
+        shared_count.max(usize::from(is_key))
+    }
+}
+
+/// Says which configuration a service reads. The numbers are indexes of files.
+struct Link<'a> {
+    launcher: usize,
+    service: &'a LokiService,
+    config: usize,
+    is_guess: bool,
+}
+
+/// Returns a report for each file, in their order.
+pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
+    let links = find_links(files);
+    let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
+    let reports = files.iter().enumerate().map(|(index, file)| {
+        let to_file = || links.iter().filter(|link| link.config == index);
+        let readers: Vec<_> =
+            to_file().map(|link| (link.service, &files[link.launcher].services[..])).collect();
+        let mut report = file.report.clone();
+        if !readers.is_empty() {
+            let startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
+            report = examine_with(&file.text, &startup, Certainty::Proven).unwrap_or(report);
+        } else if file.role == Role::ClientConfig && has_loki {
+            report = unknown_config_report().unwrap_or(report);
+            report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
+            report.effective.clear();
+        } else if file.role == Role::Launcher {
+            report.findings.extend(file.services.iter().filter_map(|it| config_finding(it, &links, files)));
+            report.findings.dedup_by(|a, b| a.what == b.what);
+            // Its values must neither hide nor contradict those in the report on the configuration.
+            let is_linked = links.iter().any(|link| link.launcher == index);
+            report.effective.retain(|value| !is_linked && value.value != ConfigValue::Unknown);
+        }
+        report.findings.extend(file.repair.clone());
+        report.findings.extend(health::check(&file.services));
+        report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
+        NamedConfigReport { name: file.name.clone(), examined: report }
+    });
+    reports.collect()
+}
+
+fn find_links(files: &[SetupFile]) -> Vec<Link<'_>> {
+    let services =
+        files.iter().enumerate().flat_map(|(index, file)| file.services.iter().map(move |it| (index, it)));
+    let services = services.take(MAX_LINKS);
+    let by_name = services.clone().filter_map(|(launcher, service)| {
+        Some(Link { launcher, service, config: find_config(files, launcher, service)?, is_guess: false })
+    });
+    let by_name: Vec<_> = by_name.collect();
+    let configs: Vec<_> = (0..files.len()).filter(|index| files[*index].role == Role::LokiConfig).collect();
+    match configs[..] {
+        // A text that was pasted, or copied from a server, has lost its name.
+        [config] if by_name.is_empty() => {
+            services.map(|(launcher, service)| Link { launcher, service, config, is_guess: true }).collect()
+        }
+        _ => by_name,
+    }
+}
+
+fn find_config(files: &[SetupFile], launcher: usize, service: &LokiService) -> Option<usize> {
+    if files[launcher].role == Role::LokiConfig {
+        return Some(launcher);
+    }
+    if service.uses_config_of_image() {
+        return None;
+    }
+    let path = format!("{}/../{}", files[launcher].name, service.config_path());
+    let path = segments(&path);
+    let candidates = files.iter().enumerate().filter_map(|(index, file)| {
+        let min_likeness = match file.role {
+            Role::LokiConfig => 1,
+            // Both are often called config.yaml, so only the whole path shows that the wrong one is mounted.
+            Role::ClientConfig => path.len(),
+            Role::Launcher | Role::Other => return None,
+        };
+        let likeness = file.likeness(&path);
+        (likeness >= min_likeness).then_some((likeness, index))
+    });
+    candidates.max().map(|(_, index)| index)
+}
+
+fn segments(path: &str) -> Vec<&str> {
+    let mut segments = Vec::new();
+    for segment in path.split(['/', '\\']) {
+        match segment {
+            "" | "." => {}
+            ".." => _ = segments.pop(),
+            name => segments.push(name),
+        }
+    }
+    segments
+}
+
+/// Says so if the configuration of a service wasn't given, or may be another file.
+fn config_finding(service: &LokiService, links: &[Link<'_>], files: &[SetupFile]) -> Option<ConfigFinding> {
+    let link = links.iter().find(|link| std::ptr::eq(link.service, service));
+    let rule = match link {
+        _ if service.uses_config_of_image() => "FLAGS-ONLY/image",
+        Some(link) if link.is_guess => "FLAGS-ONLY/guess",
+        Some(_) => return None,
+        None => "FLAGS-ONLY/file",
+    };
+    let line = service.flag("config.file").map(|flag| flag.line);
+    let name = link.map_or("", |link| &files[link.config].name);
+    Some(build_finding(rule, line, &[("path", &display_value(service.config_path())), ("name", &name)]))
+}

@@ -1,0 +1,237 @@
+//! Finds what starts Loki in a text: the services of a Compose file, the workloads in manifests, or the commands
+//! of a unit or a script.
+
+use super::flags::{self, Flag};
+use crate::doctor::config::helm::versions::parse_loki_version;
+use crate::doctor::config::syntax::error::MAX_BYTES;
+use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
+
+/// With aliases, a small text can repeat a large service many times.
+const MAX_SERVICES: usize = 64;
+const IMAGE_CONFIG_PATH: &str = "/etc/loki/local-config.yaml";
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum ImageVersion {
+    Known((u32, u32)),
+    /// A tag such as `latest`, or a variable. The host may have pulled it years ago.
+    Floating,
+    /// A binary, or an image that the user builds.
+    #[default]
+    Custom,
+}
+
+/// Processes of Loki that are started in the same way.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct LokiService {
+    /// The names under which the other containers of a Compose file reach it.
+    pub(crate) hosts: Vec<String>,
+    pub(crate) version: ImageVersion,
+    pub(crate) flags: Vec<Flag>,
+    /// `None` if a variable decides.
+    pub(crate) replicas: Option<usize>,
+    /// The file on the host that is mounted as its configuration.
+    pub(crate) mounted_config: Option<String>,
+    pub(crate) health_check: Option<HealthCheck>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct HealthCheck {
+    pub(crate) line: usize,
+    pub(crate) asks_ready: bool,
+    pub(crate) tool: Option<&'static str>,
+    /// Whether the service has settings that only Swarm reads.
+    pub(crate) is_for_swarm: bool,
+}
+
+impl LokiService {
+    pub(crate) fn flag(&self, name: &str) -> Option<&Flag> {
+        self.flags.iter().rfind(|flag| flag.name == name)
+    }
+
+    /// Where its configuration is on the host or, if that isn't known, where Loki looks for it.
+    pub(crate) fn config_path(&self) -> &str {
+        let own_path = self.flag("config.file").map_or(IMAGE_CONFIG_PATH, |flag| &flag.value);
+        self.mounted_config.as_deref().unwrap_or(own_path)
+    }
+
+    /// Only a Compose file shows every mount, and so that nothing replaces the file in the image.
+    pub(crate) fn uses_config_of_image(&self) -> bool {
+        !self.hosts.is_empty()
+            && self.version != ImageVersion::Custom
+            && self.mounted_config.is_none()
+            && self.config_path() == IMAGE_CONFIG_PATH
+    }
+
+    /// Takes pairs of a source on the host and a target in the container.
+    fn with_mounts<'a>(self, mounts: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
+        let covering = mounts.filter_map(|(source, target)| {
+            let rest = self.config_path().strip_prefix(target.trim_end_matches('/'))?;
+            (rest.is_empty() || rest.starts_with('/')).then_some((source, rest))
+        });
+        let innermost = covering.min_by_key(|(_, rest)| rest.len());
+        let mounted_config = innermost.map(|(source, rest)| [source.trim_end_matches('/'), rest].concat());
+        Self { mounted_config, ..self }
+    }
+}
+
+pub(crate) fn find_services(text: &str) -> Vec<LokiService> {
+    if text.len() > MAX_BYTES || !text.contains("loki") {
+        return Vec::new();
+    }
+    let tree = YamlTree::parse(text, 0..text.len()).unwrap_or_default();
+    let reader = ServiceReader { text, tree: &tree };
+    let in_yaml = tree.documents.iter().flat_map(|&document| {
+        let objects = tree.items_at(document, "items").chain([document]);
+        reader.compose_services(document).chain(objects.filter_map(move |object| reader.workload(object)))
+    });
+    let services: Vec<_> = in_yaml.take(MAX_SERVICES).collect();
+    if services.is_empty() { find_commands(text) } else { services }
+}
+
+/// The mapping of services, if the document is a Compose file. The first format had them at the top.
+pub(super) fn compose_root(tree: &YamlTree, document: NodeId) -> Option<NodeId> {
+    if tree.text_at(document, "loki.image").is_some() {
+        return Some(document);
+    }
+    let services = tree.own_entry(document, "services")?.value.node;
+    let is_container =
+        |service| ["image", "build", "command"].iter().any(|key| tree.get(service, key).is_some());
+    tree.node(services).entries().iter().any(|entry| is_container(entry.value.node)).then_some(services)
+}
+
+#[derive(Clone, Copy)]
+struct ServiceReader<'a> {
+    text: &'a str,
+    tree: &'a YamlTree,
+}
+
+impl<'a> ServiceReader<'a> {
+    fn compose_services(self, document: NodeId) -> impl Iterator<Item = LokiService> {
+        let root = compose_root(self.tree, document);
+        let entries = root.into_iter().flat_map(move |root| self.tree.node(root).entries());
+        entries.filter_map(move |entry| self.compose_service(document, &entry.key, entry.value.node))
+    }
+
+    fn compose_service(self, document: NodeId, name: &str, node: NodeId) -> Option<LokiService> {
+        let tree = self.tree;
+        let mut service = self.container(name, node, ["entrypoint", "command"])?;
+        let aliases = ["container_name", "hostname"].into_iter().filter_map(|key| tree.text_at(node, key));
+        service.hosts = [name].into_iter().chain(aliases).map(str::to_owned).collect();
+        service.replicas = self.replicas(node, &["deploy.replicas", "scale"]);
+        service.health_check = self.health_check(node);
+
+        let volumes = tree.items_at(node, "volumes").filter_map(|volume| match self.source_text(volume) {
+            Some(short_form) => split_mount(short_form),
+            None => tree.text_at(volume, "source").zip(tree.text_at(volume, "target")),
+        });
+        let configs = tree.items_at(node, "configs").take(MAX_SERVICES).filter_map(|config| {
+            let name = tree.text_at(config, "source")?;
+            let definition = tree.get(tree.get(document, "configs")?.value.node, name)?.value.node;
+            Some((tree.text_at(definition, "file").unwrap_or(name), tree.text_at(config, "target")?))
+        });
+        Some(service.with_mounts(volumes.chain(configs)))
+    }
+
+    fn workload(self, object: NodeId) -> Option<LokiService> {
+        let tree = self.tree;
+        let containers = tree.items_at(object, "spec.template.spec.containers");
+        let service = containers
+            .chain(tree.items_at(object, "spec.containers"))
+            .take(MAX_SERVICES)
+            .find_map(|node| {
+                self.container(tree.text_at(node, "name").unwrap_or_default(), node, ["command", "args"])
+            })?;
+        Some(LokiService { replicas: self.replicas(object, &["spec.replicas"]), ..service })
+    }
+
+    /// `None` unless the container runs Loki.
+    fn container(self, name: &str, node: NodeId, command_keys: [&str; 2]) -> Option<LokiService> {
+        let tree = self.tree;
+        let version = match tree.text_at(node, "image").and_then(loki_version) {
+            Some(version) if tree.get(node, "build").is_none() => version,
+            None if name != "loki" => return None,
+            _ => ImageVersion::Custom,
+        };
+        let parts = command_keys.into_iter().flat_map(|key| {
+            tree.items_at(node, key).chain(tree.get(node, key).map(|entry| entry.value.node))
+        });
+        let parts = parts.filter_map(|part| Some((self.source_text(part)?, tree.node(part).line)));
+        Some(LokiService { version, flags: flags::scan_command(parts), ..LokiService::default() })
+    }
+
+    /// A scalar with its variables, which the tree has masked.
+    fn source_text(self, node: NodeId) -> Option<&'a str> {
+        let node = self.tree.node(node);
+        if node.is_template {
+            Some(self.text.get(node.span.clone())?.trim_matches(['"', '\'']))
+        } else {
+            node.text()
+        }
+    }
+
+    fn replicas(self, node: NodeId, paths: &[&str]) -> Option<usize> {
+        let count = paths.iter().find_map(|path| self.tree.text_at(node, path));
+        count.unwrap_or("1").parse::<u16>().ok().map(usize::from)
+    }
+
+    fn health_check(self, node: NodeId) -> Option<HealthCheck> {
+        const SWARM_KEYS: [&str; 4] =
+            ["deploy.placement", "deploy.update_config", "deploy.endpoint_mode", "deploy.labels"];
+
+        let tree = self.tree;
+        if tree.text_at(node, "healthcheck.disable") == Some("true") {
+            return None;
+        }
+        let uses = |word: &str| tree.texts_at(node, "healthcheck.test").any(|part| part.contains(word));
+        Some(HealthCheck {
+            line: tree.find(node, "healthcheck.test")?.line,
+            asks_ready: uses("/ready"),
+            tool: ["wget", "curl"].into_iter().find(|tool| uses(tool)),
+            is_for_swarm: SWARM_KEYS.iter().any(|key| tree.find(node, key).is_some())
+                || self.text.contains("driver: overlay"),
+        })
+    }
+}
+
+fn find_commands(text: &str) -> Vec<LokiService> {
+    let lines: Vec<_> = flags::uncommented_lines(text).collect();
+    let commands = lines.split_inclusive(|(line, _)| !line.trim_end().ends_with('\\'));
+    let services = commands.filter_map(|command| {
+        let words = command.iter().flat_map(|(line, _)| line.split([' ', '\t', '=', '"', '\'']));
+        let leading_words = words.clone().take_while(|word| !word.ends_with("-config.file"));
+        // Docker's own options come first, and may also name a container or a network after Loki.
+        let version = leading_words.filter_map(loki_version).last()?;
+        if words.clone().any(|word| word.contains("promtail")) {
+            return None;
+        }
+        let flags = flags::scan_command(command.iter().copied());
+        let service = LokiService { version, flags, replicas: Some(1), ..LokiService::default() };
+        service.flag("config.file")?;
+        Some(service.with_mounts(words.filter_map(split_mount)))
+    });
+    services.take(MAX_SERVICES).collect()
+}
+
+/// `None` unless `word` is Loki's image or the path of its binary.
+fn loki_version(word: &str) -> Option<ImageVersion> {
+    let file = word.split('@').next()?.rsplit(['/', '\\']).next()?;
+    let (name, tag) = file.split_once(':').unwrap_or((file, ""));
+    let is_download =
+        ["loki-linux", "loki-darwin", "loki-windows", "loki-{{"].iter().any(|start| name.starts_with(start));
+    if !is_download && !matches!(name, "loki" | "grafana-loki" | "loki.exe") {
+        return None;
+    }
+    let is_official = word.contains("grafana/loki");
+    Some(match parse_loki_version(tag) {
+        // Other images may have version numbers of their own.
+        Some(version) if is_official || (2..10).contains(&version.0) => ImageVersion::Known(version),
+        _ if is_official => ImageVersion::Floating,
+        _ => ImageVersion::Custom,
+    })
+}
+
+/// Splits `./loki.yaml:/etc/loki.yaml:ro`. The source may have a colon itself, after the letter of a drive.
+fn split_mount(mount: &str) -> Option<(&str, &str)> {
+    let (source, rest) = mount.split_at(mount.rfind(":/")?);
+    Some((source, rest.split(':').nth(1)?))
+}
