@@ -28,7 +28,7 @@ use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use crate::doctor::case::config_causes::render_with_configs;
 use crate::doctor::case::report::NamedConfigReport;
-use crate::doctor::config::{self, ConfigReport};
+use crate::doctor::config::setup::{SetupFile, examine_setup};
 use crate::doctor::input::file::{UnusableInput, is_named_like_log};
 use crate::doctor::input::kind::InputKind;
 use crate::doctor::input::unsupported::UnsupportedInput;
@@ -105,7 +105,7 @@ impl InputFile {
 pub(super) enum FileContent {
     /// A log. It has no content here, because all logs are read together in the background.
     Log,
-    Config(Box<ConfigReport>),
+    Config(Box<SetupFile>),
     Unreadable(ReadFailure),
 }
 
@@ -408,17 +408,15 @@ fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<N
         })
     });
     Memo::new(move |_| {
-        let examined = config::examine(&text.get()?).ok()?;
-        Some(NamedConfigReport { name: FOLLOWED_CONFIG_NAME.to_owned(), examined })
+        let file = SetupFile::read(FOLLOWED_CONFIG_NAME, &text.get()?).ok()?;
+        examine_setup(&[file]).pop()
     })
 }
 
 fn parsed_configs(files: &[InputFile]) -> Vec<NamedConfigReport> {
-    let to_config_report = |file: &InputFile| match &file.content {
-        FileContent::Config(report) => {
-            Some(NamedConfigReport { name: file.name.clone(), examined: (**report).clone() })
-        }
+    let setup = files.iter().filter_map(|file| match &file.content {
+        FileContent::Config(file) => Some(SetupFile::clone(file)),
         _ => None,
-    };
-    files.iter().filter_map(to_config_report).collect()
+    });
+    examine_setup(&setup.collect::<Vec<_>>())
 }

@@ -7,7 +7,7 @@ use super::saved_pages::SavedPages;
 use crate::base::text;
 use crate::cluster::recording::MAX_RECORDING_BYTES;
 use crate::cluster::watch::SourceKind;
-use crate::doctor::config;
+use crate::doctor::config::setup::SetupFile;
 use crate::doctor::input::kind::{DETECTION_BYTES, InputKind};
 use crate::doctor::input::{archive, kind};
 use crate::web::browser;
@@ -133,13 +133,13 @@ impl ClusterSession {
     ) -> Option<InputFile> {
         let content = match kind {
             InputKind::Log => Ok(FileContent::Log),
-            InputKind::Config => read_text(&blob).await.and_then(|text| {
-                let report = config::examine(&text)
-                    .or_else(|error| config::syntax_error_report(&name, &error).ok_or(error));
-                Ok(FileContent::Config(report.map_err(|error| ReadFailure::new(&name, error))?.into()))
+            InputKind::Config => read_whole(&blob).await.and_then(|bytes| {
+                let file = SetupFile::read_leniently(&name, &decode(&bytes))
+                    .map_err(|error| ReadFailure::new(&name, error))?;
+                Ok(FileContent::Config(file.decoded_from(&bytes).into()))
             }),
-            InputKind::Page => match read_text(&blob).await {
-                Ok(text) => Err(self.add_page_text(&name, &text, is_example).err()?),
+            InputKind::Page => match read_whole(&blob).await {
+                Ok(bytes) => Err(self.add_page_text(&name, &decode(&bytes), is_example).err()?),
                 Err(failure) => Err(failure),
             },
         };
@@ -243,12 +243,15 @@ async fn detect_kind(name: &str, blob: &Blob) -> Result<InputKind, ReadFailure> 
     })
 }
 
-async fn read_text(blob: &Blob) -> Result<String, ReadFailure> {
+async fn read_whole(blob: &Blob) -> Result<Vec<u8>, ReadFailure> {
     if blob.size() > MAX_RECORDING_BYTES as f64 {
         let limit = text::format_bytes(MAX_RECORDING_BYTES);
         let reason = format!("This is larger than {limit}, which only a log may be. Is it one?");
         return Err(ReadFailure { reason, may_matter: true });
     }
-    let bytes = read_start(blob, MAX_RECORDING_BYTES).await?;
-    Ok(String::from_utf8_lossy(&archive::decode_text(&bytes, MAX_RECORDING_BYTES + 1)).into_owned())
+    read_start(blob, MAX_RECORDING_BYTES).await
+}
+
+fn decode(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(&archive::decode_text(bytes, MAX_RECORDING_BYTES + 1)).into_owned()
 }
