@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::cross_check::{LogFacts, RingObservation};
+use super::live::healthy_lead;
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
@@ -56,13 +57,14 @@ pub(super) fn check_all(
     let told_by_log = log
         .filter(|_| processes.is_empty())
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
-    let own_findings = config_reports.iter().flat_map(|report| {
-        let untold = report
-            .findings
-            .iter()
-            .filter(|finding| told_by_log.is_none_or(|told| !std::ptr::eq(told, *finding)));
-        untold.map(|finding| report.weigh(finding))
-    });
+    // Processes that share a file share its mistakes.
+    let mut seen = BTreeSet::new();
+    let own_findings = config_reports
+        .iter()
+        .flat_map(|report| report.findings.iter().map(move |finding| (report, finding)))
+        .filter(|(_, finding)| told_by_log.is_none_or(|told| !std::ptr::eq(told, *finding)))
+        .filter(move |(_, finding)| seen.insert((Verdict::from(finding.severity), finding.what.clone())))
+        .map(|(report, finding)| report.weigh(finding));
     let own_findings = own_findings.filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
     });
@@ -73,9 +75,10 @@ pub(super) fn check_all(
         .chain(differences)
         .chain(unread_files(unread.iter().chain(&census.damaged_files).collect()));
     let (mut diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
+    let looks_healthy = !diagnosis.verdict.needs_attention() || healthy_lead(&diagnosis).is_some();
     // A live check reads the logs unasked, and sees for itself whether requests work.
     if !is_live
-        && !diagnosis.verdict.needs_attention()
+        && looks_healthy
         && let Some(log) = log
     {
         unknown_lines::add_to(&mut diagnosis, log, evidence.log_failures.newest_response_at);

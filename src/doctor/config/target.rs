@@ -14,7 +14,7 @@ impl RingUser {
     /// Those whose settings decide most about requests come first.
     pub(crate) const ALL: [Self; 3] = [Self::Distributor, Self::Querier, Self::Ingester];
 
-    fn is_in(self, target: &str) -> bool {
+    pub(super) fn is_in(self, target: &str) -> bool {
         let names: &[&str] = match self {
             Self::Distributor => &["all", "write", "distributor"],
             Self::Querier => &["all", "read", "querier", "backend", "ruler"],
@@ -62,4 +62,24 @@ pub(crate) fn deciding_value<'a>(
         is_telling.then(|| ((user, !setting.is_explicit(), setting.value.to_string()), &setting.value))
     });
     ranked.min_by(|(a, _), (b, _)| a.cmp(b)).map(|(_, value)| value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doctor::config::examine;
+
+    #[test]
+    fn the_distributor_decides_about_zone_awareness_in_any_order() {
+        let mut configs =
+            [("query-frontend", false), ("ingester", false), ("distributor", true)].map(|(target, is_on)| {
+                let ring = format!("ingester:\n lifecycler:\n  ring:\n   zone_awareness_enabled: {is_on}");
+                examine(&format!("target: {target}\n{ring}")).unwrap()
+            });
+        for _ in 0..configs.len() {
+            configs.rotate_left(1);
+            let value = deciding_value(configs.iter(), "ingester.lifecycler.ring.zone_awareness_enabled");
+            assert_eq!(value, Some(&ConfigValue::Bool(true)));
+        }
+    }
 }

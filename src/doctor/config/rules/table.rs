@@ -12,6 +12,7 @@ use crate::base::go::duration;
 use crate::base::redact::redact;
 use crate::base::text::{fill_template, plural_without_separators};
 use crate::cluster::platform::neutralize_commands;
+use crate::doctor::config::target::RingUser;
 use crate::doctor::config::value::{ConfigValue, parse_bool};
 use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, ValueOrigin, helm};
 use crate::doctor::finding::Basis;
@@ -142,6 +143,10 @@ impl RuleContext<'_> {
             |count: Option<usize>| count.map_or(ConfigValue::Unknown, |it| ConfigValue::Int(it as i64));
         match name {
             "chart" => ConfigValue::Bool(self.is_helm()),
+            "runs_ingester" => {
+                let target = self.value("target").as_text();
+                ConfigValue::Bool(target.is_none_or(|target| RingUser::Ingester.is_in(target)))
+            }
             "ingesters" => count(self.ingester_count()),
             "factor" => self.value("ingester.lifecycler.ring.replication_factor").clone(),
             "required" => count(self.replication_factor().map(push_quorum)),
@@ -219,8 +224,17 @@ mod tests {
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
         let mut problems = templates::tests::validate_table(texts);
-        let fact_names =
-            ["it", "chart", "deploymentMode", "ingesters", "program", "store", "factor", "zones"];
+        let fact_names = [
+            "it",
+            "chart",
+            "deploymentMode",
+            "ingesters",
+            "program",
+            "store",
+            "factor",
+            "zones",
+            "runs_ingester",
+        ];
         let is_known =
             |name: &str| fact_names.contains(&name) || settings::find(name).is_some() || name.contains('.');
         for (rule, condition) in

@@ -55,3 +55,15 @@ fn the_address_of_the_store_is_only_missed_while_the_ingesters_lack_it() {
         assert_eq!(rules(address), [""; 0]);
     }
 }
+
+#[test]
+fn only_a_process_that_runs_an_ingester_needs_a_zone() {
+    let config = "ingester: {lifecycler: {availability_zone: '', ring: {zone_awareness_enabled: true}}}
+memberlist: {join_members: [loki-memberlist]}";
+    for (target, is_missing) in
+        [("distributor", false), ("querier", false), ("ingester", true), ("write", true)]
+    {
+        let rules = triggered_rules(&format!("target: {target}\n{config}"), Severity::Note);
+        assert_eq!(rules.contains(&"ZONE-MISSING"), is_missing, "{target}");
+    }
+}
