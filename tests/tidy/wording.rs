@@ -76,7 +76,7 @@ fn contains_phrase(text: &str, phrase: &str) -> bool {
 }
 
 #[test]
-fn the_manual_has_at_most_12000_words_besides_its_generated_reference() {
+fn the_manual_has_at_most_13000_words_besides_its_generated_reference() {
     let is_manual = |path: &str| {
         path.strip_prefix("docs/").is_some_and(|name| name.ends_with(".md") && !name.contains('/'))
     };
