@@ -18,18 +18,27 @@ const CLUSTER_KEY: &str = "ringside-cluster";
 /// cluster and the simulator are separate WASM modules, so they share no memory.
 const PENDING_PROPERTY: &str = "ringsidePendingScenario";
 
-pub(super) fn open_in_simulator(ScenarioAt { scenario, at }: &ScenarioAt) {
-    let json = serde_json::to_string(&(scenario, at.nanos())).unwrap_or_default();
+pub(super) fn open_in_simulator(scenario: &ScenarioAt) {
+    hand_over(scenario, false);
+}
+
+pub(super) fn play_in_simulator(scenario: &ScenarioAt) {
+    hand_over(scenario, true);
+}
+
+fn hand_over(ScenarioAt { scenario, at }: &ScenarioAt, autoplay: bool) {
+    let json = serde_json::to_string(&(scenario, at.nanos(), autoplay)).unwrap_or_default();
     let _ = Reflect::set(&js_sys::global(), &PENDING_PROPERTY.into(), &json.into());
     browser::navigate("#/simulate");
 }
 
-/// The scenario that another page has asked the simulator to open, if any.
-pub(super) fn take_pending_scenario() -> Option<ScenarioAt> {
+/// The scenario that another page has asked the simulator to open, if any, and whether to play it.
+pub(super) fn take_pending_scenario() -> Option<(ScenarioAt, bool)> {
     let json = Reflect::get(&js_sys::global(), &PENDING_PROPERTY.into()).ok()?.as_string()?;
     let _ = Reflect::delete_property(&js_sys::global(), &PENDING_PROPERTY.into());
-    let (scenario, nanos): (Value, _) = serde_json::from_str(&json).ok()?;
-    Some(ScenarioAt { scenario: Scenario::from_value(&scenario).ok()?, at: Instant::from_nanos(nanos) })
+    let (scenario, nanos, autoplay): (Value, _, _) = serde_json::from_str(&json).ok()?;
+    let scenario = Scenario::from_value(&scenario).ok()?;
+    Some((ScenarioAt { scenario, at: Instant::from_nanos(nanos) }, autoplay))
 }
 
 /// Where the numbers were last entered.

@@ -8,7 +8,7 @@ use crate::simulator::setup::from_ring::Condition;
 use crate::web::doctor::losses::Losses;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::effects::effect_row;
-use crate::web::handover::open_in_simulator;
+use crate::web::handover::play_in_simulator;
 use crate::whatif::breaking_points::{LossModel, Victim};
 
 #[component]
@@ -32,7 +32,7 @@ pub(crate) fn PodCard() -> impl IntoView {
     };
     let watch = move |_| {
         if let Some((victim, model)) = losses.victim.get_untracked().zip(losses.model.get_untracked()) {
-            open_in_simulator(&model.cluster.scenario(&victim.fault()));
+            play_in_simulator(&model.cluster.scenario(&victim.fault()));
         }
     };
     view! {

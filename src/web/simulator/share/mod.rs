@@ -89,8 +89,8 @@ pub(super) fn open_from_url(session: SimulatorSession) {
 /// tab had, the cluster from What if, and a healthy cluster.
 fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_storage: bool) {
     let stored = uses_storage.then(tab_storage::take).flatten();
-    let opened_pending = take_pending_scenario().is_some_and(|ScenarioAt { scenario, at }| {
-        open_permalink(session, restore, RunLink { at, ..RunLink::new(scenario.into()) }, false)
+    let opened_pending = take_pending_scenario().is_some_and(|(ScenarioAt { scenario, at }, autoplay)| {
+        open_permalink(session, restore, RunLink { at, ..RunLink::new(scenario.into()) }, autoplay)
     });
     // After a reload the link is still in the address, but the stored run has what the user did since.
     let continues_link =
