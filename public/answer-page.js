@@ -10,6 +10,9 @@ export const given = new URLSearchParams(location.search);
 /** How the page looks in an iframe, which is part of its address but isn't a setting. */
 const looks = [...given].filter(([key]) => key === "embed" || key === "theme");
 looks.forEach(([key]) => given.delete(key));
+/** Whether the link's cluster goes along to other questions. An example from the search isn't the reader's own. */
+export const givesOwnCluster = given.has("ingesters") && !given.has("example");
+given.delete("example");
 /** @param {Record<string, string>} settings */
 export const updateAddress = (settings) => {
   try {

@@ -1,6 +1,6 @@
 // "From this cluster to that one". One worker counts, so that a click is answered at once, and another simulates.
 
-import { FURTHER_SETTINGS, given, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress, withSite } from "./answer-page.js";
+import { FURTHER_SETTINGS, given, givesOwnCluster, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress, withSite } from "./answer-page.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { ask, idle, open } from "./workers.js";
 
@@ -185,7 +185,7 @@ if (given.size) {
   const known = [...given].filter(([key]) => inputs(key).length);
   known.forEach(([key, value]) => value && set(key, value));
   KEYS.forEach((key) => given.get(`after_${key}`) || set(`after_${key}`, settings()[key]));
-  if (given.has("ingesters")) keepCluster();
+  if (givesOwnCluster) keepCluster();
   change();
   const unknown = [...given.keys()].find((key) => !inputs(key).length);
   if (unknown) element("refused").textContent = `The link has a setting \u201c${unknown}\u201d that this question doesn\u2019t have.`;

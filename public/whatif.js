@@ -1,7 +1,7 @@
 // Computes a new answer when a setting changes, with the application's program in one worker per free processor. The
 // first answer is part of the page.
 
-import { FURTHER_SETTINGS, given, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress } from "./answer-page.js";
+import { FURTHER_SETTINGS, given, givesOwnCluster, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress } from "./answer-page.js";
 import { ask, open } from "./workers.js";
 
 const element = (id) => document.getElementById(id);
@@ -292,7 +292,7 @@ for (const [key, value] of given) {
 }
 // What a link leaves out has its default, so only an address without settings takes the tab's cluster.
 if ([...given].length === 0) carryCluster();
-else if (given.has("ingesters")) keepCluster();
+else if (givesOwnCluster) keepCluster();
 // The page opens with the answer to the usual settings.
 if (ignored || unfit.size || JSON.stringify(settings()) !== usual) change();
 else preload(start);

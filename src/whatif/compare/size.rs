@@ -36,6 +36,7 @@ fn format_daily(bytes_per_second: f64) -> String {
 pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
     let [_, after] = comparison.shapes;
     let rate = comparison.assumptions.bytes_per_second;
+    let factor = after.replication_factor;
     let copies = after.replica_count();
     let replicated = rate * copies as f64;
     let [most, fewest] = [GUIDE_LOAD.start(), GUIDE_LOAD.end()]
@@ -51,7 +52,7 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
         String::new()
     };
     let size = format!(
-        "For {}, about {count}{tier}. That is a rule of thumb: Grafana’s sizing guide implies 7 to \
+        "For {} and replication factor {factor}, about {count}{tier}. That is a rule of thumb: Grafana’s sizing guide implies 7 to \
          17\u{202f}MB/s on each. After the change, each gets {} on average.",
         format_daily(rate),
         ChartUnit::BytesPerSecond.format(mean_load(after, rate)),
@@ -71,7 +72,7 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
         )
     };
     let stored = match copies {
-        1 => "Once in an ingester, and once in the object store.".into(),
+        1 => format!("With replication factor {factor}, once in an ingester and once in the object store."),
         _ => format!(
             "In {}. In the object store, between once and {copies} times: identical chunks are stored once, but replicas \
              can cut theirs differently.",

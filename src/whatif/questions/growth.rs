@@ -45,10 +45,14 @@ pub(crate) static ADD_INGESTERS: Question = Question {
     build_answer: |query, samples| build_answer(query, samples),
 };
 
-fn supplement(query: &WhatIfQuery) -> Supplement {
+fn releases(query: &WhatIfQuery) -> [Release; 2] {
     let now = query.shape("");
     let after = now.resized(now.ingesters + query.number_value("added"), now.zones);
-    let releases = [now, after].map(|shape| Release::new(shape, Mode::Distributed));
+    [now, after].map(|shape| Release::new(shape, Mode::Distributed))
+}
+
+fn supplement(query: &WhatIfQuery) -> Supplement {
+    let releases = releases(query);
     let tenant = query.tenant();
     let text = match tenant.advise(tenant.outlook(&releases)) {
         Some(advice) => format!(
@@ -123,13 +127,18 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             ChartUnit::Share.format(selected_point.value("streams_moved"))
         ),
     };
+    let tenant = query.tenant();
+    let warning = match tenant.advise(tenant.outlook(&releases(query))) {
+        Some(_) => "Check the stream limit first. ",
+        None => "",
+    };
     WhatIfAnswer {
         headline: format!(
             "Add {added} {noun} to {old_count}, and {} {} of all new logs.",
             if added == 1 { "it gets" } else { "they get" },
             ChartUnit::Share.format(moved_share.rounded(moved_share.value))
         ),
-        detail: format!("The busiest ingester {load_clause}, copies included. {second_sentence}"),
+        detail: format!("{warning}The busiest ingester {load_clause}, copies included. {second_sentence}"),
         method: format!(
             "Median of {} random rings with 128 tokens per ingester; lines show 90\u{202f}% of the runs",
             query.runs

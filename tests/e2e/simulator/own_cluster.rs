@@ -81,3 +81,16 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     assert_eq!(field_value(&page, "[data-testid=own-ingesters]"), "15");
     page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
 }
+
+#[test]
+fn an_example_from_the_search_does_not_become_the_readers_cluster() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for (mark, expected) in [("example&", "10"), ("", "4")] {
+        page.navigate(&format!("whatif/add-ingesters.html?{mark}ingesters=4"));
+        page.wait_for_text("#headline", "to 4");
+        assert_eq!(page.text("#refused"), "");
+        page.navigate("whatif/lose-ingesters.html");
+        page.wait_for_text("#headline", &format!("of {expected} ingesters"));
+    }
+}
