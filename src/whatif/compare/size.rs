@@ -89,12 +89,20 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
 /// A bar for each quantity. The part between the ends of a range is paler.
 fn draw_rates(rows: &[(&str, RangeInclusive<f64>)], format: fn(f64) -> String) -> Markup {
     let max = rows.iter().map(|(_, range)| *range.end()).fold(f64::MIN_POSITIVE, f64::max);
+    let percent = |value: &f64| format!("{:.1}%", 100.0 * value / max);
     html! {
         dl class="rates" {
             @for (label, range) in rows {
-                div style=(format!("--from:{:.1}%;--to:{:.1}%", 100.0 * range.start() / max, 100.0 * range.end() / max)) {
+                div {
                     dt { (label) }
-                    dd { @if range.start() < range.end() { "up to " } (format(*range.end())) }
+                    dd {
+                        @if range.start() < range.end() { "up to " }
+                        (format(*range.end()))
+                        svg aria-hidden="true" {
+                            rect width=(percent(range.end())) height="100%" opacity="0.35" {}
+                            rect width=(percent(range.start())) height="100%" {}
+                        }
+                    }
                 }
             }
         }

@@ -20,6 +20,12 @@ pub(crate) struct LoadBar {
     pub(crate) stale: f64,
 }
 
+impl LoadBar {
+    fn total(&self) -> f64 {
+        self.load + self.stale
+    }
+}
+
 #[derive(Clone, Copy)]
 pub(crate) enum Line {
     Limit(f64),
@@ -33,41 +39,78 @@ pub(crate) fn draw_bars(
     groups: &[BarGroup],
     format: fn(f64) -> String,
 ) -> Markup {
-    let total = |bar: &LoadBar| bar.load + bar.stale;
-    let tallest = groups.iter().flat_map(|group| &group.bars).map(total).fold(f64::MIN_POSITIVE, f64::max);
+    let tallest =
+        groups.iter().flat_map(|group| &group.bars).map(LoadBar::total).fold(f64::MIN_POSITIVE, f64::max);
     let lines =
         groups.iter().filter_map(|group| group.line).map(|(Line::Limit(value) | Line::Mean(value))| value);
     // A distant limit would flatten the bars.
     let top = lines.fold(tallest, f64::max).min(4.0 * tallest);
-    let percent = |value: f64| format!("{:.1}%", 100.0 * (value / top).min(1.0));
+    let scale = Scale { top, format };
     html! {
         div class="load" {
             h2 { (title) }
             p { (explanation) }
-            @for group in groups {
-                @let loads = || group.bars.iter().map(|bar| bar.load);
-                @let range = [loads().fold(f64::MAX, f64::min), loads().fold(0.0, f64::max)].map(format);
-                @let summary = if range[0] == range[1] { format!("{} each", range[0]) } else { range.join(" to ") };
-                figure style={ "flex-grow:" (group.bars.len()) } {
-                    div class="bars" {
-                        @for bar in &group.bars {
-                            @let hue = 1 + bar.zone % usize::from(OWNER_HUE_COUNT);
-                            @let is_full = matches!(group.line, Some(Line::Limit(limit)) if total(bar) >= limit);
-                            @let name = short_name(&bar.pod);
-                            div aria-hidden="true" title={ (name) ": " (format(bar.load)) } style={ "--bar:var(--owner-" (hue) ");--on-bar:var(--on-owner-" (hue) ")" } {
-                                @if bar.stale > 0.0 { i class=[is_full.then_some("full")] style={ "height:" (percent(bar.stale)) } {} }
-                                b style={ "height:" (percent(bar.load)) } { @if bar.load > 0.15 * top { span { (format(bar.load)) } } }
-                                small { (name.split_once('-').map_or(name, |(_, rest)| rest)) }
-                            }
-                        }
-                        @match group.line {
-                            Some(Line::Limit(limit)) => p style={ "bottom:" (percent(limit)) } { span { "limit " (format(limit)) @if limit > top { " ↑" } } },
-                            Some(Line::Mean(mean)) => p style={ "bottom:" (percent(mean)) } { span { "mean " (format(mean)) } },
-                            None => {}
-                        }
-                    }
-                    figcaption { strong { (group.caption) } (summary) }
+            div { @for group in groups { (scale.draw_group(group)) } }
+        }
+    }
+}
+
+/// Sizes are attributes of SVG, because the site's content security policy forbids inline styles.
+struct Scale {
+    top: f64,
+    format: fn(f64) -> String,
+}
+
+impl Scale {
+    fn percent(&self, value: f64) -> String {
+        format!("{:.1}%", 100.0 * (value / self.top).clamp(0.0, 1.0))
+    }
+
+    fn draw_group(&self, group: &BarGroup) -> Markup {
+        let loads = || group.bars.iter().map(|bar| bar.load);
+        let range = [loads().fold(f64::MAX, f64::min), loads().fold(0.0, f64::max)].map(self.format);
+        let summary = if range[0] == range[1] { format!("{} each", range[0]) } else { range.join(" to ") };
+        html! {
+            figure {
+                div class="bars" {
+                    @for bar in &group.bars { (self.draw_bar(bar, group.line)) }
+                    @if let Some(line) = group.line { (self.draw_line(line)) }
                 }
+                figcaption { strong { (group.caption) } (summary) }
+            }
+        }
+    }
+
+    fn draw_bar(&self, bar: &LoadBar, line: Option<Line>) -> Markup {
+        let hue = 1 + bar.zone % usize::from(OWNER_HUE_COUNT);
+        let color = format!("var(--owner-{hue})");
+        let is_full = matches!(line, Some(Line::Limit(limit)) if bar.total() >= limit);
+        let stale_color = if is_full { "var(--bad)" } else { &color };
+        let name = short_name(&bar.pod);
+        let load = (self.format)(bar.load);
+        html! {
+            div aria-hidden="true" title={ (name) ": " (load) } {
+                @if bar.stale > 0.0 { svg class="stale" color=(stale_color) height=(self.percent(bar.stale)) {} }
+                svg color=(color) height=(self.percent(bar.load)) {
+                    @if bar.load > 0.15 * self.top {
+                        text x="50%" y="100%" dy="-8" fill={ "var(--on-owner-" (hue) ")" } { (load) }
+                    }
+                }
+                small { (name.split_once('-').map_or(name, |(_, rest)| rest)) }
+            }
+        }
+    }
+
+    fn draw_line(&self, line: Line) -> Markup {
+        let (label, value) = match line {
+            Line::Limit(limit) => ("limit", limit),
+            Line::Mean(mean) => ("mean", mean),
+        };
+        let y = self.percent(self.top - value);
+        html! {
+            svg {
+                text x="100%" y=(y) dy="-6" { (label) " " ((self.format)(value)) @if value > self.top { " ↑" } }
+                line x2="100%" y1=(y) y2=(y) {}
             }
         }
     }

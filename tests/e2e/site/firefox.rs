@@ -45,7 +45,7 @@ fn rings_logs_and_configurations_are_read() {
     let site = Site::start();
     let page = Page::open_in_firefox(&site.address);
     page.navigate("#/cluster?sample=three-healthy");
-    page.wait_for_text("#verdict-headline", "3");
+    page.wait_for_text("#verdict-headline", "Looks healthy");
     page.click("#trace-toggle");
     page.fill("#trace-labels", "{app=\"api\"}");
     page.wait_for_text("#trace-write[data-outcome=ok]", "3");
