@@ -132,13 +132,13 @@ fn the_cluster_goes_along_through_the_list_of_questions() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("whatif/compare.html?ingesters=4&replication_factor=2&volumes=off&per_day=5TB");
-    page.wait_for_text("#size", "TB a day, that makes 7 to 17");
+    page.wait_for_text("#size", "TB a day and replication factor 2, about 7 to 17");
     page.click("main nav [href='restart.html']");
     page.wait_for_text("#headline", "All unflushed logs are lost");
     page.click("main nav [href='lose-ingesters.html']");
     page.wait_for_text("#notes", "The unflushed lines of about 17");
     page.click("#compare");
-    page.wait_for_text("#size", "TB a day, that makes 7 to 17");
+    page.wait_for_text("#size", "TB a day and replication factor 2, about 7 to 17");
     page.assert_console_is_clean();
 }
 

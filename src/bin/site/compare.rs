@@ -92,7 +92,7 @@ fn assumptions() -> Markup {
     html! {
         p class="assumed" id="assumed" {
             "Assumes " (number("megabytes")) " MB/s of logs (or "
-            input type="text" form="clusters" name="per_day" aria-label="GB or TB a day" placeholder="… GB or TB" size="9";
+            input type="text" form="clusters" name="per_day" aria-label="GB or TB a day" placeholder="… GB or TB" size="11";
             " a day) in " (number("streams")) " streams, a stream limit of " (number("stream_limit")) ", pushes of "
             (number("streams_per_push")) " " span id="streams" { "stream" } ", and each ingester down " (number("down_minutes"))
             " min a month."

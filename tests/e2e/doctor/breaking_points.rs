@@ -47,7 +47,7 @@ fn the_chosen_pod_gets_a_card_and_is_the_one_that_the_simulator_loses() {
             if index == 5 { ("UNHEALTHY", 1_799_999_000) } else { ("ACTIVE", 1_800_000_000) };
         json!({
             "id": format!("acme-{index}"), "zone": format!("zone-{}", index % 3), "state": state,
-            "timestamp": heartbeat, "tokens": [index * 700_000_000 + 1],
+            "timestamp": heartbeat, "tokens": [index * 300_000_000 + 1, index * 350_000_000 + 2_000_000_000],
         })
     };
     page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());

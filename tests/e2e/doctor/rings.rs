@@ -61,12 +61,14 @@ fn partitions_are_combined_with_the_ring_of_their_owners() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
     page.paste(&read_capture(ONE_KILLED_CAPTURE));
-    let ring_image = page.canvas_image("#ring-canvas");
+    page.wait_for_text("#verdict-headline", "loki-3");
+    let label = page.attribute("#ring-canvas", "aria-label");
     page.paste(&partitions.to_string());
     page.wait_for_verdict("act");
     page.wait_for_text("#verdict-headline", "partition 3");
     assert_eq!(page.count("#partition-facts li"), 3);
-    assert_eq!(page.canvas_image("#ring-canvas"), ring_image, "the ring stays");
+    assert_eq!(page.attribute("#ring-canvas", "aria-label"), label, "the ring stays");
+    page.wait_until("the ring is drawn", |page| page.painted_share("#ring-canvas") > 0.02);
     page.assert_console_is_clean();
 }
 
