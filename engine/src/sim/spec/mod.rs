@@ -154,6 +154,8 @@ impl RunSpec {
         let mut value = serde_json::to_value(self).unwrap_or_default();
         add_omitted_options(&mut value, &self.options);
         value["settings"] = serde_json::to_value(self.settings).unwrap_or_default();
+        // It is omitted while it is off, and only what is there can be set.
+        value["settings"]["index"]["worst_case"] = self.settings.index.worst_case.into();
         apply_settings(&mut value, settings)?;
         Self::parse(&value.to_string())
     }
