@@ -93,7 +93,7 @@ impl WhatifCommand {
             document.paragraph(&answer.detail);
             for note in Supplement::of(&query).notes {
                 document.blank_line();
-                document.paragraph(&format!("{}: {}", note.title, note.text));
+                document.paragraph(format!("{}: {}", note.title, note.text));
             }
             document.blank_line();
             document.verbatim(AnswerTable::of(&answer).to_text());

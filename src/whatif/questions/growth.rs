@@ -129,7 +129,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     };
     let tenant = query.tenant();
     let warning = match tenant.advise(tenant.outlook(&releases(query))) {
-        Some(_) => "Check the stream limit first. ",
+        Some(_) => ", but check the stream limit first",
         None => "",
     };
     WhatIfAnswer {
@@ -138,7 +138,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             if added == 1 { "it gets" } else { "they get" },
             ChartUnit::Share.format(moved_share.rounded(moved_share.value))
         ),
-        detail: format!("{warning}The busiest ingester {load_clause}, copies included. {second_sentence}"),
+        detail: format!("The busiest ingester {load_clause}, copies included{warning}. {second_sentence}"),
         method: format!(
             "Median of {} random rings with 128 tokens per ingester; lines show 90\u{202f}% of the runs",
             query.runs
