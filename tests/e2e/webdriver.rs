@@ -230,6 +230,8 @@ impl Driver {
         let (command, port) = browser.driver_command();
         let mut process = Command::new("sh")
             .args(["-c", GUARD_SCRIPT, &command])
+            // The headless shell saves downloads in its working directory.
+            .current_dir(env!("CARGO_TARGET_TMPDIR"))
             .process_group(0)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())

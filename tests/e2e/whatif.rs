@@ -121,7 +121,7 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     page.navigate("whatif/compare.html?ingesters=5&after_ingesters=3");
     page.wait_for_text("#route", "Remove ingester-4");
     page.click("#at-once");
-    page.wait_for_text("#route .heading", "Queries lack recent logs");
+    page.wait_for_text("#route .heading", "Queries can lack recent logs");
     page.click("#watch");
     page.wait_for_text("main", "loki-ingester-4 is prepared for shutdown");
     page.assert_console_is_clean();

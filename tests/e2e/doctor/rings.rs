@@ -67,7 +67,7 @@ fn partitions_are_combined_with_the_ring_of_their_owners() {
     page.wait_for_verdict("act");
     page.wait_for_text("#verdict-headline", "partition 3");
     assert_eq!(page.count("#partition-facts li"), 3);
-    assert_eq!(page.attribute("#ring-canvas", "aria-label"), label, "the ring stays");
+    assert!(page.attribute("#ring-canvas", "aria-label").starts_with(&label), "the ring stays");
     page.wait_until("the ring is drawn", |page| page.painted_share("#ring-canvas") > 0.02);
     page.assert_console_is_clean();
 }

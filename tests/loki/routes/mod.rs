@@ -15,6 +15,7 @@ use workloads::Workloads;
 /// The real ring has other tokens, and the client only has some streams.
 const SHARE_TOLERANCE: f64 = 0.1;
 
+#[allow(clippy::print_stdout, reason = "the manual quotes these results")]
 fn assert_route_is_safe(name: &str, settings: &str) {
     let query = WhatIfQuery::from_link(&format!("compare.html?{settings}")).unwrap();
     let mut route = comparison_route(&query).unwrap();

@@ -1,5 +1,7 @@
 //! A client that numbers its log lines, and so knows which of them an answer lacks. It never retries.
 
+#![allow(clippy::disallowed_types, reason = "a real Loki runs by the real clock")]
+
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
