@@ -50,12 +50,23 @@ fn a_warning_that_is_not_understood_is_named_and_prevents_healthy_while_it_is_re
     for (line, is_healthy) in [
         (format!("level=warn ts={now} msg=gremlins"), false),
         (format!("<td>level=warn ts={now} msg=gremlins</td>"), false),
+        (format!(r#"level=error ts={now} msg=gremlins err="context canceled""#), false),
+        (format!(r#"level=error ts={now} msg="gremlins: the API is deprecated""#), false),
+        (format!(r#"level=warn ts={now} msg="lines from gremlins will be ignored""#), false),
         ("level=warn ts=2026-03-02T05:00:00Z msg=gremlins".to_owned(), true),
     ] {
         fs::write(folder.join("a.log"), &line).unwrap();
         let report = check(&folder, &["rings", "a.log"]);
         assert_eq!(report["verdict"] == "healthy", is_healthy, "{report}");
         assert!(report["findings"].to_string().contains("gremlins"), "{report}");
+    }
+    for routine in [
+        r#"msg="failed mapping AST" err="context canceled""#,
+        r#"message="closing iterator" error="context canceled""#,
+        r#"msg="table manager is deprecated""#,
+    ] {
+        fs::write(folder.join("a.log"), format!("level=warn ts={now} {routine}")).unwrap();
+        assert_eq!(check(&folder, &["rings", "a.log"])["verdict"], "healthy", "{routine}");
     }
 }
 

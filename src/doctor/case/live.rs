@@ -6,7 +6,7 @@ use super::{ClusterInputs, DetectedInput, UnusableInput};
 use crate::cluster::access::discovery::LiveAccess;
 use crate::cluster::command::Environment;
 use crate::doctor::finding::{Diagnostic, FindingKind, Stage, Step};
-use crate::doctor::rings::{ClusterDiagnosis, Verdict};
+use crate::doctor::rings::{ClusterDiagnosis, Finding, Verdict};
 
 impl ClusterInputs<'_> {
     /// Says that the inputs were read from Kubernetes, so that the advice doesn't ask the user to paste them.
@@ -57,9 +57,19 @@ impl ClusterDiagnosis {
 
         let index = self.findings.partition_point(|other| other.verdict < Verdict::CantTell);
         if index == 0 {
-            (self.verdict, self.since, self.avoid) = (Verdict::CantTell, None, None);
-            (self.headline, self.first) = (finding.what.clone(), finding.first.clone());
+            self.lead_with(finding);
+        } else {
+            self.findings.insert(index, finding);
         }
-        self.findings.insert(index, finding);
+    }
+
+    /// Makes a finding the first one, and takes the verdict and the headline from it.
+    pub(super) fn lead_with(&mut self, finding: Finding) {
+        self.verdict = finding.verdict;
+        self.since = None;
+        self.avoid = None;
+        self.headline.clone_from(&finding.what);
+        self.first.clone_from(&finding.first);
+        self.findings.insert(0, finding);
     }
 }

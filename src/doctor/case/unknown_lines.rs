@@ -7,8 +7,19 @@ use crate::doctor::logs::{LogReport, LogTime, UnknownLine};
 use crate::doctor::rings::ClusterDiagnosis;
 use crate::doctor::rings::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
 
-/// A healthy Loki warns whenever a caller gives up, and about its settings when it starts.
-const ROUTINE_PHRASES: [&str; 3] = ["context canceled", "deprecated", "will be ignored"];
+/// A healthy Loki logs these, with `context canceled`, whenever the caller of a query gives up.
+const CANCELLED_QUERY_MESSAGES: [&str; 6] = [
+    "closing iterator",
+    "error health checking",
+    "error notifying frontend about finished query",
+    "error notifying scheduler about finished query",
+    "error processing requests",
+    "failed mapping AST",
+];
+
+/// It warns about its settings in these words when it starts.
+const SETTING_NOTICES: [&str; 4] =
+    [" is deprecated", " are deprecated", " has been deprecated", " will be ignored in favour of "];
 
 /// They prevent Healthy, unless they ended well before `rings_at`, the time of the newest ring.
 pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at: Option<i64>) {
@@ -16,8 +27,8 @@ pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at
         let times = rings_at.zip(last_possible_time(line, log));
         times.is_none_or(|(now, last)| now - unix_secs(last) <= MAX_LOG_AGE_SECS)
     };
-    let mut unknown =
-        log.unknown.iter().filter(|line| !ROUTINE_PHRASES.iter().any(|phrase| line.text.contains(phrase)));
+    // The kinds that the report had no room for may be anything.
+    let mut unknown = log.unknown.iter().filter(|line| log.unknown_others > 0 || !is_routine(line));
     let current = unknown.clone().find(may_be_current);
     let Some(example) = current.or(unknown.next()) else { return };
     let (verdict, step) = match current {
@@ -37,11 +48,15 @@ pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at
         return;
     }
     finding.explain("The rings show nothing wrong, but such a line may report a problem that no ring shows.");
-    diagnosis.verdict = verdict;
-    diagnosis.since = None;
-    diagnosis.headline.clone_from(&finding.what);
-    diagnosis.first = finding.first.clone();
-    diagnosis.findings.insert(0, finding);
+    diagnosis.lead_with(finding);
+}
+
+fn is_routine(line: &UnknownLine) -> bool {
+    if line.text.ends_with("context canceled") {
+        CANCELLED_QUERY_MESSAGES.iter().any(|message| line.example.text.contains(message))
+    } else {
+        line.level == "warn" && SETTING_NOTICES.iter().any(|notice| line.text.contains(notice))
+    }
 }
 
 /// A report only keeps the first line of each kind.
