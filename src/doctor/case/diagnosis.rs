@@ -8,8 +8,8 @@ use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
 use crate::cluster::platform::neutralize_commands;
-use crate::doctor::config;
-use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
+use crate::doctor::config::{self, ConfigFinding, ConfigReport};
+use crate::doctor::finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
 use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::conclusion::conclude;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
@@ -22,7 +22,7 @@ pub struct CheckResult {
     /// The diagnosis: the verdict and its findings.
     pub situation: ClusterDiagnosis,
     /// Contradictions between endpoint responses, logs and configs, most severe first.
-    pub together: Vec<config::ConfigFinding>,
+    pub together: Vec<ConfigFinding>,
 }
 
 /// Diagnoses processes, logs and configs together. A `/ring` response without a timestamp is assumed to be
@@ -57,15 +57,7 @@ pub(super) fn check_all(
     let told_by_log = log
         .filter(|_| processes.is_empty())
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
-    // Processes that share a file share its mistakes.
-    let mut seen = BTreeSet::new();
-    let own_findings = config_reports
-        .iter()
-        .flat_map(|report| report.findings.iter().map(move |finding| (report, finding)))
-        .filter(|(_, finding)| told_by_log.is_none_or(|told| !std::ptr::eq(told, *finding)))
-        .filter(move |(_, finding)| seen.insert((Verdict::from(finding.severity), finding.what.clone())))
-        .map(|(report, finding)| report.weigh(finding));
-    let own_findings = own_findings.filter(|finding| {
+    let own_findings = distinct_findings(&config_reports, told_by_log).filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
     });
     let differences =
@@ -123,6 +115,23 @@ pub(super) fn check_all(
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     contradictions.sort_by_key(|finding| Verdict::from(finding.severity));
     CheckResult { situation: diagnosis, together: contradictions }
+}
+
+/// Processes that share a file share its mistakes. Of equal findings, the one with the best proof stays.
+fn distinct_findings<'a>(
+    reports: &[&'a ConfigReport],
+    except: Option<&ConfigFinding>,
+) -> impl Iterator<Item = Diagnostic<'a>> + use<'a> {
+    let mut weighed: Vec<_> = reports
+        .iter()
+        .flat_map(|&report| report.findings.iter().map(move |finding| (finding, report.weigh(finding))))
+        .filter(|(finding, _)| except.is_none_or(|other| !std::ptr::eq(other, *finding)))
+        .collect();
+    weighed.sort_by_key(|(_, diagnostic)| diagnostic.basis == Basis::Assumed);
+
+    let mut seen = BTreeSet::new();
+    weighed.retain(|&(finding, ref diagnostic)| seen.insert((diagnostic.verdict, &finding.what)));
+    weighed.into_iter().map(|(_, diagnostic)| diagnostic)
 }
 
 /// Keeps the other inputs from making the cluster count as healthy.
