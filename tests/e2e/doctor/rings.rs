@@ -262,6 +262,8 @@ fn first_command_can_be_copied() {
     let commands = page.texts("#verdict-first pre");
     let [command] = &commands[..] else { panic!("one command: {commands:?}") };
     assert!(command.starts_with("for pod in "), "{command}");
+    // A full browser grants this to every page, but the headless shell doesn't.
+    page.devtools("Browser.grantPermissions", json!({ "permissions": ["clipboardSanitizedWrite"] }));
     page.click("#verdict-first [data-testid=copy-command]");
     page.wait_for_text("#said", "Copied");
     page.click("#table-filter");
