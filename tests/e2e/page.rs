@@ -41,6 +41,8 @@ pub(crate) enum ColorScheme {
 impl Screen {
     /// A laptop with the light scheme.
     pub(crate) const DESKTOP: Self = Self { width: 1440, height: 900, scheme: ColorScheme::Light };
+    /// Too narrow for My cluster's three columns, so the ring keeps its size whatever stands beside it.
+    pub(crate) const SMALL_LAPTOP: Self = Self { width: 1200, ..Self::DESKTOP };
     /// A phone with the light scheme.
     pub(crate) const PHONE: Self = Self { width: 390, height: 844, scheme: ColorScheme::Light };
 

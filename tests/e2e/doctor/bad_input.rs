@@ -4,6 +4,7 @@
 use serde_json::{Value, json};
 
 use super::reader::{ClusterPage, from_json, read_capture};
+use crate::page::Screen;
 use crate::server::Site;
 
 const RING_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
@@ -72,13 +73,13 @@ fn bad_input_is_explained_and_the_last_good_ring_stays() {
 fn fifty_megabytes_are_refused_and_the_ring_stays() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
+    page.set_screen(Screen::SMALL_LAPTOP);
     page.paste(&read_capture(RING_CAPTURE));
     let before = page.ring_snapshot();
     let assert_refused = |source: &str| {
         page.wait_for_any_text("[data-testid=input-problem]");
         let shown = page.ring_snapshot();
-        assert_eq!(shown["rows"], before["rows"], "{source}");
-        page.wait_until("the ring is drawn", |page| page.painted_share("#ring-canvas") > 0.02);
+        assert_eq!((&shown["rows"], &shown["picture"]), (&before["rows"], &before["picture"]), "{source}");
         assert!(shown["verdict"].to_string().contains("couldn’t be read"), "{source}");
         page.click("[data-testid=input-remove]");
         page.wait_until("the message goes", |page| page.count("[data-testid=input]") == 0);
