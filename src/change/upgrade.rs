@@ -20,6 +20,21 @@ pub(crate) struct Upgrade {
     pub(crate) to: Cluster,
 }
 
+/// The samples that have been simulated. Clusters that differ only in size often have the same one.
+#[derive(Default)]
+pub(crate) struct SampleCache(Vec<(ChangeScript, ChangeRun)>);
+
+impl SampleCache {
+    fn run(&mut self, script: ChangeScript) -> Result<ChangeRun, SimulationError> {
+        if let Some((_, run)) = self.0.iter().find(|(known, _)| *known == script) {
+            return Ok(run.clone());
+        }
+        let run = script.run()?;
+        self.0.push((script, run.clone()));
+        Ok(run)
+    }
+}
+
 impl Upgrade {
     pub(crate) fn restart(cluster: Cluster) -> Self {
         Self { to: cluster.restarted(), from: cluster }
@@ -65,10 +80,18 @@ impl Upgrade {
 
     /// All batches of a rollout behave alike, so this simulates a sample, and repeats what happens there.
     pub(crate) fn estimate(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
+        self.estimate_with(seed, &mut SampleCache::default())
+    }
+
+    pub(crate) fn estimate_with(
+        &self,
+        seed: u64,
+        cache: &mut SampleCache,
+    ) -> Result<ChangeRun, SimulationError> {
         let sample = self.sample();
         let mut script = sample.script();
         script.cluster.seed = seed;
-        let mut run = script.run()?;
+        let mut run = cache.run(script)?;
         let [total, simulated] = [self, &sample].map(|upgrade| upgrade.to.batches().len() as u32);
         if self.restarts_pods() && total > simulated {
             extrapolate(&mut run.outcome, total, simulated);
@@ -145,7 +168,8 @@ fn keep_pods(set: &mut PodSet, ordinals: &[usize]) {
 
 /// Extends an outcome from `simulated_batches` restart batches to `total_batches` by repeating its failures.
 fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batches: u32) {
-    let (cycle_duration, total_duration) = (outcome.lasts, outcome.lasts * total_batches / simulated_batches);
+    let cycle_duration = outcome.lasts;
+    let total_duration = cycle_duration * total_batches / simulated_batches;
     let first_cycle_failures = std::mem::take(&mut outcome.failing);
     let mut offset = Duration::ZERO;
     while offset < total_duration && !cycle_duration.is_zero() {

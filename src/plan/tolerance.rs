@@ -1,7 +1,7 @@
 //! Computes how many losses a ring tolerates and how its load is spread, by applying dskit's rules across the
 //! ring's tokens.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::internal::push_replicas;
 
@@ -205,14 +205,17 @@ impl Rings {
         ranges_only_on_selected.fold(0.0, |sum, (_, share)| sum + share)
     }
 
-    /// The ingesters of each of `count` evenly spaced keys.
-    pub(crate) fn sample_replicas(&self, count: u32) -> Vec<Vec<&str>> {
+    /// Which of `count` evenly spaced keys each ingester gets, by their index.
+    pub(crate) fn sample_keys(&self, count: usize) -> BTreeMap<String, Vec<usize>> {
+        let spacing = u32::MAX / count as u32;
         let mut buffer = LookupBuffer::default();
-        let replicas_at = |index: u32| {
-            let replicas = push_replicas(&self.ring, u32::MAX / count * index, &mut buffer);
-            replicas.iter().map(|replica| &**self.ring.id(*replica)).collect()
-        };
-        (0..count).map(replicas_at).collect()
+        let mut keys = vec![Vec::new(); self.ring.instances().len()];
+        for index in 0..count {
+            for replica in push_replicas(&self.ring, spacing * index as u32, &mut buffer) {
+                keys[*replica as usize].push(index);
+            }
+        }
+        self.ring.instances().iter().map(|(id, _)| id.to_string()).zip(keys).collect()
     }
 
     /// The median over rings with random tokens, because a single one can be off by a tenth.
@@ -241,13 +244,22 @@ impl Rings {
         let (mut moved_streams, mut moved_copies) = (0.0, 0.0);
         let (mut old_buffer, mut new_buffer) = (LookupBuffer::default(), LookupBuffer::default());
         let old_indices: Vec<_> = rings[1].instances().iter().map(|(id, _)| rings[0].index_of(id)).collect();
+        // Tells whether an ingester had a key, without a search through the key's replicas.
+        let mut last_old_keys = vec![None; loads[0].len()];
         for (key, share) in key_shares(&keys) {
             let old = push_replicas(&rings[0], key, &mut old_buffer);
             let new = push_replicas(&rings[1], key, &mut new_buffer);
-            old.iter().for_each(|index| loads[0][*index as usize] += share);
-            new.iter().for_each(|index| loads[1][*index as usize] += share);
-            let is_new = |index: &&u32| old_indices[**index as usize].is_none_or(|it| !old.contains(&it));
-            let added_count = new.iter().filter(is_new).count();
+            for index in old {
+                loads[0][*index as usize] += share;
+                last_old_keys[*index as usize] = Some(key);
+            }
+            let mut added_count = 0_usize;
+            for index in new {
+                loads[1][*index as usize] += share;
+                if old_indices[*index as usize].is_none_or(|old| last_old_keys[old as usize] != Some(key)) {
+                    added_count += 1;
+                }
+            }
             moved_streams += if added_count > 0 || old.len() != new.len() { share } else { 0.0 };
             moved_copies += share * added_count as f64 / new.len().max(1) as f64;
         }
@@ -259,7 +271,10 @@ impl Rings {
 /// The keys at which the replica set changes, sampled down to at most `MAX_LOOKUPS`.
 fn boundary_keys(ring: &Ring) -> Vec<u32> {
     let tokens = ring.topology().tokens();
-    tokens.iter().copied().step_by(tokens.len().div_ceil(MAX_LOOKUPS).max(1)).collect()
+    match tokens.len().div_ceil(MAX_LOOKUPS) {
+        0 | 1 => tokens.to_vec(),
+        step => tokens.iter().copied().step_by(step).collect(),
+    }
 }
 
 /// Pairs each key with the share of the key space between it and the next key.

@@ -8,6 +8,7 @@ use ringside_engine::internal::IndexIntervals;
 use crate::change::driver::RecordedRun;
 use crate::change::release::Mode;
 use crate::change::route::ChangeRoute;
+use crate::change::upgrade::SampleCache;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::zone_sizes::even_zone_sizes;
@@ -201,9 +202,10 @@ impl Comparison {
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {
+        let mut cache = SampleCache::default();
         let costs = self.shapes.map(|shape| {
             shape.spare()?;
-            typical_restart(shape)
+            typical_restart(shape, &mut cache)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {

@@ -54,10 +54,11 @@ impl Comparison {
         }
         let tenant = self.assumptions.tenant;
         // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
-        if self.limit.refused_share > 0.0
-            || self.limit.needed_limit > 1.05 * tenant.outlook(&[route.start]).needed_limit
+        if let Some(advice) = tenant.advise(self.limit)
+            && (self.limit.refused_share > 0.0
+                || self.limit.needed_limit > 1.05 * tenant.outlook(&[route.start]).needed_limit)
         {
-            sentences.extend(tenant.advise(self.limit));
+            sentences.push(advice);
         }
         (!sentences.is_empty()).then(|| StepText { title: PREPARATION.into(), text: sentences.join(" ") })
     }

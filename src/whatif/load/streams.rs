@@ -35,11 +35,21 @@ pub(crate) struct LimitOutlook {
     pub(crate) needed_limit: f64,
 }
 
-/// Which of the sampled streams each ingester has had.
+/// Follows a sample of the tenant's streams through some rings.
 struct StreamCounter {
     tenant: Tenant,
     key_count: usize,
-    held: BTreeMap<String, Vec<bool>>,
+    pods: BTreeMap<String, PodKeys>,
+}
+
+/// The sampled keys of one ingester.
+#[derive(Default)]
+struct PodKeys {
+    /// In the latest ring that has this ingester.
+    current: Vec<usize>,
+    /// For each key, whether any ring has sent it here.
+    is_held: Vec<bool>,
+    held_count: usize,
 }
 
 /// The part of the tenant's limit that each ingester of `set` allows.
@@ -51,43 +61,52 @@ fn limit_share(release: Release, set: &PodSet) -> f64 {
 impl StreamCounter {
     fn new(tenant: Tenant, releases: &[Release]) -> Self {
         let largest = releases.iter().map(|release| release.shape.ingesters).max().unwrap_or(1);
-        Self { tenant, key_count: KEYS_PER_INGESTER * largest, held: BTreeMap::new() }
+        Self { tenant, key_count: KEYS_PER_INGESTER * largest, pods: BTreeMap::new() }
     }
 
-    fn count(&self, pod: &str) -> f64 {
-        let held = self.held.get(pod).into_iter().flatten().filter(|is_held| **is_held).count();
-        self.tenant.streams as f64 * held as f64 / self.key_count as f64
+    fn to_streams(&self, key_count: usize) -> f64 {
+        self.tenant.streams as f64 * key_count as f64 / self.key_count as f64
     }
 
     /// Sends all streams to the ring of `release`.
-    fn enter(&mut self, release: Release) -> LimitOutlook {
-        let rings = release.rings();
-        let replicas = rings.sample_replicas(self.key_count as u32);
-        let mut outlook = LimitOutlook::default();
-        for pod in release.ingester_sets().iter().flat_map(PodSet::pod_names) {
-            self.held.entry(pod).or_insert_with(|| vec![false; self.key_count]);
-        }
-        for (key, pods) in replicas.iter().enumerate() {
-            for pod in pods {
-                self.held.get_mut(*pod).into_iter().for_each(|held| held[key] = true);
+    fn enter(&mut self, release: Release) {
+        for (name, keys) in release.rings().sample_keys(self.key_count) {
+            let pod = self
+                .pods
+                .entry(name)
+                .or_insert_with(|| PodKeys { is_held: vec![false; self.key_count], ..PodKeys::default() });
+            for key in &keys {
+                pod.held_count += usize::from(!pod.is_held[*key]);
+                pod.is_held[*key] = true;
             }
+            pod.current = keys;
         }
+    }
 
-        let mut full = Vec::new();
+    fn outlook_after(&mut self, release: Release) -> LimitOutlook {
+        self.enter(release);
+        let mut outlook = LimitOutlook::default();
+        let mut pods_with_room = Vec::new();
+        let mut is_any_full = false;
         for set in release.ingester_sets() {
-            for pod in set.pod_names() {
-                let filling_limit = self.count(&pod) / limit_share(release, &set);
+            for name in set.pod_names() {
+                let pod = &self.pods[&name];
+                let filling_limit = self.to_streams(pod.held_count) / limit_share(release, &set);
                 outlook.needed_limit = outlook.needed_limit.max(filling_limit * TOKEN_MARGIN);
                 if self.tenant.limit > 0 && filling_limit >= self.tenant.limit as f64 {
-                    full.push(pod);
+                    is_any_full = true;
+                } else {
+                    pods_with_room.push(pod);
                 }
             }
         }
-        if !full.is_empty() {
-            let has_room = |pod: &&&str| full.iter().all(|other| other != **pod);
-            let refused = replicas
-                .iter()
-                .filter(|pods| pods.iter().filter(has_room).count() < push_quorum(release.write_factor));
+
+        if is_any_full {
+            let mut accepted_copies = vec![0; self.key_count];
+            for key in pods_with_room.iter().flat_map(|pod| &pod.current) {
+                accepted_copies[*key] += 1;
+            }
+            let refused = accepted_copies.iter().filter(|count| **count < push_quorum(release.write_factor));
             outlook.refused_share = refused.count() as f64 / self.key_count as f64;
         }
         outlook
@@ -100,12 +119,13 @@ impl Tenant {
         let mut releases = releases.to_vec();
         releases.dedup_by_key(|release| (release.write_ring(), release.shape.replication_factor));
         let mut counter = StreamCounter::new(self, &releases);
-        releases.iter().map(|release| counter.enter(*release)).fold(LimitOutlook::default(), |worst, next| {
-            LimitOutlook {
+        releases.iter().map(|release| counter.outlook_after(*release)).fold(
+            LimitOutlook::default(),
+            |worst, next| LimitOutlook {
                 refused_share: worst.refused_share.max(next.refused_share),
                 needed_limit: worst.needed_limit.max(next.needed_limit),
-            }
-        })
+            },
+        )
     }
 
     /// What happens, and the setting that avoids it. `None` if the limit has room.
@@ -126,17 +146,16 @@ impl Tenant {
     }
 
     pub(crate) fn draw(self, releases @ [now, after]: [Release; 2]) -> Markup {
-        let mut since_now = StreamCounter::new(self, &releases);
+        let mut counter = StreamCounter::new(self, &releases);
         let groups = [("Now", now), ("After", after)].map(|(label, release)| {
-            let mut settled = StreamCounter::new(self, &releases);
-            settled.enter(release);
-            since_now.enter(release);
+            counter.enter(release);
             let sets = release.ingester_sets();
             let mut bars = Vec::new();
             for (zone, set) in sets.iter().enumerate() {
                 for pod in set.pod_names() {
-                    let load = settled.count(&pod);
-                    bars.push(LoadBar { zone, load, stale: since_now.count(&pod) - load, pod });
+                    let keys = &counter.pods[&pod];
+                    let load = counter.to_streams(keys.current.len());
+                    bars.push(LoadBar { zone, load, stale: counter.to_streams(keys.held_count) - load, pod });
                 }
             }
             let line =

@@ -14,7 +14,7 @@ use crate::change::cluster::{Cluster, PodSet};
 use crate::change::driver::{ChangeRun, ChangeScript};
 use crate::change::harm::Harm;
 use crate::change::stage::{Stage, StageEnd};
-use crate::change::upgrade::{MAX_PODS_PER_SET, Upgrade};
+use crate::change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use crate::sim::{Command, GoDuration, SimulationError};
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
@@ -113,7 +113,11 @@ impl RolloutSample {
 
 impl RestartPlan {
     pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Result<Vec<f64>, WhatifError> {
-        let run = self.run(seed.wrapping_add(u64::from(run_index)))?;
+        self.measure(seed.wrapping_add(u64::from(run_index)), &mut SampleCache::default())
+    }
+
+    fn measure(&self, seed: u64, cache: &mut SampleCache) -> Result<Vec<f64>, WhatifError> {
+        let run = self.run(seed, cache)?;
         let outcome = &run.outcome;
         let lasts = outcome.lasts.as_secs_f64().max(1.0);
         let weighted_secs = |kind: RequestKind| {
@@ -139,13 +143,13 @@ impl RestartPlan {
         .encode())
     }
 
-    fn run(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
+    fn run(&self, seed: u64, cache: &mut SampleCache) -> Result<ChangeRun, SimulationError> {
         if self.interval_secs.is_some() {
             let mut script = self.script();
             script.cluster.seed = seed;
             return script.run();
         }
-        let mut run = Upgrade::restart(self.cluster.clone()).estimate(seed)?;
+        let mut run = Upgrade::restart(self.cluster.clone()).estimate_with(seed, cache)?;
         // The run may only have had some of the pods.
         let batch = self.cluster.batches().swap_remove(0);
         let share = self
@@ -163,9 +167,9 @@ impl RestartPlan {
 }
 
 /// What this question answers for `shape`, with the defaults for all else.
-pub(crate) fn typical_restart(shape: ClusterShape) -> Option<DataPoint> {
+pub(crate) fn typical_restart(shape: ClusterShape, cache: &mut SampleCache) -> Option<DataPoint> {
     let plan = RestartPlan { shape, cluster: shape.cluster(), interval_secs: None, down_secs: 0 };
-    let runs = (0..RESTART.runs).map(|index| plan.sample(1, index).ok()).collect::<Option<_>>()?;
+    let runs = (1..=RESTART.runs).map(|seed| plan.measure(seed.into(), cache).ok()).collect::<Option<_>>()?;
     Some(DataPoint { at: String::new(), metrics: rollout_metrics(&runs) })
 }
 
@@ -279,7 +283,8 @@ impl RestartPlan {
     /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
     /// queries succeed but silently miss these streams.
     fn missing_stream_share(&self) -> f64 {
-        let (shape, overlap) = (self.shape, self.overlapping_batches());
+        let shape = self.shape;
+        let overlap = self.overlapping_batches();
         let missing_share = |batches: &[Vec<String>]| {
             let down = batches.concat();
             let down_in =
