@@ -52,9 +52,10 @@ pub(super) fn route(comparison: &Comparison) -> Markup {
     let tone = |run: &RecordedRun| if run.harm.is_safe() { "" } else { "bad" };
     html! {
         div class="heading" {
-            h2 { (verdict.heading) }
+            h2 class="in-steps" { (verdict.heading) }
             p class={ "in-steps " (in_steps.map_or("", tone)) } { (verdict.in_steps) }
             @if let Some((_, run)) = at_once {
+                h2 class="at-once" { "Without the steps" }
                 p class={ "at-once " (tone(run)) } { (verdict.at_once) }
                 div class="choices" role="radiogroup" aria-label="The way there" {
                     label { input type="radio" name="way" class="changed" checked; span { "These steps" } }
