@@ -1,20 +1,17 @@
 //! What the ring means for pushes, queries and log lines, and which pods can restart.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use leptos::prelude::*;
 
 use crate::base::text::{format_short_list, plural};
+use crate::change::route::step::{RouteTimers, Wait};
 use crate::cluster::history::ChangeKind;
 use crate::loki::service::Availability;
 use crate::web::doctor::losses::{Losses, Restarts};
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::effects::effect_row;
 use crate::whatif::breaking_points::Effect;
-
-/// How long the index of an ingester that flushed and left can take to reach the queriers.
-const INDEX_DELAY_MINUTES: u64 = 25;
 
 #[component]
 pub(super) fn StatusRows() -> impl IntoView {
@@ -36,10 +33,10 @@ pub(super) fn StatusRows() -> impl IntoView {
 /// A ring can't show that lines are safe. It can show that so many ingesters left that a query may skip the last copy.
 fn describe_danger_to_lines(session: ClusterSession, replication_factor: usize) -> Option<Effect> {
     let now = session.current_frame()?.at;
+    let index_delay = Wait::IndexAfterFlush.duration(RouteTimers::default());
     let count = session.with_selected_source(|source| {
         let past = source.history.changes().rev().skip_while(|change| change.at > now);
-        let recent = past
-            .take_while(|change| now.since(change.at) < Some(Duration::from_secs(60 * INDEX_DELAY_MINUTES)));
+        let recent = past.take_while(|change| now.since(change.at) < Some(index_delay));
         let departures = recent.filter(|change| matches!(change.what, ChangeKind::Left(_)));
         departures.map(|change| &change.id).collect::<BTreeSet<_>>().len()
     })?;
@@ -47,9 +44,10 @@ fn describe_danger_to_lines(session: ClusterSession, replication_factor: usize) 
         level: Availability::NoSpare,
         title: "Log lines may be hidden or lost",
         detail: format!(
-            "{} left the ring in the last {INDEX_DELAY_MINUTES} minutes. Queries can lack recent lines, unless those \
+            "{} left the ring in the last {} minutes. Queries can lack recent lines, unless those \
              pods are back with their volumes. Keep the volumes.",
-            plural(count as u64, "ingester")
+            plural(count as u64, "ingester"),
+            index_delay.as_secs() / 60
         ),
     })
 }
