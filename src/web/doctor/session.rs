@@ -219,8 +219,10 @@ impl ClusterSession {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
         let followed = RwSignal::new(None::<FollowedCluster>);
         let followed_config = followed_config(followed);
+        // A memo of its own, so that a new log or ring doesn't have the configurations examined again.
+        let setup = Memo::new(move |_| files.with(|files| setup_files(files)));
         let configs = Memo::new(move |_| {
-            let mut configs = files.with(|files| parsed_configs(files));
+            let mut configs = setup.with(|setup| examine_setup(setup));
             configs.extend(followed_config.get());
             Arc::new(configs)
         });
@@ -413,10 +415,10 @@ fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<N
     })
 }
 
-fn parsed_configs(files: &[InputFile]) -> Vec<NamedConfigReport> {
+fn setup_files(files: &[InputFile]) -> Vec<SetupFile> {
     let setup = files.iter().filter_map(|file| match &file.content {
         FileContent::Config(file) => Some(SetupFile::clone(file)),
         _ => None,
     });
-    examine_setup(&setup.collect::<Vec<_>>())
+    setup.collect()
 }
