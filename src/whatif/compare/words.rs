@@ -135,7 +135,8 @@ impl Comparison {
 
     /// A clause about the second cluster.
     fn describe_row(&self, row: &Row) -> String {
-        let ([now, after], [now_text, after_text]) = (self.shapes, row.texts());
+        let [now, after] = self.shapes;
+        let [now_text, after_text] = row.texts();
         let pushes_ratio =
             self.row(Metric::FailedPushes).and_then(Row::ratio).filter(|ratio| *ratio >= LARGE_RATIO);
         match (row.metric, row.trend, after.spare().unwrap_or(0)) {
@@ -178,7 +179,8 @@ impl Comparison {
 
     /// At most two sentences: the reason or the way there, and the other side of the trade.
     pub(super) fn detail(&self) -> String {
-        let ([now, after], deciding) = (self.shapes, &self.rows[0]);
+        let [now, after] = self.shapes;
+        let deciding = &self.rows[0];
         let Some(spare) = after.spare() else {
             let needed = push_quorum(after.replication_factor);
             return format!(

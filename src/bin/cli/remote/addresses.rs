@@ -96,7 +96,7 @@ impl Addresses {
         let shares_origin = |other: &Address| {
             other.origin == address.origin && other.last_segment() != address.last_segment()
         };
-        let segment = address.last_segment().filter(|_| self.addresses.iter().any(shares_origin));
+        let segment = if self.addresses.iter().any(shares_origin) { address.last_segment() } else { None };
         match address.pod().or(segment) {
             Some(pod) => (pod.to_owned(), None),
             None => (address.host_and_port(), Some(address.host_and_port())),

@@ -30,7 +30,7 @@ pub(crate) fn Disagreements() -> impl IntoView {
             let is_unresponsive = |source: &Source| source.history.failure_at(at).is_some();
             let frames = frames_at(sources, at).into_iter().zip(sources);
             let frames: Vec<_> =
-                frames.map(|(frame, source)| frame.filter(|_| !is_unresponsive(source))).collect();
+                frames.map(|(frame, source)| if is_unresponsive(source) { None } else { frame }).collect();
             if frames.iter().flatten().count() < 2 {
                 return None;
             }
