@@ -7,6 +7,7 @@ use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::StoredRing;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
 use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
+pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};

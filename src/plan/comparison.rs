@@ -1,5 +1,7 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
+use ringside_engine::internal::LoadChange;
+
 use super::PlanError;
 use super::concerns::doubt::Doubt;
 use super::context::PlanContext;
@@ -9,7 +11,7 @@ use super::deployment::{
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
-use super::tolerance::{LoadChange, LossImpact, RingMember, Rings};
+use super::tolerance::{LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
 use crate::change::upgrade::Upgrade;
 use crate::cluster::endpoints::ring::RingPage;

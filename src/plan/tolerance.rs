@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::push_replicas;
+use ringside_engine::internal::{LoadChange, key_shares, push_replicas, sample_keys};
 
 use crate::base::prng::Prng;
 use crate::base::time::WallTime;
 use crate::dskit::ring::{
-    Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens, token_distance,
+    Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
 };
 use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
@@ -60,15 +60,28 @@ pub(crate) struct Rings {
     token_count: usize,
 }
 
-/// How the load changes from one ring to another. All numbers are shares of the pushed logs.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct LoadChange {
-    /// What the busiest ingester gets before and after.
-    pub(crate) busiest: [f64; 2],
-    /// The streams whose set of ingesters changes.
-    pub(crate) moved_streams: f64,
-    /// The copies that go to another ingester.
-    pub(crate) moved_copies: f64,
+/// One set of random tokens. An ingester has the same ones in every ring that is built from it.
+struct TokenDraw<'a> {
+    index: u64,
+    /// By name, seed and count.
+    drawn: BTreeMap<(&'a str, u64, usize), Tokens>,
+}
+
+impl<'a> TokenDraw<'a> {
+    const fn new(index: u64) -> Self {
+        Self { index, drawn: BTreeMap::new() }
+    }
+
+    fn tokens_of(&mut self, member: &'a RingMember, count: usize) -> Tokens {
+        if !member.tokens.is_empty() {
+            return member.tokens.clone();
+        }
+        let generate = || {
+            let mut prng = Prng::stream(member.token_seed, &member.name, self.index);
+            (0..count).map(|_| prng.next_u64() as u32).collect()
+        };
+        self.drawn.entry((&member.name, member.token_seed, count)).or_insert_with(generate).clone()
+    }
 }
 
 /// What fails while some ingesters are down.
@@ -88,23 +101,18 @@ impl Rings {
             members: members.to_vec(),
             token_count,
         };
-        rings.ring = rings.draw_ring(0);
+        rings.ring = rings.draw_ring(&mut TokenDraw::new(0));
         rings
     }
 
     /// The ring with the random tokens of this `draw`.
-    fn draw_ring(&self, draw: u64) -> Ring {
-        let to_ring_entry = |member: &RingMember| {
-            let random_tokens = || {
-                let mut prng = Prng::stream(member.token_seed, &member.name, draw);
-                (0..self.token_count).map(|_| prng.next_u64() as u32).collect()
-            };
-            let tokens = if member.tokens.is_empty() { random_tokens() } else { member.tokens.clone() };
+    fn draw_ring<'a>(&'a self, draw: &mut TokenDraw<'a>) -> Ring {
+        let to_ring_entry = |member: &'a RingMember| {
             let desc = InstanceDesc {
                 state: InstanceState::Active,
                 timestamp: if member.is_healthy { NOW.unix_secs() } else { 0 },
                 zone: member.zone.as_str().into(),
-                tokens,
+                tokens: draw.tokens_of(member, self.token_count),
                 ..InstanceDesc::default()
             };
             (member.name.clone(), desc)
@@ -207,15 +215,8 @@ impl Rings {
 
     /// Which of `count` evenly spaced keys each ingester gets, by their index.
     pub(crate) fn sample_keys(&self, count: usize) -> BTreeMap<String, Vec<usize>> {
-        let spacing = u32::MAX / count as u32;
-        let mut buffer = LookupBuffer::default();
-        let mut keys = vec![Vec::new(); self.ring.instances().len()];
-        for index in 0..count {
-            for replica in push_replicas(&self.ring, spacing * index as u32, &mut buffer) {
-                keys[*replica as usize].push(index);
-            }
-        }
-        self.ring.instances().iter().map(|(id, _)| id.to_string()).zip(keys).collect()
+        let names = self.ring.instances().iter().map(|(id, _)| id.to_string());
+        names.zip(sample_keys(&self.ring, count)).collect()
     }
 
     /// The median over rings with random tokens, because a single one can be off by a tenth.
@@ -236,35 +237,10 @@ impl Rings {
 
     /// The change on one pair of rings. An ingester that stays keeps its tokens.
     pub(crate) fn load_change(&self, before: &Self, draw: u64) -> LoadChange {
-        let rings = [before.draw_ring(draw), self.draw_ring(draw)];
-        let mut keys = rings.each_ref().map(boundary_keys).concat();
-        keys.sort();
-        keys.dedup();
-        let mut loads = rings.each_ref().map(|ring| vec![0.0; ring.instances().len()]);
-        let (mut moved_streams, mut moved_copies) = (0.0, 0.0);
-        let (mut old_buffer, mut new_buffer) = (LookupBuffer::default(), LookupBuffer::default());
-        let old_indices: Vec<_> = rings[1].instances().iter().map(|(id, _)| rings[0].index_of(id)).collect();
-        // Tells whether an ingester had a key, without a search through the key's replicas.
-        let mut last_old_keys = vec![None; loads[0].len()];
-        for (key, share) in key_shares(&keys) {
-            let old = push_replicas(&rings[0], key, &mut old_buffer);
-            let new = push_replicas(&rings[1], key, &mut new_buffer);
-            for index in old {
-                loads[0][*index as usize] += share;
-                last_old_keys[*index as usize] = Some(key);
-            }
-            let mut added_count = 0_usize;
-            for index in new {
-                loads[1][*index as usize] += share;
-                if old_indices[*index as usize].is_none_or(|old| last_old_keys[old as usize] != Some(key)) {
-                    added_count += 1;
-                }
-            }
-            moved_streams += if added_count > 0 || old.len() != new.len() { share } else { 0.0 };
-            moved_copies += share * added_count as f64 / new.len().max(1) as f64;
-        }
-        let busiest = loads.map(|loads| loads.into_iter().fold(0.0, f64::max));
-        LoadChange { busiest, moved_streams, moved_copies }
+        let mut draw = TokenDraw::new(draw);
+        let old = before.draw_ring(&mut draw);
+        let new = self.draw_ring(&mut draw);
+        LoadChange::between(&old, &new, [boundary_keys(&old), boundary_keys(&new)].concat())
     }
 }
 
@@ -275,16 +251,6 @@ fn boundary_keys(ring: &Ring) -> Vec<u32> {
         0 | 1 => tokens.to_vec(),
         step => tokens.iter().copied().step_by(step).collect(),
     }
-}
-
-/// Pairs each key with the share of the key space between it and the next key.
-fn key_shares(sample_keys: &[u32]) -> impl Iterator<Item = (u32, f64)> {
-    let next_keys = sample_keys.iter().cycle().skip(1);
-    let with_share = |(key, next): (&u32, &u32)| {
-        let range_size = if sample_keys.len() == 1 { KEY_SPACE_SIZE } else { token_distance(*key, *next) };
-        (*key, range_size as f64 / KEY_SPACE_SIZE as f64)
-    };
-    sample_keys.iter().zip(next_keys).map(with_share)
 }
 
 #[cfg(test)]

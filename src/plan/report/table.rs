@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::format_whole_percent;
+use ringside_engine::internal::{LoadChange, format_whole_percent};
 use serde::Serialize;
 
 use super::format::describe_share;
@@ -17,7 +17,7 @@ use crate::plan::deployment::{
 };
 use crate::plan::example_runs;
 use crate::plan::rollout::service_gaps;
-use crate::plan::tolerance::{LoadChange, LossImpact};
+use crate::plan::tolerance::LossImpact;
 use crate::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
 
 /// A row of the plan's table.

@@ -56,7 +56,7 @@ impl Comparison {
         // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
         if let Some(advice) = tenant.advise(self.limit)
             && (self.limit.refused_share > 0.0
-                || self.limit.needed_limit > 1.05 * tenant.outlook(&[route.start]).needed_limit)
+                || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start)
         {
             sentences.push(advice);
         }

@@ -33,6 +33,8 @@ pub(crate) struct LimitOutlook {
     pub(crate) refused_share: f64,
     /// A limit with which no ingester is full.
     pub(crate) needed_limit: f64,
+    /// The same for the first release alone.
+    pub(crate) needed_limit_at_start: f64,
 }
 
 /// Follows a sample of the tenant's streams through some rings.
@@ -119,13 +121,16 @@ impl Tenant {
         let mut releases = releases.to_vec();
         releases.dedup_by_key(|release| (release.write_ring(), release.shape.replication_factor));
         let mut counter = StreamCounter::new(self, &releases);
-        releases.iter().map(|release| counter.outlook_after(*release)).fold(
-            LimitOutlook::default(),
-            |worst, next| LimitOutlook {
-                refused_share: worst.refused_share.max(next.refused_share),
-                needed_limit: worst.needed_limit.max(next.needed_limit),
-            },
-        )
+        let mut worst = LimitOutlook::default();
+        for (index, release) in releases.into_iter().enumerate() {
+            let outlook = counter.outlook_after(release);
+            worst.refused_share = worst.refused_share.max(outlook.refused_share);
+            worst.needed_limit = worst.needed_limit.max(outlook.needed_limit);
+            if index == 0 {
+                worst.needed_limit_at_start = outlook.needed_limit;
+            }
+        }
+        worst
     }
 
     /// What happens, and the setting that avoids it. `None` if the limit has room.

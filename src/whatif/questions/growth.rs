@@ -3,8 +3,10 @@
 
 use serde_json::json;
 
+use ringside_engine::internal::LoadChange;
+
 use crate::change::release::{Mode, Release};
-use crate::plan::tolerance::{LoadChange, TYPICAL_RING_COUNT};
+use crate::plan::tolerance::TYPICAL_RING_COUNT;
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
 use crate::whatif::notes::AnswerNote;

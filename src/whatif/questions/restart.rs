@@ -150,6 +150,10 @@ impl RestartPlan {
             return script.run();
         }
         let mut run = Upgrade::restart(self.cluster.clone()).estimate_with(seed, cache)?;
+        if run.outcome.failure_duration(RequestKind::Pushes).is_zero() {
+            return Ok(run);
+        }
+
         // The run may only have had some of the pods.
         let batch = self.cluster.batches().swap_remove(0);
         let share = self

@@ -425,6 +425,11 @@ fn compare_instances(old: &[(Arc<str>, InstanceDesc)], new: &[(Arc<str>, Instanc
 }
 
 impl LookupBuffer {
+    /// The result of the latest lookup.
+    pub(crate) fn picked(&self) -> &[u32] {
+        &self.picked
+    }
+
     fn start_walk(&mut self, instance_count: usize, zone_count: usize) {
         self.picked.clear();
         self.zone_counts.clear();
