@@ -10,6 +10,7 @@ use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
 use crate::base::time::DurationStyle;
+use crate::change::route::step::Wait;
 use crate::doctor::config::{self, ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
@@ -128,7 +129,8 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
             ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
         };
         manual_steps.push(format!(
-            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}. Wait 6 minutes after each one exits, or queries lack recent logs."
+            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}. Wait {} after each one exits, or queries lack recent logs.",
+            Wait::IndexAfterExit.describe_default()
         ));
     }
     if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {

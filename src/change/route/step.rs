@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ringside_engine::internal::IndexIntervals;
 
+use crate::base::time::DurationStyle;
 use crate::change::release::Release;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -79,6 +80,11 @@ impl Default for RouteTimers {
 }
 
 impl Wait {
+    /// With Loki's default intervals, such as `6 minutes`.
+    pub(crate) fn describe_default(self) -> String {
+        DurationStyle::Words.format(self.duration(RouteTimers::default()))
+    }
+
     pub(crate) fn duration(self, timers: RouteTimers) -> Duration {
         let round_up =
             |time: Duration, minutes: u64| Duration::from_secs(time.as_secs().next_multiple_of(60 * minutes));

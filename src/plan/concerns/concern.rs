@@ -72,6 +72,11 @@ impl Concern {
         self
     }
 
+    pub(super) fn with_owned_steps(mut self, steps: Vec<String>) -> Self {
+        self.steps.extend(steps.into_iter().map(Step::Words));
+        self
+    }
+
     pub(in crate::plan) fn fatal(self) -> Self {
         Self { is_fatal: true, ..self }
     }

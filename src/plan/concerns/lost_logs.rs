@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::concern::{Concern, regression};
 use crate::base::text::{format_short_list, join_sentences};
 use crate::base::time::DurationStyle;
+use crate::change::route::step::Wait;
 use crate::dskit::ring::push_quorum;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::RolloutStrategy;
@@ -48,9 +49,12 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
     };
     let summary = format!("afterwards, recent logs {logs} missing");
     let explanation = format!("{names} {explanation}, and {reason}.");
-    let merge_step = "Merge. Queries can lack those logs for up to 6 minutes after the last exit.";
+    let merge_step = format!(
+        "Merge. Queries can lack those logs for up to {} after the last exit.",
+        Wait::IndexAfterExit.describe_default()
+    );
     (lost_copies >= push_quorum(comparison.current().options.replication_factor))
-        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, merge_step]))
+        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, &merge_step]))
 }
 
 /// Ingesters whose only copy of their logs goes with them are killed before they have flushed.

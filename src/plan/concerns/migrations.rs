@@ -2,6 +2,7 @@
 
 use super::concern::{Concern, open_question, regression};
 use crate::base::text::format_short_list;
+use crate::change::route::step::Wait;
 use crate::doctor::config::ZoneMigration;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{DeployedCluster, RolloutStrategy};
@@ -36,35 +37,46 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     let explanation = format!(
         "{replacement} Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}"
     );
-    let steps: &[&str] = match (old.component, new.component) {
-        ("write", "singleBinary") => &TO_MONOLITHIC_STEPS,
-        ("write", "ingester") => &TO_DISTRIBUTED_STEPS,
-        ("ingester", "ingester") if new.has_set_per_zone && !old.has_set_per_zone => &ZONE_MIGRATION_STEPS,
-        _ => &[],
+    let steps = match (old.component, new.component) {
+        ("write", "singleBinary") => steps_to_monolithic(),
+        ("write", "ingester") => steps_to_distributed(),
+        ("ingester", "ingester") if new.has_set_per_zone && !old.has_set_per_zone => zone_migration_steps(),
+        _ => Vec::new(),
     };
     Some(
-        regression("replaced", "this replaces all ingesters at the same time", explanation).with_steps(steps),
+        regression("replaced", "this replaces all ingesters at the same time", explanation)
+            .with_owned_steps(steps),
     )
 }
 
 const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first POST /ingester/prepare_shutdown to each.";
-const DRAIN_WRITE_STEP: &str = "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. Wait 6 minutes after each one exits, or queries lack recent logs. Keep the last pod as long as clients or the gateway send pushes to it.";
+
+fn drain_write_step() -> String {
+    format!(
+        "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. Wait {} after each one exits, or queries lack recent logs. Keep the last pod as long as clients or the gateway send pushes to it.",
+        Wait::IndexAfterExit.describe_default()
+    )
+}
 
 /// The stages of Loki's guide `ssd-to-ha-monolithic`.
-const TO_MONOLITHIC_STEPS: [&str; 4] = [
-    FLUSH_ON_SHUTDOWN_STEP,
-    "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.",
-    DRAIN_WRITE_STEP,
-    "Merge this change.",
-];
+fn steps_to_monolithic() -> Vec<String> {
+    vec![
+        FLUSH_ON_SHUTDOWN_STEP.into(),
+        "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.".into(),
+        drain_write_step(),
+        "Merge this change.".into(),
+    ]
+}
 
 /// The stages of Loki's guide `ssd-to-distributed`.
-const TO_DISTRIBUTED_STEPS: [&str; 4] = [
-    FLUSH_ON_SHUTDOWN_STEP,
-    "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.",
-    DRAIN_WRITE_STEP,
-    "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.",
-];
+fn steps_to_distributed() -> Vec<String> {
+    vec![
+        FLUSH_ON_SHUTDOWN_STEP.into(),
+        "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.".into(),
+        drain_write_step(),
+        "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.".into(),
+    ]
+}
 
 /// Ingesters with and without zones in one ring, outside the chart's own migration to zones.
 pub(super) fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
@@ -86,11 +98,14 @@ pub(super) fn zones_mixed(comparison: &ClusterComparison) -> Option<Concern> {
 }
 
 /// The steps for migrating to zone-aware ingesters without an outage.
-const ZONE_MIGRATION_STEPS: [&str; 3] = [
-    "Add ingester.zoneAwareReplication.migration.enabled: true. The new ingesters then run beside the old ones, and by default need 3 nodes without an ingester. Give each zone a nodeSelector, or all can share one cloud zone.",
-    "When they are Ready, set migration.writePath: true. After 3 hours (query_ingesters_within), set migration.readPath: true, and add -distributor.zone-awareness-enabled=true to ruler.extraArgs.",
-    "POST /ingester/shutdown?flush=true&terminate=false to each old ingester, one after the other, and remove migration. Wait 25 minutes before you stop any other ingester, or queries can lack recent logs.",
-];
+fn zone_migration_steps() -> Vec<String> {
+    let wait = Wait::IndexAfterFlush.describe_default();
+    vec![
+        "Add ingester.zoneAwareReplication.migration.enabled: true. The new ingesters then run beside the old ones, and by default need 3 nodes without an ingester. Give each zone a nodeSelector, or all can share one cloud zone.".into(),
+        "When they are Ready, set migration.writePath: true. After 3 hours (query_ingesters_within), set migration.readPath: true, and add -distributor.zone-awareness-enabled=true to ruler.extraArgs.".into(),
+        format!("POST /ingester/shutdown?flush=true&terminate=false to each old ingester, one after the other, and remove migration. Wait {wait} before you stop any other ingester, or queries can lack recent logs."),
+    ]
+}
 
 /// A step of the migration to zones that is too large, or whose precondition the files can't show.
 pub(super) fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Concern> {
@@ -135,7 +150,7 @@ pub(super) fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Co
                 "this skips a step of the move to zones",
                 "Pushes can fail, and queries can miss recent logs, until copies are spread over the zones.",
             )
-            .with_steps(if from == Some(0) { &ZONE_MIGRATION_STEPS } else { &ZONE_MIGRATION_STEPS[1..] }),
+            .with_owned_steps(zone_migration_steps().split_off(if from == Some(0) { 0 } else { 1 })),
         ),
     }
 }

@@ -25,6 +25,7 @@ use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
+use crate::change::route::step::Wait;
 use crate::doctor::config::{ConfigFinding, compare};
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
@@ -191,6 +192,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         count => ("the removed ingesters stop", format!("their {count} entries")),
     };
     let cause = "Ingesters in zones don’t unregister when they stop. Their entries stay in the ring as LEAVING, then as UNHEALTHY.";
+    let wait = Wait::IndexAfterFlush.describe_default();
     let forget_cost = if stale_count > 1 && !old.flushes_on_shutdown() {
         "Once you forget them, queries can lack recent lines until those pods return, so keep their volumes."
     } else {
@@ -205,7 +207,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         .without_simulation()
         .with_steps(&[
             "POST /ingester/shutdown?flush=true&terminate=false to the ingesters that one zone loses, and wait until they have left the ring.",
-            "Do the same in the other zones, but wait 25 minutes before each. Queriers need that long to find the flushed logs.",
+            &format!("Do the same in the other zones, but wait {wait} before each. Queriers need that long to find the flushed logs."),
             "Merge.",
         ]),
     )

@@ -4,6 +4,7 @@ use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
 use super::object::ObjectId;
 use super::transition::Transition;
 use crate::base::text::format_short_list;
+use crate::change::route::step::Wait;
 use crate::plan::concerns::{Concern, open_question, regression};
 use crate::plan::step::Step;
 use crate::sim::Target;
@@ -197,7 +198,13 @@ fn describe_question(question: &Question) -> Concern {
             format!("{min} to {max} ingesters may be running, and up to {} go at once", max - new_max),
             format!("The manifests don’t show how many the autoscaler has started. Afterwards there are at most {new_max}."),
         )
-        .with_steps(&["Count the running ingesters, and remove any surplus one at a time. Let each flush, and wait 6 minutes after it exits.", "Merge."]),
+        .with_steps(&[
+            &format!(
+                "Count the running ingesters, and remove any surplus one at a time. Let each flush, and wait {} after it exits.",
+                Wait::IndexAfterExit.describe_default()
+            ),
+            "Merge.",
+        ]),
         Question::RiskySettings(keys) => open_question(
             "risky-setting",
             format!("this changes {}", format_short_list(keys, 3)),

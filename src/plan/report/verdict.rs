@@ -6,6 +6,7 @@ use super::side_effects::describe_client_retries;
 use super::table;
 use crate::base::text::{capitalize, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
+use crate::change::route::step::Wait;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::Concern;
@@ -100,6 +101,10 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let gain = describe_tolerance_gain(comparison);
     let unaffected = if transition.restarts_any_pod { "ingester" } else { "pod" };
     let changes_replicas = transition.changes.iter().any(|change| change.key == comparison.replicas_key());
+    let removal_advice = format!(
+        "Let each flush, and wait {} after it exits before you remove another, or queries lack recent logs.",
+        Wait::IndexAfterExit.describe_default()
+    );
     let (summary, reason) = match comparison.strategy {
         RolloutStrategy::NoRestart if new_count > old_count => {
             let share = format_whole_percent(comparison.load_change().moved_copies * 100.0);
@@ -110,10 +115,9 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
                 join_sentences([&*format!("No {unaffected} restarts."), &gain]),
             );
         }
-        RolloutStrategy::NoRestart if new_count < old_count => (
-            "no request fails while ingesters leave".into(),
-            "Let each flush, and wait 6 minutes after it exits before you remove another, or queries lack recent logs.",
-        ),
+        RolloutStrategy::NoRestart if new_count < old_count => {
+            ("no request fails while ingesters leave".into(), removal_advice.as_str())
+        }
         RolloutStrategy::NoRestart if transition.changes.is_empty() => (
             "nothing changes in the cluster".into(),
             match new.installation {
