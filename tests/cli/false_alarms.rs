@@ -27,6 +27,19 @@ fn a_compose_file_is_checked_together_with_its_configuration() {
 }
 
 #[test]
+fn a_mistake_that_two_files_share_is_reported_once() {
+    let folder = empty_folder("shared-mistake");
+    let config = CONFIG.replace("inmemory", "in-memory");
+    fs::write(folder.join("a.yaml"), &config).unwrap();
+    fs::write(folder.join("b.yaml"), format!("auth_enabled: false\n{config}")).unwrap();
+
+    for files in [&["a.yaml"][..], &["a.yaml", "b.yaml"]] {
+        let report = check(&folder, files);
+        assert_eq!(report["findings"].as_array().unwrap().len(), 1, "{report}");
+    }
+}
+
+#[test]
 fn a_diff_has_the_line_ends_of_its_file() {
     let config = CONFIG.replace("inmemory", "in-memory").replace('\n', "\r\n");
     let text = String::from_utf8(command::run(Path::new("."), &["config", "-"], &config).stdout).unwrap();
@@ -51,7 +64,7 @@ fn a_warning_that_is_not_understood_is_named_and_prevents_healthy_while_it_is_re
         (format!("level=warn ts={now} msg=gremlins"), false),
         (format!("<td>level=warn ts={now} msg=gremlins</td>"), false),
         (format!(r#"level=error ts={now} msg=gremlins err="context canceled""#), false),
-        (format!(r#"level=error ts={now} msg="gremlins: the API is deprecated""#), false),
+        (format!(r#"level=warn ts={now} msg="gremlins: the API is deprecated""#), false),
         (format!(r#"level=warn ts={now} msg="lines from gremlins will be ignored""#), false),
         ("level=warn ts=2026-03-02T05:00:00Z msg=gremlins".to_owned(), true),
     ] {
@@ -63,7 +76,7 @@ fn a_warning_that_is_not_understood_is_named_and_prevents_healthy_while_it_is_re
     for routine in [
         r#"msg="failed mapping AST" err="context canceled""#,
         r#"message="closing iterator" error="context canceled""#,
-        r#"msg="table manager is deprecated""#,
+        r#"msg="table manager is deprecated. Consider migrating to tsdb index""#,
     ] {
         fs::write(folder.join("a.log"), format!("level=warn ts={now} {routine}")).unwrap();
         assert_eq!(check(&folder, &["rings", "a.log"])["verdict"], "healthy", "{routine}");

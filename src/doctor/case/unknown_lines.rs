@@ -17,9 +17,20 @@ const CANCELLED_QUERY_MESSAGES: [&str; 6] = [
     "failed mapping AST",
 ];
 
-/// It warns about its settings in these words when it starts.
-const SETTING_NOTICES: [&str; 4] =
-    [" is deprecated", " are deprecated", " has been deprecated", " will be ignored in favour of "];
+/// Loki 2.8 to 3.7 warn in these words about settings that are old or unused.
+const SETTING_NOTICES: [&str; 11] = [
+    "'server.grpc.recv-buffer-pools-enabled' is a deprecated option",
+    "compactor.allow-deletes configuration option has been deprecated",
+    "compactor.deletion-mode has been deprecated",
+    "deprecated querier:query_timeout YAML configuration",
+    "exists and is not empty, but will be ignored in favour of ruler",
+    "fifocache config is deprecated",
+    "is deprecated. Consider migrating to tsdb",
+    "is deprecated. Please use one of the supported object stores",
+    "running with DEPRECATED flag",
+    "the legacy object store clients are deprecated",
+    "write dedupe cache is deprecated",
+];
 
 /// They prevent Healthy, unless they ended well before `rings_at`, the time of the newest ring.
 pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at: Option<i64>) {
