@@ -144,6 +144,7 @@ impl Session {
         }
         self.post("/window", json!({ "handle": new_tab["handle"] }))?;
         self.devtools("Network.clearBrowserCache", json!({}))?;
+        self.devtools("Browser.resetPermissions", json!({}))?;
         let storage = json!({ "origin": address, "storageTypes": "all" });
         self.devtools("Storage.clearDataForOrigin", storage)?;
         self.post("/se/log", json!({ "type": "browser" }))?;
