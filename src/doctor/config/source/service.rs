@@ -8,6 +8,7 @@ use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
 
 /// With aliases, a small text can repeat a large service many times.
 const MAX_SERVICES: usize = 64;
+const OFFICIAL_IMAGE: &str = "grafana/loki";
 const IMAGE_CONFIG_PATH: &str = "/etc/loki/local-config.yaml";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -32,12 +33,15 @@ pub(crate) struct LokiService {
     /// The file on the host that is mounted as its configuration.
     pub(crate) mounted_config: Option<String>,
     pub(crate) health_check: Option<HealthCheck>,
+    /// Whether its command creates folders or sets their owner.
+    prepares_folders: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HealthCheck {
     pub(crate) line: usize,
     pub(crate) asks_ready: bool,
+    /// The program that it expects in Grafana's image. `None` for other images, which may have any.
     pub(crate) tool: Option<&'static str>,
     /// Whether the service has settings that only Swarm reads.
     pub(crate) is_for_swarm: bool,
@@ -62,6 +66,16 @@ impl LokiService {
             && self.config_path() == IMAGE_CONFIG_PATH
     }
 
+    /// False for a step that only prepares Loki's start, and for a service that is turned off.
+    fn keeps_running(&self) -> bool {
+        let is_preparation = match self.flags.iter().filter(|flag| flag.name == "config.file").count() {
+            0 => self.prepares_folders,
+            1 => self.flag("verify-config").is_some_and(|flag| flag.value != "false"),
+            _ => false,
+        };
+        !is_preparation && self.replicas != Some(0)
+    }
+
     /// Takes pairs of a source on the host and a target in the container.
     fn with_mounts<'a>(self, mounts: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
         let covering = mounts.filter_map(|(source, target)| {
@@ -84,8 +98,14 @@ pub(crate) fn find_services(text: &str) -> Vec<LokiService> {
         let objects = tree.items_at(document, "items").chain([document]);
         reader.compose_services(document).chain(objects.filter_map(move |object| reader.workload(object)))
     });
-    let services: Vec<_> = in_yaml.take(MAX_SERVICES).collect();
-    if services.is_empty() { find_commands(text) } else { services }
+    let mut services: Vec<_> = in_yaml.take(MAX_SERVICES).collect();
+    if services.is_empty() {
+        services = find_commands(text);
+    }
+    if services.iter().any(LokiService::keeps_running) {
+        services.retain(LokiService::keeps_running);
+    }
+    services
 }
 
 /// The mapping of services, if the document is a Compose file. The first format had them at the top.
@@ -155,8 +175,16 @@ impl<'a> ServiceReader<'a> {
         let parts = command_keys.into_iter().flat_map(|key| {
             tree.items_at(node, key).chain(tree.get(node, key).map(|entry| entry.value.node))
         });
-        let parts = parts.filter_map(|part| Some((self.source_text(part)?, tree.node(part).line)));
-        Some(LokiService { version, flags: flags::scan_command(parts), ..LokiService::default() })
+        let parts: Vec<_> =
+            parts.filter_map(|part| Some((self.source_text(part)?, tree.node(part).line))).collect();
+        let prepares_folders =
+            parts.iter().any(|(part, _)| ["chown", "chmod", "mkdir"].iter().any(|tool| part.contains(tool)));
+        Some(LokiService {
+            version,
+            prepares_folders,
+            flags: flags::scan_command(parts),
+            ..LokiService::default()
+        })
     }
 
     /// A scalar with its variables, which the tree has masked.
@@ -183,10 +211,12 @@ impl<'a> ServiceReader<'a> {
             return None;
         }
         let uses = |word: &str| tree.texts_at(node, "healthcheck.test").any(|part| part.contains(word));
+        let is_official = tree.text_at(node, "image").is_some_and(|image| image.contains(OFFICIAL_IMAGE));
+        let tool = if is_official { ["wget", "curl"].into_iter().find(|tool| uses(tool)) } else { None };
         Some(HealthCheck {
             line: tree.find(node, "healthcheck.test")?.line,
             asks_ready: uses("/ready"),
-            tool: ["wget", "curl"].into_iter().find(|tool| uses(tool)),
+            tool,
             is_for_swarm: SWARM_KEYS.iter().any(|key| tree.find(node, key).is_some())
                 || self.text.contains("driver: overlay"),
         })
@@ -221,7 +251,7 @@ fn loki_version(word: &str) -> Option<ImageVersion> {
     if !is_download && !matches!(name, "loki" | "grafana-loki" | "loki.exe") {
         return None;
     }
-    let is_official = word.contains("grafana/loki");
+    let is_official = word.contains(OFFICIAL_IMAGE);
     Some(match parse_loki_version(tag) {
         // Other images may have version numbers of their own.
         Some(version) if is_official || (2..10).contains(&version.0) => ImageVersion::Known(version),

@@ -188,3 +188,22 @@ fn a_template_in_an_embedded_configuration_stays_unknown() {
     let text = "kind: ConfigMap\ndata:\n  a: |\n    auth_enabled: false\n    memberlist:\n      join_members:\n        - {{ .Values.name }}-gossip\n";
     assert_eq!(alone(text), []);
 }
+
+#[test]
+fn a_step_before_the_start_is_no_second_process() {
+    let gossiping = SINGLE.replace("inmemory", "memberlist") + "memberlist: {join_members: [logs]}";
+    for other in [
+        "entrypoint: [chown, '10001', /data]",
+        "command: -config.file=/loki.yaml -verify-config",
+        "command: -config.file=/loki.yaml -target=read, scale: 0",
+    ] {
+        let launcher = compose("3.7.6", &format!("\n  other: {{image: 'grafana/loki:3.7.6', {other} }}"));
+        assert_eq!(started_by(&launcher, &gossiping), [], "{other}");
+    }
+}
+
+#[test]
+fn the_image_of_another_maker_may_have_curl() {
+    let launcher = compose("3.7.6", "\n    healthcheck: {test: curl localhost}").replace("grafana/", "ours/");
+    assert_eq!(started_by(&launcher, SINGLE), []);
+}
