@@ -11,7 +11,9 @@ use super::source::startup::Startup;
 use super::syntax::repair::{self, Repair};
 use super::syntax::template_mask::is_template;
 use super::value::display_value;
-use super::{ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport};
+use super::{
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity,
+};
 use crate::doctor::finding::Verdict;
 
 /// Each service is compared with each file, so further ones are left without a configuration.
@@ -145,6 +147,9 @@ pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
         if !readers.is_empty() {
             let startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
             report = examine_with(&file.text, &startup, Certainty::Proven).unwrap_or(report);
+            if startup.is_guess {
+                qualify_added_findings(&mut report, &file.report);
+            }
         } else if file.role == Role::ClientConfig && has_loki {
             report = unknown_config_report().unwrap_or(report);
             report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
@@ -164,12 +169,24 @@ pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
     reports.collect()
 }
 
+/// What only a guessed link makes urgent isn't proven.
+fn qualify_added_findings(report: &mut ConfigReport, alone: &ConfigReport) {
+    let is_urgent = |finding: &ConfigFinding| finding.severity == Severity::Act;
+    for finding in report.findings.iter_mut().filter(|finding| is_urgent(finding)) {
+        if !alone.findings.iter().any(|own| own.rule == finding.rule && is_urgent(own)) {
+            finding.make_conditional("This only applies if Loki is started with this file.");
+        }
+    }
+}
+
 fn find_links(files: &[SetupFile]) -> Vec<Link<'_>> {
     let services =
         files.iter().enumerate().flat_map(|(index, file)| file.services.iter().map(move |it| (index, it)));
     let services = services.take(MAX_LINKS);
     let by_name = services.clone().filter_map(|(launcher, service)| {
-        Some(Link { launcher, service, config: find_config(files, launcher, service)?, is_guess: false })
+        let config = find_config(files, launcher, service)?;
+        let is_guess = is_in_another_folder(&files[config], &files[launcher], service);
+        Some(Link { launcher, service, config, is_guess })
     });
     let by_name: Vec<_> = by_name.collect();
     let configs: Vec<_> = (0..files.len()).filter(|index| files[*index].role == Role::LokiConfig).collect();
@@ -201,7 +218,18 @@ fn find_config(files: &[SetupFile], launcher: usize, service: &LokiService) -> O
         let likeness = file.likeness(&path);
         (likeness >= min_likeness).then_some((likeness, index))
     });
-    candidates.max().map(|(_, index)| index)
+    let (best, index) = candidates.clone().max()?;
+    // Between equal candidates, only the order of the files would decide.
+    (candidates.filter(|(likeness, _)| *likeness == best).count() == 1).then_some(index)
+}
+
+/// Whether `config` only shares its name with the mounted file. Files that were copied or dropped side by side have
+/// lost their folders, so those don't count.
+fn is_in_another_folder(config: &SetupFile, launcher: &SetupFile, service: &LokiService) -> bool {
+    let folder_of = |path: &str| segments(path).into_iter().nth_back(1).map(str::to_owned);
+    let Some(mount) = &service.mounted_config else { return false };
+    let expected = [None, folder_of(&launcher.name), folder_of(&format!("{}/../{mount}", launcher.name))];
+    mount.starts_with('.') && !expected.contains(&folder_of(&config.name))
 }
 
 fn segments(path: &str) -> Vec<&str> {

@@ -207,3 +207,22 @@ fn the_image_of_another_maker_may_have_curl() {
     let launcher = compose("3.7.6", "\n    healthcheck: {test: curl localhost}").replace("grafana/", "ours/");
     assert_eq!(started_by(&launcher, SINGLE), []);
 }
+
+#[test]
+fn a_file_that_loki_may_not_read_needs_no_action() {
+    let launcher = compose("3.7.6", " -target=read").replace("./loki", "./new/loki");
+    for (name, severity) in
+        [("new/loki.yaml", Act), ("loki.yaml", Act), ("old/loki.yaml", Look), ("local.yaml", Look)]
+    {
+        assert_eq!(problems(&[("a", &launcher), (name, SINGLE)]), [("INMEMORY", severity)], "{name}");
+    }
+}
+
+#[test]
+fn the_order_of_two_files_with_the_mounted_name_changes_nothing() {
+    let launcher = compose("3.7.6", "").replace("./loki", "/srv/loki");
+    let outdated = [SINGLE, OLD_KEY].concat();
+    let [a, old, new] = [("a", launcher.as_str()), ("old/loki.yaml", &outdated), ("new/loki.yaml", SINGLE)];
+
+    assert_eq!(problems(&[a, old, new]), problems(&[a, new, old]));
+}
