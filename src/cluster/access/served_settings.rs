@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 pub const SETTINGS_PATH: &str = "/relay/settings";
 
-/// A setting is `None` if no process has shown it.
+/// A setting is `None` if no process has shown it, or if distributors and queriers disagree about the copies.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServedSettings {
     pub replication_factor: Option<usize>,

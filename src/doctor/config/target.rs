@@ -64,10 +64,41 @@ pub(crate) fn deciding_value<'a>(
     ranked.min_by(|(a, _), (b, _)| a.cmp(b)).map(|(_, value)| value)
 }
 
+/// Whether processes that take requests differ in a setting, as they do halfway through a migration. Rulers don't
+/// count, because the chart never gives them zone awareness.
+pub(crate) fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, key: &str) -> bool {
+    let takes_requests = |config: &&ConfigReport| {
+        let target = config.value("target").and_then(ConfigValue::as_text).unwrap_or_default();
+        target.split(',').any(|name| matches!(name.trim(), "distributor" | "write" | "querier" | "read"))
+    };
+    let mut values = configs.filter(takes_requests).filter_map(|config| config.value(key));
+    let Some(first) = values.next() else { return false };
+    values.any(|value| value != first)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::doctor::config::examine;
+
+    #[test]
+    fn zone_awareness_is_disputed_while_only_the_queriers_lack_it() {
+        let config = |target: &str, is_on: bool| {
+            examine(&format!(
+                "target: {target}\ningester:\n lifecycler:\n  ring:\n   zone_awareness_enabled: {is_on}"
+            ))
+            .unwrap()
+        };
+        for (target, is_on, expected) in
+            [("querier", false, true), ("querier", true, false), ("ruler", false, false)]
+        {
+            let configs = [config("distributor", true), config(target, is_on)];
+            assert_eq!(
+                is_disputed(configs.iter(), "ingester.lifecycler.ring.zone_awareness_enabled"),
+                expected
+            );
+        }
+    }
 
     #[test]
     fn the_distributor_decides_about_zone_awareness_in_any_order() {

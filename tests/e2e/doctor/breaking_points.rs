@@ -50,10 +50,19 @@ fn the_chosen_pod_gets_a_card_and_is_the_one_that_the_simulator_loses() {
             "timestamp": heartbeat, "tokens": [index * 300_000_000 + 1, index * 350_000_000 + 2_000_000_000],
         })
     };
-    page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());
-    page.wait_for_text("#restarts", "That depends on zone awareness");
-    page.click("#pod-confirm");
-    page.wait_for_text("#restarts", "If you have to, acme-2 can restart");
+    let ring = json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string();
+    let paste_and_confirm = || {
+        page.paste(&ring);
+        page.wait_for_text("#restarts", "That depends on zone awareness");
+        page.wait_for_text("#pod-card", "they are guesses");
+        page.click("#pod-confirm");
+        page.wait_for_text("#restarts", "If you have to, acme-2 can restart");
+    };
+    paste_and_confirm();
+    // The next ring may be another cluster's, so it is asked about again.
+    page.eval("document.querySelector('#start-over').click()", &[]);
+    page.wait_until("the ring is gone", |page| page.count("#pod-card") == 0);
+    paste_and_confirm();
 
     page.select_option("#pod-choice", "2");
     page.wait_for_text("#pod-card", "Queries would work");

@@ -71,6 +71,6 @@ pub(super) fn to_settings(configs: &[RunningConfig]) -> ServedSettings {
     ServedSettings {
         replication_factor: is_factor_known.then_some(ring.replication_factor),
         is_zone_aware: is_awareness_known.then_some(ring.zone_awareness_enabled),
-        heartbeat_timeout: is_factor_known.then_some(ring.heartbeat_timeout),
+        heartbeat_timeout: configs.iter().any(RunningConfig::uses_ring).then_some(ring.heartbeat_timeout),
     }
 }

@@ -20,7 +20,7 @@ use crate::cluster::recording::{self, RecordingError};
 use crate::cluster::rhythm;
 use crate::cluster::traffic::TrafficSample;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
-use crate::doctor::config::target::deciding_value;
+use crate::doctor::config::target::{deciding_value, is_disputed};
 use crate::doctor::config::{ConfigReport, ConfigValue};
 use crate::doctor::rings::heartbeats::history;
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
@@ -423,23 +423,24 @@ impl RingAssumptions {
         configs: impl Iterator<Item = &'e ConfigReport> + Clone,
         processes: &[ProcessEvidence],
     ) -> Self {
+        const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
+        const AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
+
         let setting_value = |key: &str| deciding_value(configs.clone(), key);
         let mut assumptions = Self::default();
         let metrics = processes.iter().filter_map(|process| process.answer.as_ref().ok()?.metrics.as_ref());
         let factor_from_metrics = metrics.filter_map(|metrics| metrics.replication_factor).max();
-        let replication_factor = match setting_value("ingester.lifecycler.ring.replication_factor") {
+        let replication_factor = match setting_value(FACTOR_KEY) {
             Some(ConfigValue::Int(value)) => u64::try_from(*value).ok(),
             _ => factor_from_metrics,
         };
         if let Some(replication_factor) = replication_factor.filter(|factor| (1..=1_000).contains(factor)) {
-            (assumptions.ring.replication_factor, assumptions.is_factor_known) =
-                (replication_factor as usize, true);
+            assumptions.ring.replication_factor = replication_factor as usize;
+            assumptions.is_factor_known = !is_disputed(configs.clone(), FACTOR_KEY);
         }
-        if let Some(ConfigValue::Bool(is_zone_aware)) =
-            setting_value("ingester.lifecycler.ring.zone_awareness_enabled")
-        {
-            (assumptions.ring.zone_awareness_enabled, assumptions.is_awareness_known) =
-                (*is_zone_aware, true);
+        if let Some(ConfigValue::Bool(is_zone_aware)) = setting_value(AWARENESS_KEY) {
+            assumptions.ring.zone_awareness_enabled = *is_zone_aware;
+            assumptions.is_awareness_known = !is_disputed(configs.clone(), AWARENESS_KEY);
         }
         if let Some(ConfigValue::Span(timeout)) = setting_value("ingester.lifecycler.ring.heartbeat_timeout")
         {

@@ -6,6 +6,7 @@ use web_sys::{Blob, FileList};
 use super::saved_pages::SavedPages;
 use crate::base::text;
 use crate::cluster::recording::MAX_RECORDING_BYTES;
+use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::SourceKind;
 use crate::doctor::config::setup::SetupFile;
 use crate::doctor::input::kind::{DETECTION_BYTES, InputKind};
@@ -181,7 +182,7 @@ impl ClusterSession {
 
     pub(crate) fn start_over(self) {
         self.followed.set(None);
-        self.confirmed.set(Default::default());
+        self.forget_confirmed_settings();
         self.remove_where(|_, _| true);
         self.saved_pages.set(SavedPages::default());
         self.input_error.set(None);
@@ -190,13 +191,28 @@ impl ClusterSession {
     /// Removes the examples, which are never mixed with the user's own data.
     pub(crate) fn drop_examples(self) {
         if untrack(|| self.has_only_examples()) {
-            self.confirmed.set(Default::default());
+            self.forget_confirmed_settings();
         }
         self.remove_where(|_, is_example| is_example);
         self.settings.update(|settings| {
             if !std::mem::take(&mut settings.sample).is_empty() {
                 // Reset zone awareness, because the example set it.
                 settings.zone_awareness = false;
+            }
+        });
+    }
+
+    /// What the user said of one cluster is no proof for the next.
+    fn forget_confirmed_settings(self) {
+        let confirmed = self.confirmed.get_untracked();
+        let defaults = RingSettings::default();
+        self.confirmed.set(Default::default());
+        self.settings.update(|settings| {
+            if confirmed.zone_awareness {
+                settings.zone_awareness = defaults.zone_awareness;
+            }
+            if confirmed.replication_factor {
+                settings.replication_factor = defaults.replication_factor;
             }
         });
     }
