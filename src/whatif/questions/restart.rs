@@ -10,7 +10,7 @@ use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::text::capitalize;
 use crate::base::time::DurationStyle;
-use crate::change::cluster::{Cluster, PodSet};
+use crate::change::cluster::{Cluster, DISK_WORK, PodSet};
 use crate::change::driver::{ChangeRun, ChangeScript};
 use crate::change::harm::Harm;
 use crate::change::stage::{Stage, StageEnd};
@@ -37,8 +37,8 @@ use crate::whatif::{
 const PACES: &[&str] = &["ready", "10", "20", "30", "45", "60", "90"];
 const ZONE_COUNTS: &[&str] = &["0", "2", "3"];
 
-/// The number of seconds from a process's SIGTERM until its replacement starts. In that time, the server
-/// waits for open requests and Kubernetes replaces the pod.
+/// The number of seconds from a process's SIGTERM until its replacement starts, without a flush. In that time,
+/// the server waits for open requests and Kubernetes replaces the pod.
 const RESTART_GAP_SECS: u64 = 8;
 
 pub(crate) static RESTART: Question = Question {
@@ -241,6 +241,11 @@ fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
     }
 }
 
+/// A pod's replacement can only start once the pod has flushed and exited.
+const fn replacement_secs(shape: ClusterShape) -> u64 {
+    if shape.flushes_on_shutdown { RESTART_GAP_SECS + DISK_WORK.0.as_secs() } else { RESTART_GAP_SECS }
+}
+
 /// A rolling restart of all ingesters of a cluster.
 #[derive(Debug)]
 pub(crate) struct RestartPlan {
@@ -275,7 +280,12 @@ impl RestartPlan {
         if let Ok(unregisters) = query.text_value("unregister_on_shutdown").parse() {
             options.lifecycler.unregister_on_shutdown = unregisters;
         }
-        Self { shape, cluster, interval_secs: pace.parse().ok(), down_secs: RESTART_GAP_SECS + replay_secs }
+        Self {
+            shape,
+            cluster,
+            interval_secs: pace.parse().ok(),
+            down_secs: replacement_secs(shape) + replay_secs,
+        }
     }
 
     /// The number of batches whose pods are down at the same time.
@@ -317,7 +327,7 @@ impl RestartPlan {
         for (at, pods) in (0..).map(|index| index * interval_secs).zip(self.cluster.batches()) {
             for pod in pods {
                 commands.entry(at).or_default().push(Command::Terminate { pod: pod.clone() });
-                commands.entry(at + RESTART_GAP_SECS).or_default().push(Command::Start {
+                commands.entry(at + replacement_secs(self.shape)).or_default().push(Command::Start {
                     pod,
                     rename: None,
                     address: None,
@@ -450,4 +460,18 @@ fn describe_safe_interval(points: &[DataPoint]) -> String {
         || "None of the intervals tried is safe.".to_owned(),
         |point| format!("With {}\u{202f}s or more between restarts, nothing failed in any run.", point.at),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn at_a_fixed_pace_a_pod_that_flushes_comes_back() {
+        let query = WhatIfQuery::from_link("restart.html?ingesters=3&pace=90&flush_on_shutdown=on").unwrap();
+
+        let outcome = RestartPlan::from_query(&query, "90").script().run().unwrap().outcome;
+
+        assert!(outcome.finished && outcome.failing.is_empty(), "{outcome:?}");
+    }
 }
