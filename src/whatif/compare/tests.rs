@@ -192,6 +192,7 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
         ("after_ingesters=3", &["6 minutes", "`ingester.replicas: 3`"][..]),
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
+        ("mode=simple-scalable&replication_factor=1&after_replication_factor=3", &["status 429"]),
         ("after_ingesters=9", &["max_global_streams_per_user"]),
         ("volumes=off&after_heartbeat_timeout=120", &["prepare_shutdown", "OnDelete", "RollingUpdate"]),
         (

@@ -60,6 +60,22 @@ fn limit_share(release: Release, set: &PodSet) -> f64 {
     release.shape.replication_factor as f64 / (zone_count * set.group.count) as f64
 }
 
+/// While one upgrade raises the factor, restarted distributors send more copies to ingesters that have the old limit.
+fn with_mixed_factors(releases: &[Release]) -> Vec<Release> {
+    let mut all = Vec::<Release>::new();
+    for release in releases {
+        if let Some(previous) = all.last()
+            && release.write_factor > previous.write_factor
+        {
+            let mut mixed = *release;
+            mixed.shape.replication_factor = previous.shape.replication_factor;
+            all.push(mixed);
+        }
+        all.push(*release);
+    }
+    all
+}
+
 impl StreamCounter {
     fn new(tenant: Tenant, releases: &[Release]) -> Self {
         let largest = releases.iter().map(|release| release.shape.ingesters).max().unwrap_or(1);
@@ -118,7 +134,7 @@ impl StreamCounter {
 impl Tenant {
     /// At worst, no stream is flushed as idle before the last release.
     pub(crate) fn outlook(self, releases: &[Release]) -> LimitOutlook {
-        let mut releases = releases.to_vec();
+        let mut releases = with_mixed_factors(releases);
         releases.dedup_by_key(|release| (release.write_ring(), release.shape.replication_factor));
         let mut counter = StreamCounter::new(self, &releases);
         let mut worst = LimitOutlook::default();
