@@ -234,6 +234,13 @@ impl Planner {
 
         let [old, new] = [self.current, self.configured()].map(Release::write_ring);
         self.count_stops(std::cmp::min_by_key(old, new, |ring| ring.spare()), shape.ingesters);
+        // Single binaries switch their queries together with their pushes, so a flush in between isn't possible.
+        if self.current.mode == Mode::SingleBinary
+            && old.spare().is_some()
+            && self.min_copies < new.replica_count()
+        {
+            self.flush(Wait::IndexAfterFlush);
+        }
         self.upgrade(Purpose::Configure, self.configured());
         if self.current.is_manual {
             let farewell = if keeps_disks { Farewell::Nothing } else { self.farewell() };

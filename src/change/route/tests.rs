@@ -130,3 +130,12 @@ fn a_cluster_without_a_spare_borrows_copies_if_its_mode_allows_it() {
 
     assert_eq!(Mode::ALL.map(is_safe), [true, false, false]);
 }
+
+#[test]
+fn single_binaries_store_their_lines_before_they_get_more_copies() {
+    let [now, after] = [1, 3].map(|factor| ClusterShape::replicated(3, 1, factor));
+
+    let harm = ChangeRoute::between(now, after, Mode::SingleBinary).harm().unwrap();
+
+    assert!(!harm.hidden.unwrap().has_earlier, "{harm:?}");
+}

@@ -59,6 +59,10 @@ fn values(release: Release) -> Vec<String> {
     if is_manual && mode != Mode::Distributed {
         values.push(format!("{component}.strategy.rollingUpdate: null"));
     }
+    // The chart gives single binaries 30 s, and other ingesters this.
+    if mode == Mode::SingleBinary && shape.hides_lines_in_restart() {
+        values.push("singleBinary.terminationGracePeriodSeconds: 300".into());
+    }
     if let Strategy::ZoneAfterZone { percent } = shape.strategy {
         values.push(format!("{ZONES}.maxUnavailablePct: {}", percent.max(1)));
     }

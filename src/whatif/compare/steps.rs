@@ -208,6 +208,10 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         std::cmp::Ordering::Less => format!("Turn off zone awareness for {pods}."),
     };
     match purpose {
+        Purpose::Grow if before.mode == Mode::SingleBinary && before.shape.ingesters == 1 => format!(
+            "Run {}. They need a shared object store: the chart refuses this with `filesystem` storage.",
+            describe_size(after.shape)
+        ),
         Purpose::Grow => format!("Run {}. No logs are moved.", describe_size(after.shape)),
         Purpose::RemoveDrained => {
             "Stop the drained pods. They upload their index as they exit, so don’t force-delete them.".into()

@@ -203,6 +203,8 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
             "mode=simple-scalable&after_volumes=off",
             &["write.persistence.volumeClaimsEnabled: false", "orphan"],
         ),
+        ("mode=single-binary&volumes=off&after_flush_on_shutdown=on", &["GracePeriodSeconds: 300"]),
+        ("mode=single-binary&ingesters=1&replication_factor=1&after_ingesters=3", &["object store"]),
         ("mode=single-binary&after_ingesters=4", &["`singleBinary.replicas: 4`", "terminate=false"]),
     ] {
         for fact in facts {

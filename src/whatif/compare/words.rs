@@ -5,6 +5,7 @@ use ringside_engine::internal::format_short_number;
 use super::model::{Comparison, Metric, Row, Trend};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::base::time::DurationStyle;
+use crate::change::release::Mode;
 use crate::change::route::step::{Action, Purpose};
 use crate::draw::timeline::format_share;
 use crate::dskit::ring::push_quorum;
@@ -214,6 +215,11 @@ impl Comparison {
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
+            _ if self.route.start.mode == Mode::SingleBinary && after.hides_lines_in_restart() => {
+                "The table assumes that each flush finishes, but the chart kills single binaries after 30\u{202f}s: raise \
+                 `terminationGracePeriodSeconds`, or the rest is lost."
+                    .into()
+            }
             _ if now != after && self.asked[1].ingesters != after.ingesters => format!(
                 "The Helm chart rounds {} up to {}, so that all zones have the same size.",
                 self.asked[1].ingesters, after.ingesters
