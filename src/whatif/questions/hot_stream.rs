@@ -2,6 +2,7 @@
 //! generates a new random ring.
 
 use crate::base::text::{format_count, plural};
+use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::zone_sizes::ZONES;
 use crate::whatif::load::bars::{BarGroup, Line, LoadBar, draw_bars};
 use crate::whatif::load::uneven::{Cause, LoadModel, LoadSample, TokenStrategy};
@@ -66,8 +67,14 @@ const SPLIT_ALL_LARGE: &str = "all_large_ones";
 /// ingester 512 of them, so there is no count to choose.
 const SPREAD_MINIMIZING: &str = "spread-minimizing";
 
-fn read_model(query: &WhatIfQuery) -> Result<LoadModel, WhatifError> {
+/// A zone without an ingester isn't in the ring.
+fn read_shape(query: &WhatIfQuery) -> ClusterShape {
     let shape = query.shape("");
+    shape.resized(shape.ingesters, shape.zones.min(shape.ingesters))
+}
+
+fn read_model(query: &WhatIfQuery) -> Result<LoadModel, WhatifError> {
+    let shape = read_shape(query);
     let tokens = match query.text_value("tokens") {
         SPREAD_MINIMIZING => TokenStrategy::spread_minimizing(shape)?,
         _ => TokenStrategy::Random(query.number_value("tokens")),
@@ -154,9 +161,8 @@ fn describe_remedy(cause: Cause, query: &WhatIfQuery, model: &LoadModel) -> Stri
 }
 
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
-    let shape = query.shape("");
-    let mean_load =
-        query.bytes_per_second() * shape.replica_count().min(shape.ingesters) as f64 / shape.ingesters as f64;
+    let shape = read_shape(query);
+    let mean_load = query.bytes_per_second() * shape.replica_count() as f64 / shape.ingesters as f64;
     let decode = |runs: &Samples| runs.iter().map(|run| LoadSample::decode(run)).collect::<Vec<_>>();
     let metrics = |runs: &Samples| {
         let runs = decode(runs);
@@ -180,6 +186,9 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         .map(|rate| ChartUnit::BytesPerSecond.format(rate));
     let owners = plural(shape.replica_count() as u64, "ingester");
     let placement = match shard_count(query) {
+        _ if shape.spare().is_none() => {
+            "But every push fails, because this cluster has no room for enough copies.".into()
+        }
         _ if query.text_value("tokens") == SPREAD_MINIMIZING => {
             "Loki only has spread-minimizing tokens for partitions, not for ingesters.".into()
         }

@@ -175,10 +175,23 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     if !model.is_generic_loss {
         return describe_lost_lines(map, model.evaluate(count).worst_loss, None).into();
     }
-    // The first pods are in different zones, as in the headline.
-    let mean = (!model.is_zone_aware)
-        .then(|| share_without_replicas(map.ingester_count, count, map.replicas_per_stream()));
-    describe_lost_lines(map, (1 << count) - 1, mean).into()
+    // The first pods take turns among the zones.
+    let lost = (1 << count) - 1;
+    if !model.is_zone_aware {
+        let mean = share_without_replicas(map.ingester_count, count, map.replicas_per_stream());
+        return describe_lost_lines(map, lost, Some(mean)).into();
+    }
+
+    let lost_share = |zone: &u128| f64::from((zone & lost).count_ones()) / f64::from(zone.count_ones());
+    let has_copy_in_each_zone = map.replicas_per_stream() == map.zones.len();
+    let mean = has_copy_in_each_zone.then(|| map.zones.iter().map(lost_share).product());
+    let mut notes = describe_lost_lines(map, lost, mean);
+    if count > 1
+        && let Some(last) = notes.last_mut()
+    {
+        last.text += " Both answers are for losses that are spread over the zones.";
+    }
+    notes.into()
 }
 
 fn describe_method(query: &WhatIfQuery, has_chosen_ingesters: bool, is_exact: bool) -> String {

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::loki::tally;
+use crate::whatif::supplement::Supplement;
 
 /// Distributors, queriers and the doctor all go by the instance states in `/ring`, so the what-if answer must
 /// reach the same results as they do.
@@ -89,4 +90,22 @@ fn the_linked_run_loses_its_extra_pods_outside_the_lost_zone() {
         _ => None,
     });
     assert_eq!(killed.collect::<Vec<_>>(), ["zone:zone-0", "loki-1", "loki-3"]);
+}
+
+#[test]
+fn losing_half_of_each_of_three_zones_loses_the_lines_of_an_eighth_of_the_streams() {
+    let query = query_with("lose-ingesters", &[("ingesters", "6"), ("zones", "3"), ("lost", "3")]);
+
+    let text = Supplement::of(&query).notes.remove(1).text;
+
+    assert!(text.contains(&format!("{} are lost", notes::describe_streams(0.125))), "{text}");
+}
+
+#[test]
+fn a_hot_stream_gets_no_more_copies_than_there_are_ingesters() {
+    for (ingesters, expected) in [("2", "to 2 ingesters"), ("1", "every push fails")] {
+        let answer =
+            query_with("hot-stream", &[("ingesters", ingesters), ("streams", "5")]).answer().unwrap();
+        assert!(answer.detail.contains(expected), "{}", answer.detail);
+    }
 }
