@@ -189,6 +189,8 @@ const carryCluster = () => {
     report(take("zones", isAware ? zones : "0"), zoneWords, instead("zones", "it has no setting for zones"));
   }
   report(take("replication_factor", factor) || factor === "3", `replication factor ${factor}`, instead("replication_factor", "it uses 3"));
+  const streams = cluster.get("streams");
+  if (streams && form.elements.streams && !take("streams", streams)) report(false, `${streams} streams`, instead("streams"));
   const source = cluster.get("from") === "what-if" ? "your last question" : "Simulate";
   const sentences = [taken.length ? `Your cluster from ${source}: ${taken.join(", ")}.` : "", refused.length ? `This question can\u2019t take ${refused.join(" or ")}.` : ""];
   Object.assign(element("carried"), { textContent: sentences.join(" ").trim(), hidden: false });
@@ -223,7 +225,7 @@ const linkComparison = () => {
   const all = { ...Object.fromEntries(storedCluster()), ...(form.elements.zones && { zone_awareness: "on" }), ...settings() };
   if (all.zone_awareness === "off") all.zones = "0";
   if (all.added) all.after_ingesters = Number(all.ingesters) + Number(all.added);
-  const keys = ["ingesters", "after_ingesters", "zones", "replication_factor", "streams", "streams_per_push", "down_minutes", ...FURTHER_SETTINGS];
+  const keys = ["ingesters", "after_ingesters", "zones", "replication_factor", "streams_per_push", "down_minutes", ...FURTHER_SETTINGS];
   element("compare")?.setAttribute("href", `compare.html?${new URLSearchParams(Object.entries(all).filter(([key]) => keys.includes(key)))}`);
 };
 

@@ -13,6 +13,8 @@ use crate::simulator::setup::shape::ClusterShape;
 
 /// The entry in the session storage, which `public/whatif.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
+/// The settings in that entry that the simulator doesn't have, and leaves as they are.
+const WHAT_IF_SETTINGS: [&str; 5] = ["mode", "megabytes", "per_day", "streams", "stream_limit"];
 
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.
@@ -78,10 +80,13 @@ impl CarriedCluster {
             Origin::WhatIf { is_new: false } => "from=what-if",
             Origin::WhatIf { is_new: true } => "from=what-if&new=1",
         };
-        browser::session_storage_set(
-            CLUSTER_KEY,
-            Some(&format!("{}&{origin}", self.shape.to_query_string())),
-        );
+        let previous = browser::session_storage_get(CLUSTER_KEY).unwrap_or_default();
+        let is_kept =
+            |pair: &&str| pair.split_once('=').is_some_and(|(key, _)| WHAT_IF_SETTINGS.contains(&key));
+        let shape = self.shape.to_query_string();
+        let pairs: Vec<_> =
+            [&*shape, origin].into_iter().chain(previous.split('&').filter(is_kept)).collect();
+        browser::session_storage_set(CLUSTER_KEY, Some(&pairs.join("&")));
     }
 
     /// The numbers from What if, unless Simulate has seen them before.

@@ -256,3 +256,19 @@ fn embedded_answer_sizes_its_iframe() {
         !matches!(page.eval(height_script, &[]).as_str(), None | Some("700px"))
     });
 }
+
+#[test]
+fn the_streams_go_along_with_their_limit_even_through_simulate() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("whatif/compare.html?ingesters=3&streams=90000&stream_limit=100000");
+    page.wait_for_text("#headline", "Now and After are the same");
+    page.click("#nav-simulate");
+    page.wait_for_text("[data-testid=arrival]", "from What if");
+
+    page.navigate("whatif/hot-stream.html");
+    page.wait_for_text("#carried", "can’t take 90000 streams");
+    page.navigate("whatif/add-ingesters.html");
+    page.wait_for_text("#notes", "With 90,000 streams");
+    page.assert_console_is_clean();
+}
