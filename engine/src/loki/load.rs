@@ -67,8 +67,7 @@ pub fn sample_keys(ring: &Ring, count: usize) -> Vec<Vec<usize>> {
 pub fn key_shares(keys: &[u32]) -> impl Iterator<Item = (u32, f64)> {
     keys.iter().enumerate().map(|(index, key)| {
         let next = keys.get(index + 1).unwrap_or(&keys[0]);
-        let range_size = if keys.len() == 1 { KEY_SPACE_SIZE } else { token_distance(*key, *next) };
-        (*key, range_size as f64 / KEY_SPACE_SIZE as f64)
+        (*key, token_distance(*key, *next) as f64 / KEY_SPACE_SIZE as f64)
     })
 }
 

@@ -10,7 +10,8 @@ use crate::base::text::plural_without_separators;
 use crate::base::time::{WallTime, format_age};
 use crate::cluster::endpoints::ring::RingPage;
 use crate::doctor::config::{
-    ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity, build_finding,
+    ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, NamedConfigReport, Severity,
+    build_finding,
 };
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::doctor::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
@@ -60,7 +61,6 @@ pub(crate) type NamedConfig<'c> = (&'c ConfigReport, Option<&'c str>);
 /// The maximum number of configs that a ring is compared with. The limit doesn't apply to comparing the
 /// configs with each other.
 const MAX_CONFIGS: usize = 16;
-const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The configs to compare with rings and logs. Loki's configs are preferred, because related products such as
 /// Mimir have rings of their own.

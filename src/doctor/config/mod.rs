@@ -57,6 +57,8 @@ pub use super::finding::Severity;
 use super::finding::{Diagnostic, FindingKind, Step};
 use crate::dskit::settings;
 
+pub(crate) const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
+
 /// The kind of configuration that a text holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConfigFlavour {

@@ -67,13 +67,8 @@ impl Concern {
         self
     }
 
-    pub(in crate::plan) fn with_steps(mut self, steps: &[&str]) -> Self {
-        self.steps.extend(steps.iter().copied().map(Step::from));
-        self
-    }
-
-    pub(super) fn with_owned_steps(mut self, steps: Vec<String>) -> Self {
-        self.steps.extend(steps.into_iter().map(Step::Words));
+    pub(in crate::plan) fn with_steps(mut self, steps: &[impl AsRef<str>]) -> Self {
+        self.steps.extend(steps.iter().map(|step| Step::from(step.as_ref())));
         self
     }
 

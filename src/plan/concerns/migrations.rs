@@ -45,7 +45,7 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     };
     Some(
         regression("replaced", "this replaces all ingesters at the same time", explanation)
-            .with_owned_steps(steps),
+            .with_steps(&steps),
     )
 }
 
@@ -150,7 +150,7 @@ pub(super) fn unsafe_migration_step(comparison: &ClusterComparison) -> Option<Co
                 "this skips a step of the move to zones",
                 "Pushes can fail, and queries can miss recent logs, until copies are spread over the zones.",
             )
-            .with_owned_steps(zone_migration_steps().split_off(if from == Some(0) { 0 } else { 1 })),
+            .with_steps(&zone_migration_steps()[if from == Some(0) { 0 } else { 1 }..]),
         ),
     }
 }

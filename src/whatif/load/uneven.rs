@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ringside_engine::internal::push_replicas;
+use ringside_engine::internal::{key_shares, push_replicas};
 
 use crate::base::prng::Prng;
 use crate::dskit::ring::{
@@ -117,23 +117,22 @@ impl LoadModel {
         let sample = LoadSample {
             ownership_peak: peak(&owned),
             load_peak: peak(&loads),
-            ring_peak: if has_copy_in_each_zone { peak(&owned) } else { peak(&replicated_keys(&ring)) },
+            ring_peak: if has_copy_in_each_zone { peak(&owned) } else { peak(&replicated_shares(&ring)) },
             count_peak: peak(&shards),
         };
         (sample, loads.into_iter().map(|load| load / total).collect())
     }
 }
 
-fn replicated_keys(ring: &Ring) -> Vec<f64> {
-    let tokens = ring.topology().tokens();
-    let mut keys = vec![0.0; ring.instances().len()];
+fn replicated_shares(ring: &Ring) -> Vec<f64> {
+    let mut shares = vec![0.0; ring.instances().len()];
     let mut buffer = LookupBuffer::default();
-    for (token, next) in tokens.iter().zip(tokens.iter().cycle().skip(1)) {
-        for owner in push_replicas(ring, *token, &mut buffer) {
-            keys[*owner as usize] += f64::from(next.wrapping_sub(*token));
+    for (token, share) in key_shares(ring.topology().tokens()) {
+        for owner in push_replicas(ring, token, &mut buffer) {
+            shares[*owner as usize] += share;
         }
     }
-    keys
+    shares
 }
 
 fn peak(values: &[f64]) -> f64 {

@@ -1,9 +1,8 @@
 //! The `add-ingesters` question: what share of new logs goes to the added ingesters. Every run generates a
 //! new random ring.
 
-use serde_json::json;
-
 use ringside_engine::internal::LoadChange;
+use serde_json::json;
 
 use crate::change::release::{Mode, Release};
 use crate::plan::tolerance::TYPICAL_RING_COUNT;

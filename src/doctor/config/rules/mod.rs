@@ -35,7 +35,7 @@ use super::edit::{Edit, YamlEditor};
 use super::effective::{InvalidValue, rings_in_use};
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
-use super::{ConfigFinding, ConfigFlavour, EffectiveValue, Topology};
+use super::{ConfigFinding, ConfigFlavour, EffectiveValue, FACTOR_KEY, Topology};
 use crate::doctor::finding::Verdict;
 use crate::doctor::finding::templates::TemplateArgs;
 use crate::dskit::settings::{self, RINGS, RingSection};
@@ -43,7 +43,6 @@ use crate::dskit::settings::{self, RINGS, RingSection};
 /// The maximum number of keys that are checked per section. Real sections have fewer than a hundred.
 const MAX_KEYS_PER_SECTION: usize = 500;
 pub(super) const JOIN_MEMBERS_KEY: &str = "memberlist.join_members";
-const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The input to every rule: the effective values, and the file that they come from.
 pub(super) struct RuleContext<'a> {

@@ -21,7 +21,7 @@ use crate::cluster::rhythm;
 use crate::cluster::traffic::TrafficSample;
 use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use crate::doctor::config::target::{deciding_value, is_disputed};
-use crate::doctor::config::{ConfigReport, ConfigValue};
+use crate::doctor::config::{ConfigReport, ConfigValue, FACTOR_KEY};
 use crate::doctor::rings::heartbeats::history;
 use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
 
@@ -423,7 +423,6 @@ impl RingAssumptions {
         configs: impl Iterator<Item = &'e ConfigReport> + Clone,
         processes: &[ProcessEvidence],
     ) -> Self {
-        const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
         const AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
 
         let setting_value = |key: &str| deciding_value(configs.clone(), key);
