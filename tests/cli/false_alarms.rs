@@ -64,6 +64,8 @@ fn a_warning_that_is_not_understood_is_named_and_prevents_healthy_while_it_is_re
         (format!("level=warn ts={now} msg=gremlins"), false),
         (format!("<td>level=warn ts={now} msg=gremlins</td>"), false),
         (format!(r#"level=error ts={now} msg=gremlins err="context canceled""#), false),
+        (format!(r#"level=error ts={now} msg="gremlins: the API is deprecated""#), false),
+        (format!(r#"level=error ts={now} msg="gremlins: fifocache config is deprecated""#), false),
         (format!(r#"level=warn ts={now} msg="gremlins: the API is deprecated""#), false),
         (format!(r#"level=warn ts={now} msg="lines from gremlins will be ignored""#), false),
         ("level=warn ts=2026-03-02T05:00:00Z msg=gremlins".to_owned(), true),
