@@ -206,13 +206,30 @@ fn arrow_keys_on_the_chart_announce_the_numbers_of_a_group() {
 #[test]
 fn computing_can_be_stopped_and_the_first_estimate_stays() {
     let site = Site::start();
-    let page =
-        Page::open(&format!("{}whatif/restart.html?pace=30&ingesters=12", site.address), Screen::DESKTOP);
-    // With 12 ingesters, the simulations run long enough for the test to stop them.
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    // Only the first run of each point reaches a worker, so the answer can't be finished before the click.
+    let stalling_worker_script = "window.isStalled = true;
+        window.Worker = class extends Worker {
+            postMessage(message) {
+                const isLaterRun = typeof message === 'string' && JSON.parse(message).from > 0;
+                if (!isStalled || !isLaterRun) super.postMessage(message);
+            }
+        };";
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": stalling_worker_script }));
+    page.navigate("whatif/restart.html?pace=30&ingesters=4");
     page.wait_for_text("#method", "First estimate");
+
+    let position_beside = |text: &str| {
+        let script = "document.querySelector('#progress').textContent = arguments[0];
+            return document.querySelector('#stop').getBoundingClientRect().x";
+        page.eval(script, &[json!(text)])
+    };
+    assert_eq!(position_beside(""), position_beside("11 of 35 runs"), "the progress moves the button");
+
     page.click("#stop");
     page.wait_for_text("#progress", "first estimate from one run of each point");
     // The knobs still work afterwards.
+    page.eval("isStalled = false", &[]);
     set_knob(&page, "ingesters", "3");
     page.wait_for_text("#method", "Median of 5 ");
     assert_eq!(page.eval("return document.querySelector('#stop').hidden", &[]), true);

@@ -96,8 +96,9 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
                 }
             }
             p class="row progress" {
-                span class="note" role="status" id="progress" {}
+                // The button is first, so that the changing text can't move it away from the pointer.
                 button type="button" class="line" id="stop" hidden { "Stop" }
+                span class="note" role="status" id="progress" {}
             }
             div id="picture" { (supplement.picture) }
             div id="notes" class="notes" { (supplement.notes_html()) }
