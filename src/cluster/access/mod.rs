@@ -6,4 +6,4 @@ pub mod discovery;
 pub mod failure;
 pub mod origin;
 pub(crate) mod request_error;
-pub(crate) mod served_settings;
+pub(crate) mod served_configs;

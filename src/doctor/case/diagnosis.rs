@@ -41,6 +41,7 @@ pub(super) fn check_all(
         ClusterEvidence::new(processes, assumptions, log).with_background(census.clone(), &config_reports);
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
+    let are_configs_running = configs.iter().all(|config| config.name.ends_with("/config"));
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions
     // between a config and a ring or a log don't: the ring's findings already take the configs into account,
@@ -49,7 +50,7 @@ pub(super) fn check_all(
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
     // A running process shows the name of its machine as its ID, and two addresses may lead to one process.
-    if !processes.is_empty() && configs.iter().all(|config| config.name.ends_with("/config")) {
+    if !processes.is_empty() && are_configs_running {
         contradictions.retain(|finding| finding.rule != "FILES-SAME");
     }
     let is_only_input = processes.is_empty() && log.is_none();
@@ -92,6 +93,8 @@ pub(super) fn check_all(
             .is_some_and(|incident| ids.iter().all(|id| incident.pods.iter().any(|pod| pod == id)));
         log_facts.joined.retain(|pod| !are_all_unjoined && !ids.contains(strip_random_suffix(pod)));
     }
+    let unconfirmed_configs =
+        if census.is_polled && are_configs_running { &[] } else { &comparable_configs[..] };
     // A smaller ring belongs to a process that is starting or cut off, which the diagnosis reports.
     let max_size = rings.iter().map(|(_, page)| page.desc.ingesters.len()).max();
     for (pages, ring_page) in
@@ -102,7 +105,7 @@ pub(super) fn check_all(
             now: ring_page.now.or(pages.at).unwrap_or(now),
             is_calm: is_all_clear,
         };
-        for finding in cross_check::compare_with_ring(&comparable_configs, observation, log_facts.as_ref()) {
+        for finding in cross_check::compare_with_ring(unconfirmed_configs, observation, log_facts.as_ref()) {
             if !contradictions.contains(&finding) {
                 contradictions.push(finding);
             }

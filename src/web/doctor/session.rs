@@ -18,8 +18,9 @@ use super::logs::worker::LogJob;
 use super::ring::model::DisplayedRing;
 use crate::base::text::capitalize;
 use crate::base::time::{Instant, WallTime};
+use crate::cluster::access::address::is_relayed;
 use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
-use crate::cluster::access::served_settings::ServedSettings;
+use crate::cluster::access::served_configs::ServedConfigs;
 use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
@@ -190,8 +191,8 @@ pub(crate) struct ClusterSession {
     pub(super) settings: RwSignal<RingSettings>,
     pub(super) confirmed: RwSignal<ConfirmedSettings>,
     /// What `ringside serve` has read from the relayed addresses, and when it was last asked.
-    pub(super) served_settings: RwSignal<ServedSettings>,
-    pub(super) settings_asked_at: StoredValue<Option<Instant>>,
+    pub(super) served_configs: RwSignal<ServedConfigs>,
+    pub(super) configs_asked_at: StoredValue<Option<Instant>>,
     /// The ID of the source whose ring is displayed.
     pub(super) selected_source_id: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
@@ -219,11 +220,15 @@ impl ClusterSession {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
         let followed = RwSignal::new(None::<FollowedCluster>);
         let followed_config = followed_config(followed);
+        let tracked_sources = RwSignal::new_local(Vec::new());
+        let served_configs = RwSignal::default();
+        let relayed_configs = relayed_configs(served_configs, tracked_sources);
         // A memo of its own, so that a new log or ring doesn't have the configurations examined again.
         let setup = Memo::new(move |_| files.with(|files| setup_files(files)));
         let configs = Memo::new(move |_| {
             let mut configs = setup.with(|setup| examine_setup(setup));
             configs.extend(followed_config.get());
+            configs.extend(relayed_configs.get());
             Arc::new(configs)
         });
         let raw_log_report = RwSignal::new(None::<DraftReport>);
@@ -239,7 +244,7 @@ impl ClusterSession {
         Self {
             page,
             last_id: StoredValue::new(0),
-            tracked_sources: RwSignal::new_local(Vec::new()),
+            tracked_sources,
             saved_pages,
             followed,
             demo: StoredValue::new_local(None),
@@ -259,8 +264,8 @@ impl ClusterSession {
             show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
             confirmed: RwSignal::default(),
-            served_settings: RwSignal::default(),
-            settings_asked_at: StoredValue::new(None),
+            served_configs,
+            configs_asked_at: StoredValue::new(None),
             selected_source_id: RwSignal::new(None),
             cursor: RwSignal::new(None),
             marked_at: RwSignal::new(None),
@@ -412,6 +417,23 @@ fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<N
     Memo::new(move |_| {
         let file = SetupFile::read(FOLLOWED_CONFIG_NAME, &text.get()?).ok()?;
         examine_setup(&[file]).pop()
+    })
+}
+
+/// The reports on what the relayed processes run, for as long as one of them is watched.
+fn relayed_configs(
+    served: RwSignal<ServedConfigs>,
+    sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
+) -> Memo<Vec<NamedConfigReport>> {
+    let is_watching = Memo::new(move |_| {
+        sources.read().iter().any(|tracked| tracked.poller.is_some() && is_relayed(&tracked.source.address))
+    });
+    // A memo of its own, so that unchanged texts aren't examined again.
+    let texts = Memo::new(move |_| if is_watching.get() { served.get() } else { Vec::new() });
+    Memo::new(move |_| {
+        let files: Vec<_> =
+            texts.read().iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
+        examine_setup(&files)
     })
 }
 

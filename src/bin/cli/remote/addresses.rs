@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
-use ringside::internal::ServedSettings;
+use ringside::internal::ServedConfigs;
 
 use super::configs::{self, RunningConfig};
 use super::{
@@ -68,8 +68,9 @@ impl Addresses {
         }
     }
 
-    pub(crate) async fn read_settings(&self, budget: &Budget) -> ServedSettings {
-        configs::to_settings(&self.read_configs(self.addresses.iter(), budget).await)
+    pub(crate) async fn read_masked_configs(&self, budget: &Budget) -> ServedConfigs {
+        let configs = self.read_configs(self.addresses.iter(), budget).await;
+        configs::to_files(configs, &mut self.client.secrets())
     }
 
     async fn read_configs(

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside::doctor::config::{ConfigReport, ConfigValue, examine, find_scalar, mask_config};
-use ringside::doctor::rings::RingAssumptions;
-use ringside::internal::{ServedSettings, uses_ingester_ring};
+use ringside::internal::uses_ingester_ring;
 
 use super::Secrets;
 
@@ -63,14 +62,4 @@ pub(super) fn to_files(mut configs: Vec<RunningConfig>, secrets: &mut Secrets) -
         }
     }
     files.into_iter().map(|(name, text)| (name, secrets.mask(&text))).collect()
-}
-
-pub(super) fn to_settings(configs: &[RunningConfig]) -> ServedSettings {
-    let RingAssumptions { ring, is_factor_known, is_awareness_known, .. } =
-        RingAssumptions::from_evidence(configs.iter().map(|config| &config.report), &[]);
-    ServedSettings {
-        replication_factor: is_factor_known.then_some(ring.replication_factor),
-        is_zone_aware: is_awareness_known.then_some(ring.zone_awareness_enabled),
-        heartbeat_timeout: configs.iter().any(RunningConfig::uses_ring).then_some(ring.heartbeat_timeout),
-    }
 }

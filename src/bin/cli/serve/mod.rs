@@ -3,8 +3,8 @@
 
 mod archive;
 mod cluster;
+mod configs;
 mod policy;
-mod settings;
 mod site;
 
 use std::io;
@@ -130,7 +130,7 @@ impl ServeCommand {
         let readable = Addresses { addresses: addresses.clone(), client: Arc::clone(&client) };
         // axum would otherwise reject a path prefix with a segment that begins with a colon (its old syntax
         // for captures).
-        let mut router = settings::router(readable, Arc::clone(rules), self.timeout).without_v07_checks();
+        let mut router = configs::router(readable, Arc::clone(rules), self.timeout).without_v07_checks();
         let (mut paths, mut ring_paths) = (Vec::new(), Vec::new());
         for address in addresses {
             let path = format!("{RELAY_PREFIX}{}", without_scheme(&address.to_string()));

@@ -10,7 +10,7 @@ use web_sys::AbortController;
 use crate::base::time::{DurationStyle, Instant, format_age};
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
-use crate::cluster::access::served_settings::SETTINGS_PATH;
+use crate::cluster::access::served_configs::CONFIGS_PATH;
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
@@ -24,7 +24,7 @@ use crate::web::{browser, fetch};
 
 /// The path of the partition ring's endpoint, which only exists if Loki ingests through Kafka.
 const PARTITIONS_PATH: &str = "/partition-ring";
-const SETTINGS_INTERVAL: Duration = Duration::from_secs(60);
+const CONFIGS_INTERVAL: Duration = Duration::from_secs(60);
 
 impl ClusterSession {
     /// Starts polling one of the user's own processes, which replaces any examples.
@@ -144,7 +144,7 @@ impl ClusterSession {
                 return;
             }
             if address::is_relayed(&address) {
-                self.refresh_served_settings().await;
+                self.refresh_served_configs().await;
             }
             for path in extra_paths {
                 let address = address::sibling_endpoint(&address, path);
@@ -154,14 +154,14 @@ impl ClusterSession {
         });
     }
 
-    async fn refresh_served_settings(self) {
+    async fn refresh_served_configs(self) {
         let now = monotonic_now();
-        if self.settings_asked_at.get_value().is_some_and(|at| now.since(at) < SETTINGS_INTERVAL) {
+        if self.configs_asked_at.get_value().is_some_and(|at| now.since(at) < CONFIGS_INTERVAL) {
             return;
         }
-        self.settings_asked_at.set_value(Some(now));
-        let response = fetch::fetch_from_server(SETTINGS_PATH).await;
-        self.served_settings
+        self.configs_asked_at.set_value(Some(now));
+        let response = fetch::fetch_from_server(CONFIGS_PATH).await;
+        self.served_configs
             .set(response.and_then(|it| serde_json::from_str(&it.body).ok()).unwrap_or_default());
     }
 

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
-use crate::cluster::access::address::is_relayed;
 use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::rhythm;
@@ -96,7 +95,7 @@ impl ClusterSession {
             return None;
         }
         inputs.unread = self.unread_files(have_logs_stopped);
-        let assumptions = self.with_user_settings(self.with_served_settings(inputs.assumptions()));
+        let assumptions = self.with_user_settings(inputs.assumptions());
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
@@ -194,25 +193,6 @@ impl ClusterSession {
         if let Some(ignores_unhealthy) = settings.ignore_unhealthy.filter(|_| is_selected) {
             pages.override_ring_kind(!ignores_unhealthy);
         }
-    }
-
-    fn with_served_settings(self, mut assumptions: RingAssumptions) -> RingAssumptions {
-        if !self.polled_addresses().iter().any(|address| is_relayed(address)) {
-            return assumptions;
-        }
-        let served = self.served_settings.get();
-        if let Some(factor) = served.replication_factor {
-            assumptions.ring.replication_factor = factor;
-            assumptions.is_factor_known = true;
-        }
-        if let Some(is_zone_aware) = served.is_zone_aware {
-            assumptions.ring.zone_awareness_enabled = is_zone_aware;
-            assumptions.is_awareness_known = true;
-        }
-        if let Some(timeout) = served.heartbeat_timeout {
-            assumptions.ring.heartbeat_timeout = timeout;
-        }
-        assumptions
     }
 
     /// Overrides the detected `assumptions` with each ring setting that the user has changed or confirmed.

@@ -52,6 +52,7 @@ struct PodBehaviour {
     clock_started_at: Option<Instant>,
     memberlist: Option<String>,
     metrics: Option<String>,
+    config: Option<String>,
     cors: CorsPolicy,
     /// The `Authorization` header that requests must have.
     required_authorization: Option<String>,
@@ -72,6 +73,7 @@ impl MockPod {
             clock_started_at: None,
             memberlist: None,
             metrics: None,
+            config: None,
             cors: CorsPolicy::Origin(origin.trim_end_matches('/').to_owned()),
             required_authorization: None,
         }));
@@ -121,6 +123,10 @@ impl MockPod {
         (behaviour.memberlist, behaviour.metrics) = (Some(memberlist.to_owned()), Some(metrics.to_owned()));
     }
 
+    pub(crate) fn set_config(&self, config: &str) {
+        self.behaviour.lock().unwrap().config = Some(config.to_owned());
+    }
+
     /// Returns the requests since the last call.
     pub(crate) fn take_requests(&self) -> Vec<String> {
         std::mem::take(&mut *self.requests.lock().unwrap())
@@ -155,6 +161,7 @@ fn respond(behaviour: &PodBehaviour, request: &Request<Body>) -> (Response<Body>
     let other_page = match request.uri().path() {
         "/memberlist" => Some(&behaviour.memberlist),
         "/metrics" => Some(&behaviour.metrics),
+        "/config" => Some(&behaviour.config),
         path if path.ends_with("/ring") => None,
         _ => Some(&None),
     };

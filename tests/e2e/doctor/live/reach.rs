@@ -107,6 +107,26 @@ fn relay_allows_access_with_and_without_headers() {
 }
 
 #[test]
+fn serve_reports_configurations_that_differ_and_masks_their_secrets() {
+    let config = include_str!("../../../fixtures/doctor/config/running-loki.yaml")
+        .replace(r#"password: """#, "password: hunter2");
+    let pods = ["blue", "green"].map(|label| {
+        let pod =
+            MockPod::start(&ring_json(&[("a", "ACTIVE", 1), ("b", "ACTIVE", 1), ("c", "ACTIVE", 1)]), "");
+        pod.set_config(&config.replace(r#"cluster_label: """#, &format!("cluster_label: {label}")));
+        pod.start_clock();
+        pod
+    });
+    let site = Site::start_with(&[&pods[0].address, &pods[1].address]);
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.wait_for_text("#verdict-headline", "cluster_label");
+
+    let served =
+        page.eval("return fetch('/relay/configs').then(response => response.text())", &[]).to_string();
+    assert!(served.contains("green") && !served.contains("hunter2"));
+}
+
+#[test]
 fn bookmarklet_copies_responses_that_the_web_ui_accepts() {
     let site = Site::start();
     let pod = pod_without_cors(&site);

@@ -1,4 +1,4 @@
-//! Tells the web UI the ring's settings of the processes at given addresses.
+//! Gives the web UI the masked configurations of the processes at given addresses.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::Response;
 use axum::{Router, routing};
-use ringside::internal::{SETTINGS_PATH, ServedSettings};
+use ringside::internal::{CONFIGS_PATH, ServedConfigs};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -22,12 +22,12 @@ struct Reader {
     addresses: Addresses,
     rules: Arc<RelayRules>,
     timeout: Duration,
-    latest: Mutex<Option<(Instant, ServedSettings)>>,
+    latest: Mutex<Option<(Instant, ServedConfigs)>>,
 }
 
 pub(super) fn router(addresses: Addresses, rules: Arc<RelayRules>, timeout: Duration) -> Router {
     let reader = Reader { addresses, rules, timeout, latest: Mutex::default() };
-    Router::new().route(SETTINGS_PATH, routing::get(respond)).with_state(Arc::new(reader))
+    Router::new().route(CONFIGS_PATH, routing::get(respond)).with_state(Arc::new(reader))
 }
 
 async fn respond(State(reader): State<Arc<Reader>>, head: Parts) -> Response {
@@ -35,15 +35,14 @@ async fn respond(State(reader): State<Arc<Reader>>, head: Parts) -> Response {
         return error_response(StatusCode::FORBIDDEN, &reason);
     }
     let mut latest = reader.latest.lock().await;
-    let settings = match *latest {
-        Some((at, settings)) if at.elapsed() < MAX_AGE => settings,
+    let configs = match &*latest {
+        Some((at, configs)) if at.elapsed() < MAX_AGE => configs,
         _ => {
-            latest
-                .insert((Instant::now(), reader.addresses.read_settings(&Budget::new(reader.timeout)).await))
-                .1
+            let configs = reader.addresses.read_masked_configs(&Budget::new(reader.timeout)).await;
+            &latest.insert((Instant::now(), configs)).1
         }
     };
+    let body = serde_json::to_vec(configs).unwrap_or_default();
     drop(latest);
-    let body = serde_json::to_vec(&settings).unwrap_or_default();
     uncached_response(StatusCode::OK, Some(HeaderValue::from_static("application/json")), body.into())
 }
