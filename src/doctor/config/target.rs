@@ -68,8 +68,12 @@ pub(crate) fn deciding_value<'a>(
 /// count, because the chart never gives them zone awareness.
 pub(crate) fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, key: &str) -> bool {
     let takes_requests = |config: &&ConfigReport| {
-        let target = config.value("target").and_then(ConfigValue::as_text).unwrap_or_default();
-        target.split(',').any(|name| matches!(name.trim(), "distributor" | "write" | "querier" | "read"))
+        // A file without a target may be shared, and flags may override it.
+        let setting = config.get("target").filter(|setting| setting.is_explicit());
+        let target = setting.and_then(|setting| setting.value.as_text()).unwrap_or_default();
+        target
+            .split(',')
+            .any(|name| matches!(name.trim(), "all" | "distributor" | "write" | "querier" | "read"))
     };
     let mut values = configs.filter(takes_requests).filter_map(|config| config.value(key));
     let Some(first) = values.next() else { return false };
@@ -98,6 +102,14 @@ mod tests {
                 expected
             );
         }
+    }
+
+    #[test]
+    fn running_single_binaries_can_dispute_a_setting() {
+        let running = include_str!("../../../tests/fixtures/doctor/config/running-loki.yaml");
+        let switched = running.replace("zone_awareness_enabled: false", "zone_awareness_enabled: true");
+        let configs = [running, &switched].map(|text| examine(text).unwrap());
+        assert!(is_disputed(configs.iter(), "ingester.lifecycler.ring.zone_awareness_enabled"));
     }
 
     #[test]

@@ -64,8 +64,8 @@ pub(crate) fn RestartAdvice() -> impl IntoView {
             }
             Restarts::Only(pods) if pods.is_empty() => "None of the ACTIVE ingesters: requests would fail meanwhile.".to_owned(),
             Restarts::Only(pods) => format!(
-                "If you have to, {} can restart one at a time without failing requests. They are marked in the ring. \
-                 They need volumes to keep their logs, and by default won’t become Ready until every other entry is \
+                "If you have to, {} can restart one at a time without failing requests, as marked in the ring. \
+                 A pod needs a volume to keep its logs, and by default won’t become Ready until every other entry is \
                  ACTIVE or forgotten.",
                 format_short_list(&pods.iter().map(|pod| losses.short_name(pod)).collect::<Vec<_>>(), 4)
             ),
