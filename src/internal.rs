@@ -14,7 +14,7 @@ pub use crate::cluster::access::served_configs::{CONFIGS_PATH, ServedConfigs};
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};
-pub use crate::doctor::case::live::{add_found_file, has_unread_input, healthy_lead};
+pub use crate::doctor::case::live::{add_found_file, has_unread_input, healthy_lead, log_file_names};
 pub use crate::doctor::config::setup::{SetupFile, examine_setup};
 pub use crate::doctor::config::target::uses_ingester_ring;
 pub use crate::draw::adaptive_svg::render_adaptive_svg;

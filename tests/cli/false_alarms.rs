@@ -27,6 +27,20 @@ fn a_compose_file_is_checked_together_with_its_configuration() {
 }
 
 #[test]
+fn a_readme_in_a_project_is_skipped_by_name_but_an_unreadable_log_is_not() {
+    let folder = empty_folder("project");
+    fs::write(folder.join("a.yaml"), CONFIG).unwrap();
+    fs::write(folder.join("README.md"), "# Our Loki\n\nStart it with Compose.\n").unwrap();
+    let alone = check(&folder, &["a.yaml"]);
+    assert_eq!(check(&folder, &["."])["headline"], alone["headline"]);
+    let text = String::from_utf8(command::run(&folder, &["check", "."], "").stdout).unwrap();
+    assert!(text.contains("Skipped") && text.contains("README.md"), "{text}");
+
+    fs::rename(folder.join("README.md"), folder.join("loki.log")).unwrap();
+    assert_ne!(check(&folder, &["."])["headline"], alone["headline"]);
+}
+
+#[test]
 fn a_mistake_that_two_files_share_is_reported_once() {
     let folder = empty_folder("shared-mistake");
     let config = CONFIG.replace("inmemory", "in-memory");

@@ -24,6 +24,11 @@ pub fn add_found_file(
     inputs.add_files(name, content, true)
 }
 
+/// The files that are tried as logs. If the diagnosis has no report on logs, it has skipped them.
+pub fn log_file_names(inputs: &ClusterInputs<'_>) -> Vec<String> {
+    inputs.log_analyzer.iter().flat_map(|analyzer| analyzer.file_names()).cloned().collect()
+}
+
 /// Whether an input that may matter couldn't be read. Logs count once they are decoded.
 pub fn has_unread_input(inputs: &ClusterInputs<'_>) -> bool {
     !inputs.unread.is_empty()

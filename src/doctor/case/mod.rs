@@ -48,6 +48,8 @@ pub struct ClusterInputs<'a> {
     pub(crate) unread: Vec<String>,
     /// Files in folders and archives that are only tried as logs because they look like nothing else.
     possibly_unrelated: BTreeSet<String>,
+    /// Whether all logs are such files, and none has a line of a log.
+    pub(crate) are_logs_unrelated: bool,
 }
 
 /// What an input was recognised as.
@@ -211,6 +213,7 @@ impl<'a> ClusterInputs<'a> {
         }
         self.finish_configs();
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
+        let log = if self.skips_logs() { None } else { log };
         let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref(), now);
         let report = report::InputsReport {
             log,
@@ -225,7 +228,7 @@ impl<'a> ClusterInputs<'a> {
     pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
         self.finish_configs();
         let new_log_report = self.finish_logs();
-        let log = new_log_report.as_ref().or(self.log_report);
+        let log = if self.skips_logs() { None } else { new_log_report.as_ref().or(self.log_report) };
         diagnosis::check_all(&self, assumptions, log, now)
     }
 
@@ -238,7 +241,13 @@ impl<'a> ClusterInputs<'a> {
         self.unread.extend(
             draft.unread_files.iter().filter(|name| !self.possibly_unrelated.contains(*name)).cloned(),
         );
+        self.are_logs_unrelated = draft.is_unrelated(|name| self.possibly_unrelated.contains(name));
         (config_causes::render_with_configs(draft, &known, &self.configs), verdicts)
+    }
+
+    /// A project's folder gets the same answer as its configurations alone.
+    fn skips_logs(&self) -> bool {
+        self.are_logs_unrelated && self.witnesses.is_empty() && !self.configs.is_empty()
     }
 
     fn finish_configs(&mut self) {

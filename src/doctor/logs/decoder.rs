@@ -47,6 +47,10 @@ impl<'o> LogAnalyzer<'o> {
         }
     }
 
+    pub(crate) fn file_names(&self) -> &[String] {
+        &self.analysis.totals.files
+    }
+
     pub fn line_count(&self) -> u64 {
         self.analysis.totals.lines + self.stream.as_ref().map_or(0, FileStream::line_count)
     }

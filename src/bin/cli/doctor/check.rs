@@ -7,7 +7,7 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
-use ringside::internal::add_found_file;
+use ringside::internal::{add_found_file, log_file_names};
 
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
@@ -156,13 +156,17 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
             inputs.add_file(path, true)?;
         }
     }
-    let CheckInputs { cluster_inputs, skipped_files, unusable_inputs: mut unusable } = inputs;
+    let CheckInputs { cluster_inputs, mut skipped_files, unusable_inputs: mut unusable } = inputs;
     if cluster_inputs.is_empty() && !unusable.is_empty() {
         return Err(unusable.swap_remove(0));
     }
-    let has_only_configs = cluster_inputs.has_only_configs();
+    let log_names = log_file_names(&cluster_inputs);
     let has_processes = !cluster_inputs.witnesses.is_empty();
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
+    let has_only_configs = !has_processes && report.log.is_none();
+    if has_only_configs {
+        skipped_files.extend(log_names);
+    }
     if let Some(obstacle) = &snapshot.obstacle {
         result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
     }

@@ -33,6 +33,14 @@ pub(crate) struct DraftReport {
 }
 
 impl DraftReport {
+    /// Whether the files are just what else a project has, such as its README.
+    pub(crate) fn is_unrelated(&self, may_be_unrelated: impl Fn(&str) -> bool) -> bool {
+        !self.has_log_lines
+            && self.incidents.is_empty()
+            && self.report.totals.unknown == 0
+            && self.report.totals.files.iter().all(|name| may_be_unrelated(name))
+    }
+
     /// Narrows down the causes, and writes the commands and the headline.
     /// What `known` says about the platform takes precedence over the logs.
     pub(crate) fn render(self, known: &Environment, configs: &[NamedConfigReport]) -> LogReport {

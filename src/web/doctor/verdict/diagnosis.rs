@@ -95,6 +95,8 @@ impl ClusterSession {
             return None;
         }
         inputs.unread = self.unread_files(have_logs_stopped);
+        inputs.are_logs_unrelated =
+            self.raw_log_report.read().as_ref().is_some_and(|draft| draft.is_unrelated(may_be_unrelated));
         let assumptions = self.with_user_settings(inputs.assumptions());
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
