@@ -42,6 +42,7 @@ pub(super) fn check_all(
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
     let are_configs_running = configs.iter().all(|config| config.name.ends_with("/config"));
+    let are_configs_watched = are_configs_running && census.is_polled;
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions
     // between a config and a ring or a log don't: the ring's findings already take the configs into account,
@@ -60,6 +61,13 @@ pub(super) fn check_all(
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
     let own_findings = distinct_findings(&config_reports, told_by_log).filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
+    });
+    // The page has no request counters, which could show that a mistake does no harm.
+    let own_findings = own_findings.map(|mut finding| {
+        if are_configs_watched {
+            finding.basis = Basis::Assumed;
+        }
+        finding
     });
     let differences =
         contradictions.iter().map(|finding| finding.to_diagnostic(FindingKind::Rule(finding.rule)));
@@ -93,8 +101,7 @@ pub(super) fn check_all(
             .is_some_and(|incident| ids.iter().all(|id| incident.pods.iter().any(|pod| pod == id)));
         log_facts.joined.retain(|pod| !are_all_unjoined && !ids.contains(strip_random_suffix(pod)));
     }
-    let unconfirmed_configs =
-        if census.is_polled && are_configs_running { &[] } else { &comparable_configs[..] };
+    let unconfirmed_configs = if are_configs_watched { &[] } else { &comparable_configs[..] };
     // A smaller ring belongs to a process that is starting or cut off, which the diagnosis reports.
     let max_size = rings.iter().map(|(_, page)| page.desc.ingesters.len()).max();
     for (pages, ring_page) in

@@ -45,7 +45,7 @@ pub(crate) struct ServeCommand {
     /// Where to listen; port 0 picks a free one
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
     listen: SocketAddr,
-    /// Allow others to read the ring pages of your Loki, if they can reach the address you listen on
+    /// Allow others to read the ring pages and the masked configuration of your Loki, if they can reach the address you listen on
     #[arg(long)]
     expose: bool,
     /// Host name under which others reach this server, such as ringside.example; repeatable

@@ -118,7 +118,7 @@ fn serve_reports_configurations_that_differ_and_masks_their_secrets() {
         pod
     });
     let site = Site::start_with(&[&pods[0].address, &pods[1].address]);
-    let page = Page::open(&site.address, Screen::DESKTOP);
+    let page = Page::open(&format!("{}cluster", site.address), Screen::DESKTOP);
     page.wait_for_text("#verdict-headline", "cluster_label");
 
     let served =
