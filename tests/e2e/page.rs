@@ -129,6 +129,16 @@ impl Page {
         self.with_element(selector, |element| self.session.post(&format!("{element}/click"), json!({})));
     }
 
+    /// Clicks an element that a running simulation or a redraw may move, so that a pointer could miss it.
+    #[track_caller]
+    pub(crate) fn click_moving(&self, selector: &str) {
+        let script = "const it = document.querySelector(arguments[0]);
+            if (!it?.getClientRects().length || it.disabled) return false;
+            it.click();
+            return true";
+        self.wait_until(selector, |page| page.eval(script, &[json!(selector)]) == true);
+    }
+
     /// Opens Simulate's panel More, and clicks one of its entries.
     #[track_caller]
     pub(crate) fn choose_from_more(&self, test_id: &str) {

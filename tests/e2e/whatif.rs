@@ -23,8 +23,7 @@ fn check_answer_follows_knobs(page: &Page) {
     set_knob(page, "lost", "1");
     page.wait_for_text("#headline", "Lose 1 of 30 ingesters, and nothing fails.");
     // The URL holds the whole state, so a reload keeps it.
-    page.eval("window.isOld = true; location.reload()", &[]);
-    page.wait_until("the page is new", |page| page.eval("return !window.isOld", &[]) == true);
+    page.reload();
     page.wait_for_text("#headline", "Lose 1 of 30 ingesters, and nothing fails.");
     set_knob(page, "lost", "2");
     page.wait_for_text("#headline", "Lose 2 of 30");

@@ -21,8 +21,8 @@ fn pasted_ring_is_shown_as_a_diagram_a_table_and_a_verdict() {
         ("cant-tell".to_owned(), vec!["ACTIVE".to_owned(); 3])
     );
     assert_eq!(page.count("#source"), 1, "it is called an example");
+    page.wait_until("the ring is painted", |_| page.painted_share("#ring-canvas") > 0.02);
     let healthy_image = page.canvas_image("#ring-canvas");
-    assert!(page.painted_share("#ring-canvas") > 0.02, "{}", page.painted_share("#ring-canvas"));
 
     // Cut the text and paste it again: a paste is accepted without the button.
     page.set_value("#given", &read_capture(ONE_KILLED_CAPTURE));

@@ -51,9 +51,9 @@ fn background_color(page: &ClusterPage) -> String {
 
 #[track_caller]
 fn reload(page: &ClusterPage) {
-    page.eval("window.__before = true; location.reload()", &[]);
+    page.reload();
     page.wait_until("the page starts again", |page| {
-        page.eval("return !window.__before && document.querySelector('#ring-canvas') !== null", &[]) == true
+        page.eval("return document.querySelector('#ring-canvas') !== null", &[]) == true
     });
 }
 

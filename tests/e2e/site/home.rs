@@ -69,9 +69,12 @@ fn cluster_animates_unless_paused_or_motion_is_reduced() {
     assert_not_animating(&page);
     let features = json!([{ "name": "prefers-reduced-motion", "value": "reduce" }]);
     page.devtools("Emulation.setEmulatedMedia", json!({ "features": features }));
-    page.eval("window.__before = true; location.reload()", &[]);
+    page.reload();
     page.wait_until("the page starts again", |page| {
-        page.eval("return !window.__before && !!document.querySelector('ringside-figure')?.shadowRoot?.querySelector('.figure-chip')", &[]) == true
+        page.eval(
+            "return !!document.querySelector('ringside-figure')?.shadowRoot?.querySelector('.figure-chip')",
+            &[],
+        ) == true
     });
     page.wait_for_text("ringside-figure >> [data-action=play]", "Next event");
     assert_not_animating(&page);

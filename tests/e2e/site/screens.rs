@@ -130,9 +130,7 @@ fn assert_routes_fit(routes: &[(String, String)]) {
         page.wait_until("there is a page", |page| {
             page.eval("return document.querySelector('main h1') !== null", &[]) == true
         });
-        page.wait_until("the simulation has caught up", |page| {
-            page.eval("return document.body.innerText.includes('Running to ')", &[]) == false
-        });
+        page.wait_until("the simulation has caught up", |page| page.count("[data-testid=replay]") == 0);
         let repeated_ids = "const ids = [...document.querySelectorAll('[id]')].map(({ id }) => id);
             return ids.filter((id, index) => ids.indexOf(id) !== index)";
         assert_eq!(page.eval(repeated_ids, &[]), json!([]), "{name}");
