@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::change::cluster::with_assumed_times;
+use crate::doctor::config::target::RingUser;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, ValueOrigin, build_scenario};
 use crate::doctor::rings::RingAssumptions;
 use crate::doctor::rings::facts::background::KafkaUse;
@@ -49,10 +50,12 @@ impl RealSettings {
         if KafkaUse::from_configs(configs).is_some_and(bypasses_ring) {
             return None;
         }
-        let config = configs.iter().find(|config| {
+        let candidates = configs.iter().filter(|config| {
             !matches!(config.flavour, ConfigFlavour::Sibling(_))
                 && config.get("ingester.lifecycler.heartbeat_period").is_some()
         });
+        // Every process shows the ingester's settings, but only ingesters have the flags that override them.
+        let config = candidates.min_by_key(|config| !config.may_run(RingUser::Ingester));
         let ring = &assumptions.ring;
         let configured = config.map_or_else(|| Some(Options::default()), |config| read_options(config));
         let configured = configured.map(|mut options| {
@@ -83,7 +86,10 @@ impl RealSettings {
                         .iter()
                         .any(|config| is_set(config, "ingester.lifecycler.ring.zone_awareness_enabled"))),
             is_unregister_known: source == SettingsSource::Config
-                && config.is_some_and(|config| is_set(config, "ingester.lifecycler.unregister_on_shutdown")),
+                && config.is_some_and(|config| {
+                    config.may_run(RingUser::Ingester)
+                        && is_set(config, "ingester.lifecycler.unregister_on_shutdown")
+                }),
             options: with_assumed_times(options),
         })
     }

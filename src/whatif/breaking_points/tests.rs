@@ -332,3 +332,19 @@ fn the_loss_that_breaks_requests_begins_with_the_chosen_pod() {
     assert_eq!(commands(1), victim.fault().commands);
     assert!(commands(0).len() == 2 && commands(0).starts_with(&commands(1)));
 }
+
+#[test]
+fn only_an_ingester_shows_whether_ingesters_unregister() {
+    let [distributor, ingester] =
+        [("distributor", true), ("ingester", false)].map(|(target, unregisters)| {
+            let lifecycler = format!("ingester:\n lifecycler:\n  unregister_on_shutdown: {unregisters}");
+            examine(&format!("target: {target}\n{ONE_COPY}\n{lifecycler}")).unwrap()
+        });
+    let assumptions = RingAssumptions::default();
+    assert!(!RealSettings::new(&assumptions, &[&distributor]).unwrap().is_unregister_known);
+
+    for configs in [[&distributor, &ingester], [&ingester, &distributor]] {
+        let settings = RealSettings::new(&assumptions, &configs).unwrap();
+        assert!(settings.is_unregister_known && !settings.options.lifecycler.unregister_on_shutdown);
+    }
+}
