@@ -41,8 +41,10 @@ pub(super) fn check_all(
         ClusterEvidence::new(processes, assumptions, log).with_background(census.clone(), &config_reports);
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
-    let are_configs_running = configs.iter().all(|config| config.name.ends_with("/config"));
-    let are_configs_watched = are_configs_running && census.is_polled;
+    let watched_configs: Vec<_> =
+        configs.iter().filter(|config| census.is_polled && is_running(&config.name)).collect();
+    let is_watched =
+        |report: &ConfigReport| watched_configs.iter().any(|config| std::ptr::eq(&config.examined, report));
 
     // Differences between config files are findings of their own and affect the verdict. Contradictions
     // between a config and a ring or a log don't: the ring's findings already take the configs into account,
@@ -51,23 +53,19 @@ pub(super) fn check_all(
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
     // A running process shows the name of its machine as its ID, and two addresses may lead to one process.
-    if !processes.is_empty() && are_configs_running {
+    if !processes.is_empty() && configs.iter().any(|config| is_running(&config.name)) {
+        let files: Vec<_> = named_configs.iter().copied().filter(|(name, _)| !is_running(name)).collect();
         contradictions.retain(|finding| finding.rule != "FILES-SAME");
+        contradictions
+            .extend(config::compare(&files).into_iter().filter(|finding| finding.rule == "FILES-SAME"));
     }
     let is_only_input = processes.is_empty() && log.is_none();
     // Beside responses, the log's finding may be dropped, and the cause must not go with it.
     let told_by_log = log
         .filter(|_| processes.is_empty())
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
-    let own_findings = distinct_findings(&config_reports, told_by_log).filter(|finding| {
+    let own_findings = distinct_findings(&config_reports, told_by_log, &is_watched).filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
-    });
-    // The page has no request counters, which could show that a mistake does no harm.
-    let own_findings = own_findings.map(|mut finding| {
-        if are_configs_watched {
-            finding.basis = Basis::Assumed;
-        }
-        finding
     });
     let differences =
         contradictions.iter().map(|finding| finding.to_diagnostic(FindingKind::Rule(finding.rule)));
@@ -101,7 +99,8 @@ pub(super) fn check_all(
             .is_some_and(|incident| ids.iter().all(|id| incident.pods.iter().any(|pod| pod == id)));
         log_facts.joined.retain(|pod| !are_all_unjoined && !ids.contains(strip_random_suffix(pod)));
     }
-    let unconfirmed_configs = if are_configs_watched { &[] } else { &comparable_configs[..] };
+    let mut unconfirmed_configs = comparable_configs;
+    unconfirmed_configs.retain(|(report, _)| !is_watched(report));
     // A smaller ring belongs to a process that is starting or cut off, which the diagnosis reports.
     let max_size = rings.iter().map(|(_, page)| page.desc.ingesters.len()).max();
     for (pages, ring_page) in
@@ -112,7 +111,7 @@ pub(super) fn check_all(
             now: ring_page.now.or(pages.at).unwrap_or(now),
             is_calm: is_all_clear,
         };
-        for finding in cross_check::compare_with_ring(unconfirmed_configs, observation, log_facts.as_ref()) {
+        for finding in cross_check::compare_with_ring(&unconfirmed_configs, observation, log_facts.as_ref()) {
             if !contradictions.contains(&finding) {
                 contradictions.push(finding);
             }
@@ -127,14 +126,28 @@ pub(super) fn check_all(
     CheckResult { situation: diagnosis, together: contradictions }
 }
 
+/// Whether a configuration of this name is the response of a process.
+fn is_running(name: &str) -> bool {
+    name.ends_with("/config")
+}
+
 /// Processes that share a file share its mistakes. Of equal findings, the one with the best proof stays.
 fn distinct_findings<'a>(
     reports: &[&'a ConfigReport],
     except: Option<&ConfigFinding>,
+    is_watched: &dyn Fn(&ConfigReport) -> bool,
 ) -> impl Iterator<Item = Diagnostic<'a>> + use<'a> {
+    let weigh = |report: &ConfigReport, finding: &'a ConfigFinding| {
+        let mut diagnostic = report.weigh(finding);
+        // The page has no request counters, which could show that a mistake does no harm.
+        if is_watched(report) {
+            diagnostic.basis = Basis::Assumed;
+        }
+        diagnostic
+    };
     let mut weighed: Vec<_> = reports
         .iter()
-        .flat_map(|&report| report.findings.iter().map(move |finding| (finding, report.weigh(finding))))
+        .flat_map(|&report| report.findings.iter().map(move |finding| (finding, weigh(report, finding))))
         .filter(|(finding, _)| except.is_none_or(|other| !std::ptr::eq(other, *finding)))
         .collect();
     weighed.sort_by_key(|(_, diagnostic)| diagnostic.basis == Basis::Assumed);

@@ -329,6 +329,36 @@ mod tests {
     }
 
     #[test]
+    fn only_files_can_have_the_same_id_while_processes_respond() {
+        for (names, expected) in
+            [(["a/config", "b/config", "a.yaml"], false), (["a/config", "a.yaml", "b.yaml"], true)]
+        {
+            let mut inputs = ClusterInputs::default();
+            inputs.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
+            for name in names {
+                let text = format!("{RF3_CONFIG}ingester:\n lifecycler:\n  id: host\n");
+                inputs.add_input(name, text.as_bytes()).unwrap();
+            }
+            let contradictions = inputs.diagnose(now()).together;
+            assert_eq!(contradictions.iter().any(|finding| finding.rule == "FILES-SAME"), expected);
+        }
+    }
+
+    #[test]
+    fn a_mistake_in_a_watched_configuration_is_less_urgent_than_in_a_file() {
+        for (name, expected) in [("a/config", Verdict::CantTell), ("a.yaml", Verdict::Act)] {
+            let mut inputs = ClusterInputs::default();
+            inputs.census.is_polled = true;
+            inputs.add_input("loki-1", SINGLE_INGESTER_PAGE.as_bytes()).unwrap();
+            let text = format!("{RF3_CONFIG}ingester:\n lifecycler:\n  heartbeat_period: 5m\n");
+            inputs.add_input(name, text.as_bytes()).unwrap();
+            let findings = inputs.diagnose(now()).situation.findings;
+            let finding = findings.iter().find(|finding| finding.key == "config").unwrap();
+            assert_eq!(finding.verdict, expected);
+        }
+    }
+
+    #[test]
     fn config_of_another_product_is_the_headline_only_if_it_is_the_sole_input() {
         let mimir = "activity_tracker:\n  filepath: /a\nmemberlist:\n  join_members: [mimir:7946]\n";
         let mut inputs = ClusterInputs::default();

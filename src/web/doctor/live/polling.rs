@@ -161,8 +161,10 @@ impl ClusterSession {
         }
         self.configs_asked_at.set_value(Some(now));
         let response = fetch::fetch_from_server(CONFIGS_PATH).await;
-        self.served_configs
-            .set(response.and_then(|it| serde_json::from_str(&it.body).ok()).unwrap_or_default());
+        // One failed request must not make a finding disappear.
+        if let Some(configs) = response.and_then(|it| serde_json::from_str(&it.body).ok()) {
+            self.served_configs.set(configs);
+        }
     }
 
     async fn fetch_page_or_demo(
