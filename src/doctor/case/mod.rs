@@ -246,7 +246,7 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// A project's folder gets the same answer as its configurations alone.
-    fn skips_logs(&self) -> bool {
+    pub(crate) fn skips_logs(&self) -> bool {
         self.are_logs_unrelated && self.witnesses.is_empty() && !self.configs.is_empty()
     }
 

@@ -57,8 +57,21 @@ impl Coverage {
 pub(super) fn LogSection() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let has_ring = Memo::new(move |_| session.has_ring());
-    let coverage = expect_context::<DiagnosisMemo>().select(Coverage::of_first_incident);
-    move || session.log_report.get().map(|report| report_view(&report, coverage, has_ring))
+    let diagnosis = expect_context::<DiagnosisMemo>();
+    let coverage = diagnosis.select(Coverage::of_first_incident);
+    let skips_logs = diagnosis.select(|result| result.skips_logs);
+    // There is no diagnosis while files are opened, which must not render the report again.
+    let is_skipped = Memo::new(move |_| skips_logs.get() == Some(true));
+    move || {
+        let report = session.log_report.get()?;
+        if is_skipped.get() {
+            let names = text::format_short_list(&report.totals.files, 5);
+            return Some(
+                view! { <p class="note">"Skipped, as they have no log lines: "{names}</p> }.into_any(),
+            );
+        }
+        Some(report_view(&report, coverage, has_ring).into_any())
+    }
 }
 
 fn report_view(

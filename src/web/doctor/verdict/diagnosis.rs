@@ -35,6 +35,8 @@ pub(crate) struct PageDiagnosis {
     /// The state of each instance's process.
     pub(crate) process_states: BTreeMap<Arc<str>, ProcessState>,
     pub(crate) has_wrong_clock: bool,
+    /// Whether the files that were tried as logs turned out to be about something else.
+    pub(crate) skips_logs: bool,
 }
 
 impl PageDiagnosis {
@@ -100,12 +102,20 @@ impl ClusterSession {
         let assumptions = self.with_user_settings(inputs.assumptions());
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
+        let skips_logs = inputs.skips_logs();
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (mut diagnosis, contradictions) = (result.situation, result.together);
         if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
         }
-        Some(PageDiagnosis { diagnosis, contradictions, assumptions, process_states, has_wrong_clock })
+        Some(PageDiagnosis {
+            diagnosis,
+            contradictions,
+            assumptions,
+            process_states,
+            has_wrong_clock,
+            skips_logs,
+        })
     }
 
     fn unread_files(self, have_logs_stopped: bool) -> Vec<String> {

@@ -160,7 +160,11 @@ pub(super) fn ReportButtons() -> impl IntoView {
         let Some(result) = diagnosis.get_untracked() else {
             return String::new();
         };
-        let log = session.log_report.get_untracked().map(Arc::unwrap_or_clone);
+        let log = if result.skips_logs {
+            None
+        } else {
+            session.log_report.get_untracked().map(Arc::unwrap_or_clone)
+        };
         let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
         render_markdown(&result.diagnosis, &InputsReport { log, configs, together: result.contradictions })
     };
