@@ -12,8 +12,8 @@ pub(crate) const EXPOSED_WARNING: &str = " Anyone who can reach this machine can
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ListenError {
     #[error(
-        "--listen {0} would let anyone who can reach this machine read what is served of your Loki without a password; if you \
-         want that, add --expose"
+        "--listen {0} would let anyone who can reach this machine read the ring pages (with `serve`, also the \
+         masked configuration) without a password; if you want that, add --expose"
     )]
     Exposed(SocketAddr),
     #[error(
