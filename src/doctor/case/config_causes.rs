@@ -3,6 +3,7 @@
 use crate::cluster::command::Environment;
 use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use crate::doctor::finding::Verdict;
+use crate::doctor::input::file::is_named_like_dump;
 use crate::doctor::logs::catalogue::Catalogue;
 use crate::doctor::logs::report::commands::DraftReport;
 use crate::doctor::logs::{CauseKind, ConfigClue, Incident, LogReport};
@@ -81,7 +82,7 @@ fn explain_by_config_finding(
     let location = finding.line.map_or_else(String::new, |line| format!(" at line {line}"));
     // That is the answer of a pod's `/config`, which can't be edited.
     let is_dump = configs.iter().any(|(other, config)| *other == name && config.is_of_dump());
-    let check = if is_dump || name.ends_with("/config") {
+    let check = if is_dump || is_named_like_dump(name) {
         "Open Loki’s configuration, or your Helm values.".to_owned()
     } else {
         format!("Open {name}{location}.")

@@ -10,6 +10,7 @@ use crate::base::time::WallTime;
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::{self, ConfigFinding, ConfigReport};
 use crate::doctor::finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
+use crate::doctor::input::file::is_named_like_dump;
 use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::conclusion::conclude;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
@@ -42,7 +43,7 @@ pub(super) fn check_all(
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
     let watched_configs: Vec<_> =
-        configs.iter().filter(|config| census.is_polled && is_running(&config.name)).collect();
+        configs.iter().filter(|config| census.is_polled && is_named_like_dump(&config.name)).collect();
     let is_watched =
         |report: &ConfigReport| watched_configs.iter().any(|config| std::ptr::eq(&config.examined, report));
 
@@ -53,8 +54,9 @@ pub(super) fn check_all(
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
     let mut contradictions = config::compare(&named_configs);
     // A running process shows the name of its machine as its ID, and two addresses may lead to one process.
-    if !processes.is_empty() && configs.iter().any(|config| is_running(&config.name)) {
-        let files: Vec<_> = named_configs.iter().copied().filter(|(name, _)| !is_running(name)).collect();
+    if !processes.is_empty() && configs.iter().any(|config| is_named_like_dump(&config.name)) {
+        let files: Vec<_> =
+            named_configs.iter().copied().filter(|(name, _)| !is_named_like_dump(name)).collect();
         contradictions.retain(|finding| finding.rule != "FILES-SAME");
         contradictions
             .extend(config::compare(&files).into_iter().filter(|finding| finding.rule == "FILES-SAME"));
@@ -124,11 +126,6 @@ pub(super) fn check_all(
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     contradictions.sort_by_key(|finding| Verdict::from(finding.severity));
     CheckResult { situation: diagnosis, together: contradictions }
-}
-
-/// Whether a configuration of this name is the response of a process.
-fn is_running(name: &str) -> bool {
-    name.ends_with("/config")
 }
 
 /// Processes that share a file share its mistakes. Of equal findings, the one with the best proof stays.

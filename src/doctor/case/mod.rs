@@ -93,7 +93,7 @@ impl ClusterInputs<'static> {
             } else if file.is_damaged() {
                 self.unread.push(name.clone());
             }
-            let is_dump = name.ends_with("/config") && file.buffer.starts_with(b"target:");
+            let is_dump = file::is_named_like_dump(&name) && file.buffer.starts_with(b"target:");
             let result = self.add_file(file, is_dump);
             match &result {
                 Ok(_) => {}

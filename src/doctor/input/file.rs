@@ -56,6 +56,11 @@ pub(crate) fn is_named_like_page(name: &str) -> bool {
     matches!(stem, "pods" | "ring" | "rings" | "traffic") || name.ends_with(".http")
 }
 
+/// Whether a name is that of a running process's response to `/config`.
+pub(crate) fn is_named_like_dump(name: &str) -> bool {
+    name.ends_with("/config")
+}
+
 /// An input file, or a file inside an archive.
 pub struct OpenedFile<'r> {
     pub name: String,
