@@ -10,7 +10,6 @@ use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
 use crate::base::time::DurationStyle;
-use crate::change::route::step::Wait;
 use crate::doctor::config::{self, ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
@@ -52,11 +51,12 @@ pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterCo
     })
 }
 
-/// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring.
+/// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring, and the
+/// operator's CRDs are among the remedy's steps.
 fn ring_concerns(comparison: &ClusterComparison) -> Vec<concerns::Concern> {
     let pod_gap = concerns::pods_unreachable(comparison);
     let mut found = concerns::find_concerns(comparison);
-    found.retain(|concern| Some(concern) != pod_gap.as_ref());
+    found.retain(|concern| Some(concern) != pod_gap.as_ref() && concern.key != concerns::OPERATOR_CRDS_KEY);
     found
 }
 
@@ -123,19 +123,14 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
         && new_count < with_fix.ingester_counts.1
         && new_count < old_count
     {
-        let flush_hint = if comparison.current().flushes_on_shutdown() {
-            ""
-        } else {
-            ", each after POST /ingester/prepare_shutdown to it, so that it flushes its logs"
-        };
         manual_steps.push(format!(
-            "Merge this first. Then remove the next ingesters in the same way, one at a time{flush_hint}. Wait {} after each one exits, or queries lack recent logs.",
-            Wait::IndexAfterExit.describe_default()
+            "Remove one ingester with this change, and then the next ones in the same way. {}",
+            concerns::describe_removal()
         ));
     }
     if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {
         manual_steps.push(
-            "Apply the rollout operator’s custom resource definitions before you merge, because Helm doesn’t apply them during an upgrade."
+            "Apply the rollout operator’s custom resource definitions before you merge, because Helm doesn’t apply them during an upgrade. Afterwards, check that its pod is Ready."
                 .to_owned(),
         );
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);

@@ -573,7 +573,8 @@ fn worker_applies_the_fix_and_keeps_comments() {
     let plan = plan_request(&old, &apply_edits(&old, &[NEW_IMAGE]));
     let request = serde_json::json!({ "plan": plan, "first": true, "fix": true });
     let response: serde_json::Value = serde_json::from_str(&respond(&request.to_string())).unwrap();
-    assert_eq!((&response["verdict"], &response["asked"]["old"]), (&"safe".into(), &old.into()));
+    assert_eq!((&response["verdict"], &response["asked"]["old"]), (&"unknown".into(), &old.into()));
+    assert!(response["headline"].as_str().unwrap().contains("CRDs"), "{response}");
     assert!(response["asked"]["new"].as_str().unwrap().contains("enabled: true # Why"), "{response}");
 }
 
@@ -687,4 +688,47 @@ fn names_with_shell_syntax_are_kept_out_of_commands() {
     let new = apply_edits(&old, &[("persistence: {enabled: true", "persistence: {enabled: false")]);
     let manual_steps = plan_request(&old, &new).preliminary_plan().unwrap().order;
     assert!(manual_steps[0].contains("--cascade=orphan STATEFULSET"), "{manual_steps:?}");
+}
+
+const ON_DISK: (&str, &str) = ("type: s3, bucketNames: {chunks: a, ruler: b}", "type: filesystem");
+
+fn preliminary_text(old: &str, new: &str) -> String {
+    plan_request(old, new).preliminary_plan().unwrap().to_text()
+}
+
+#[test]
+fn a_change_of_mode_warns_if_the_chart_may_delete_the_single_binarys_claim() {
+    let kept = ("  replicas: 1", "  replicas: 1\n  persistence: {enableStatefulSetAutoDeletePVC: false}");
+    for (chart, edits, is_deleted) in [
+        ("# helm.sh/chart: loki-6.55.0\n", &[][..], true),
+        ("", &[], true),
+        ("# helm.sh/chart: loki-18.11.0\n", &[], false),
+        ("# helm.sh/chart: loki-6.55.0\n", &[kept], false),
+    ] {
+        let old =
+            apply_edits(SINGLE_BINARY_VALUES, &[&[("Monolithic", "SingleBinary"), ON_DISK], edits].concat());
+
+        let text = preliminary_text(&format!("{chart}{old}"), &format!("{chart}{SCALABLE_VALUES}"));
+
+        assert_eq!(text.contains("delete all logs with the volume claim"), is_deleted, "{text}");
+    }
+}
+
+#[test]
+fn a_pod_with_its_chunks_on_an_empty_dir_is_not_told_to_flush_and_restart() {
+    let on_empty_dir = ("  replicas: 1", "  replicas: 1\n  persistence: {enabled: false}");
+    let chart = ("deploymentMode: Monolithic", "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SingleBinary");
+    let old = apply_edits(SINGLE_BINARY_VALUES, &[chart, ON_DISK, on_empty_dir]);
+    for edit in [NEW_IMAGE, ("enabled: false", "enabled: true")] {
+        let text = preliminary_text(&old, &apply_edits(&old, &[edit]));
+
+        assert!(text.contains("loses all stored logs") && !text.contains("POST"), "{text}");
+    }
+}
+
+#[test]
+fn turning_the_operator_on_asks_for_its_crds() {
+    let plan = plan_request(ZONED_VALUES, &zoned_values(&ENABLE_OPERATOR)).preliminary_plan().unwrap();
+
+    assert!(plan.verdict == PlanVerdict::Unknown && plan.headline.contains("CRDs"), "{}", plan.headline);
 }

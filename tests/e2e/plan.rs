@@ -105,8 +105,8 @@ fn applying_the_fix_changes_the_new_file_and_the_answer() {
     let site = Site::start();
     let page = open_plan_page(&site);
     page.click("#apply-fix");
-    page.wait_for_text("#headline", "The ring stays available");
-    assert!(wait_for_final_headline(&page).contains("the upgrade takes"));
+    page.wait_for_text("#headline", "CRDs are installed");
+    assert!(wait_for_final_headline(&page).starts_with("Can’t tell"));
     assert!(field_value(&page, "#new").as_str().unwrap().contains("OnDelete"));
     assert_eq!(field_value(&page, "#old"), VALUES);
     page.assert_console_is_clean();

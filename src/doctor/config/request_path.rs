@@ -15,7 +15,7 @@ const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
 /// only the query frontend's had it before.
 const UNREADY_PUBLISHED_SINCE: Version = Version::new(8, 1, 1);
 /// From this chart version on, the values can turn that off.
-const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
+pub(crate) const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
 /// From this chart version on, the values have the strategy of every Deployment. It is `maxUnavailable: 1` by
 /// default, as in the templates before.
 const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);
@@ -71,6 +71,11 @@ fn query_tries(file: &ConfigFile<'_>, topology: Option<&Topology>) -> Option<u8>
     node.map_or(Some(DEFAULT_TRIES), |node| node.literal()?.parse().ok())
 }
 
+/// Whether the Service of these pods sends them requests before they are ready, unless the values say otherwise.
+pub(crate) fn publishes_unready_pods(target: Target, chart_version: Version) -> bool {
+    target == Target::QueryFrontend || chart_version >= UNREADY_PUBLISHED_SINCE
+}
+
 fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec<ServingComponent> {
     let chart_version = Version::parse(&topology.updates.release);
     let is_at_least = |version| chart_version.is_none_or(|chart_version| chart_version >= version);
@@ -80,7 +85,7 @@ fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec
         let publishes_unready = [name, "defaults"].into_iter().find_map(|section| {
             parse_bool(value_since(UNREADY_KEY_SINCE, format!("{section}.service.publishNotReadyAddresses"))?)
         });
-        let by_default = target == Target::QueryFrontend || is_at_least(UNREADY_PUBLISHED_SINCE);
+        let by_default = chart_version.is_none_or(|version| publishes_unready_pods(target, version));
         let max_unavailable =
             value_since(DEPLOYMENT_STRATEGY_SINCE, format!("{name}.strategy.rollingUpdate.maxUnavailable"));
         ServingComponent {

@@ -11,12 +11,32 @@ use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::RolloutStrategy;
 use crate::plan::report::format::describe_share;
 
-/// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise.
-pub(in crate::plan) const FLUSH_STEP: &str =
-    "POST /ingester/prepare_shutdown to every ingester: it then flushes its logs when it stops.";
+/// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise. That flush can't be
+/// checked before the disk is gone, so another one goes first.
+pub(in crate::plan) const FLUSH_STEP: &str = "POST /flush to every ingester, and wait until loki_ingester_flush_queue_length \
+    is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and repair the object store. Otherwise, POST \
+    /ingester/prepare_shutdown to each, so that it flushes the rest when it stops.";
+
+/// How to flush an ingester, and how to know that it worked. It is followed by the ingesters' names.
+pub(super) const DRAIN_REQUEST: &str = "POST /ingester/shutdown?flush=true&terminate=false to";
+pub(super) const DRAIN_PROOF: &str = "Keep each pod running until it answers 204, or its /services shows ingester => \
+    Terminated. If it logs “failed to flush”, repair the object store.";
+
+/// What to do for each ingester that is removed.
+pub(in crate::plan) fn describe_removal() -> String {
+    format!(
+        "First {DRAIN_REQUEST} any ingester that goes. {DRAIN_PROOF} Wait {} after one exits before you remove another, or \
+         queries lack recent logs.",
+        Wait::IndexAfterExit.describe_default()
+    )
+}
 
 /// Unflushed logs are lost, because the ingesters that hold them lose their volumes or are removed.
 pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
+    // A flush to the pod's own disk saves nothing.
+    if comparison.transition.loses_chunks() {
+        return None;
+    }
     if comparison.restarts_pods() && comparison.loses_volumes() {
         let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
         let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
@@ -36,11 +56,11 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
     let (rings, is_removed) = (&comparison.rings_before, |name: &str| comparison.is_removed(name));
     let lost_copies = rings.weakest_replica_set(is_removed).into_iter().filter(|it| is_removed(it)).count();
     let names = format_short_list(&removed_names, 3);
-    let (explanation, flush_effect) = match removed_names.len() {
-        1 => ("goes away without flushing its logs", "it then flushes its logs when it stops"),
-        _ => ("go away without flushing their logs", "they then flush their logs when they stop"),
+    let (explanation, order) = match removed_names.len() {
+        1 => ("goes away without flushing its logs", ""),
+        _ => ("go away without flushing their logs", ", one after the other"),
     };
-    let flush_step = format!("POST /ingester/prepare_shutdown to {names}: {flush_effect}.");
+    let flush_step = format!("{DRAIN_REQUEST} {names}{order}. {DRAIN_PROOF}");
     let (logs, reason) = match rings.share_stored_only_on(is_removed) {
         0.0 => ("can be".to_owned(), "a push succeeds once they alone have it"),
         share => {

@@ -1,6 +1,7 @@
 //! Concerns about moving the ingesters to another deployment mode, or into zones.
 
 use super::concern::{Concern, open_question, regression};
+use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, FLUSH_STEP, describe_removal};
 use crate::base::text::format_short_list;
 use crate::change::route::step::Wait;
 use crate::doctor::config::ZoneMigration;
@@ -49,19 +50,23 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     )
 }
 
-const FLUSH_ON_SHUTDOWN_STEP: &str = "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first POST /ingester/prepare_shutdown to each.";
+fn flush_on_shutdown_step() -> String {
+    format!(
+        "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {FLUSH_STEP}"
+    )
+}
 
 fn drain_write_step() -> String {
     format!(
-        "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. Wait {} after each one exits, or queries lack recent logs. Keep the last pod as long as clients or the gateway send pushes to it.",
-        Wait::IndexAfterExit.describe_default()
+        "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. {} Keep the last pod as long as clients or the gateway send pushes to it.",
+        describe_removal()
     )
 }
 
 /// The stages of Loki's guide `ssd-to-ha-monolithic`.
 fn steps_to_monolithic() -> Vec<String> {
     vec![
-        FLUSH_ON_SHUTDOWN_STEP.into(),
+        flush_on_shutdown_step(),
         "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.".into(),
         drain_write_step(),
         "Merge this change.".into(),
@@ -71,7 +76,7 @@ fn steps_to_monolithic() -> Vec<String> {
 /// The stages of Loki's guide `ssd-to-distributed`.
 fn steps_to_distributed() -> Vec<String> {
     vec![
-        FLUSH_ON_SHUTDOWN_STEP.into(),
+        flush_on_shutdown_step(),
         "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.".into(),
         drain_write_step(),
         "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.".into(),
@@ -103,7 +108,7 @@ fn zone_migration_steps() -> Vec<String> {
     vec![
         "Add ingester.zoneAwareReplication.migration.enabled: true. The new ingesters then run beside the old ones, and by default need 3 nodes without an ingester. Give each zone a nodeSelector, or all can share one cloud zone.".into(),
         "When they are Ready, set migration.writePath: true. After 3 hours (query_ingesters_within), set migration.readPath: true, and add -distributor.zone-awareness-enabled=true to ruler.extraArgs.".into(),
-        format!("POST /ingester/shutdown?flush=true&terminate=false to each old ingester, one after the other, and remove migration. Wait {wait} before you stop any other ingester, or queries can lack recent logs."),
+        format!("{DRAIN_REQUEST} each old ingester, one after the other. {DRAIN_PROOF} Then remove migration. Wait {wait} before you stop any other ingester, or queries can lack recent logs."),
     ]
 }
 

@@ -11,8 +11,8 @@ pub(super) mod questions;
 pub(super) mod values_alone;
 
 pub(super) use concern::{Concern, open_question, regression};
-pub(super) use lost_logs::FLUSH_STEP;
-use lost_logs::{flush_cut_short, unflushed_logs_lost};
+use lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, flush_cut_short, unflushed_logs_lost};
+pub(super) use lost_logs::{FLUSH_STEP, describe_removal};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
@@ -27,6 +27,8 @@ use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_wit
 use crate::base::time::DurationStyle;
 use crate::change::route::step::Wait;
 use crate::doctor::config::{ConfigFinding, compare};
+
+pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
@@ -78,7 +80,11 @@ fn kubernetes_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Co
     comparison.transition.describe_hazards().map(|mut concern| {
         // A user who accepts a hazard deals with it, and then the rollout happens.
         concern.can_simulate |= comparison.gate.accepts(concern.key);
-        if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
+        if concern.key == "refused" && comparison.transition.loses_chunks() {
+            concern.steps = vec![
+                "Copy the pod’s data before you replace it: its disk has the only copy of all logs.".into(),
+            ];
+        } else if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
             concern.steps.insert(1, FLUSH_STEP.into());
         }
         concern
@@ -206,7 +212,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
         )
         .without_simulation()
         .with_steps(&[
-            "POST /ingester/shutdown?flush=true&terminate=false to the ingesters that one zone loses, and wait until they have left the ring.",
+            &*format!("{DRAIN_REQUEST} the ingesters that one zone loses. {DRAIN_PROOF}"),
             &format!("Do the same in the other zones, but wait {wait} before each. Queriers need that long to find the flushed logs."),
             "Merge.",
         ]),

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use super::concern::{Concern, regression};
+use super::lost_logs::describe_removal;
 use crate::base::text::{capitalize, join_sentences};
 use crate::base::time::DurationStyle;
-use crate::change::route::step::Wait;
 use crate::cluster::platform::safe_name_or;
 use crate::plan::DEFAULT_STREAMS_PER_PUSH;
 use crate::plan::comparison::ClusterComparison;
@@ -64,9 +64,9 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         is_unavoidable,
         steps: removed_set.map_or_else(Vec::new, |set| {
             let name = safe_name_or(&set.name, "the old ingesters");
-            let wait = Wait::IndexAfterExit.describe_default();
+            let removal = describe_removal();
             vec![
-                Step::Words(format!("Scale {name} down by 1 pod at a time. Wait {wait} after each one exits, or queries lack recent logs. Keep the last pod as long as pushes are sent to it.")),
+                Step::Words(format!("Scale {name} down by 1 pod at a time. {removal} Keep the last pod as long as pushes are sent to it.")),
                 "Merge.".into(),
             ]
         }),

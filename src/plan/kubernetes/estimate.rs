@@ -1,20 +1,25 @@
 //! Estimates from values what Kubernetes will do. From here on, values take the same way as manifests.
 
-use super::hazard::{Hazard, Refusal, UnknownRing};
+use super::hazard::{Hazard, Question, Refusal, UnknownRing};
 use super::installation::Installation;
 use super::object::ObjectId;
+use super::storage::{estimate_chunks_in_pod, estimate_deleted_claim};
 use super::transition::Transition;
 use super::validation::{check_object, check_values};
+use crate::cluster::version::Version;
 use crate::doctor::config::{CHART_KEY, ChartValues, ConfigChange, find_component};
 use crate::plan::deployment::DeployedCluster;
 use crate::plan::values::ValueEffects;
 use crate::plan::values::facts::Effect;
 use crate::sim::Target;
 
+/// From this chart version on, the rollout operator has CRDs.
+const OPERATOR_CRDS_SINCE: Version = Version::new(6, 41, 0);
+
 impl Transition {
     /// All pods restart, and nothing else changes.
     pub(in crate::plan) fn restart(cluster: &DeployedCluster) -> Self {
-        let mut hazards = Vec::new();
+        let mut hazards: Vec<_> = estimate_chunks_in_pod(cluster, cluster).into_iter().collect();
         if let Some(Installation { repeated, objects, .. }) = cluster.installation.as_deref() {
             hazards.extend(repeated.clone().map(UnknownRing::Repeated).map(Hazard::UnknownRing));
             hazards.extend(objects.iter().flat_map(|(id, object)| check_object(id, object, object)));
@@ -51,6 +56,15 @@ impl Transition {
         let invalid = ChartValues::parse(&new.text)
             .and_then(|values| rendered.find_map(|change| check_values(change, &values)));
         let refusal = if replaces_ingesters { None } else { refusal(old, new, effects) };
+        let deletes_pods = !lasting.is_empty() || replaces_ingesters || refusal.is_some();
+        let lost_chunks = if deletes_pods { estimate_chunks_in_pod(old, new) } else { None };
+        let hazards = [
+            invalid,
+            refusal,
+            estimate_deleted_claim(old, new),
+            lost_chunks,
+            operator_without_crds(old, new),
+        ];
         Self {
             changes,
             updated_sets: lasting,
@@ -58,10 +72,20 @@ impl Transition {
             restarts_any_pod: effects.iter().any(|(_, effect)| *effect > Effect::Nothing),
             replaces_ingesters,
             loses_wal: !(old.is_persistent && new.is_persistent),
-            hazards: invalid.into_iter().chain(refusal).collect(),
+            hazards: hazards.into_iter().flatten().collect(),
             ..Self::default()
         }
     }
+}
+
+fn operator_without_crds(old: &DeployedCluster, new: &DeployedCluster) -> Option<Hazard> {
+    let needs_crds = |cluster: &DeployedCluster| {
+        cluster.chart().is_some_and(|chart| {
+            chart.operator.value.as_bool() == Some(true)
+                && Version::parse(&chart.release) >= Some(OPERATOR_CRDS_SINCE)
+        })
+    };
+    (needs_crds(new) && !needs_crds(old)).then_some(Hazard::Open(Question::OperatorCrds))
 }
 
 fn refusal(old: &DeployedCluster, new: &DeployedCluster, effects: &ValueEffects) -> Option<Hazard> {

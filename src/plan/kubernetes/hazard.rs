@@ -39,6 +39,11 @@ pub(super) enum Hazard {
         id: ObjectId,
         is_new: bool,
     },
+    /// Kubernetes deletes a claim of these single binaries with its pod. `has_chunks` is whether the logs are stored there.
+    ClaimDeleted {
+        id: ObjectId,
+        has_chunks: bool,
+    },
     /// The ingesters that read these Kafka partitions go away.
     PartitionsOrphaned {
         first: usize,
@@ -85,6 +90,8 @@ pub(super) enum Question {
     StillUsed(ObjectId),
     /// Loki uses this workload, all of whose pods restart together.
     DependencyDown(ObjectId),
+    /// The change adds the rollout operator, which waits for CRDs that no upgrade installs.
+    OperatorCrds,
     /// These objects change in a way that the plan can't judge.
     NotUnderstood(Vec<ObjectId>),
 }

@@ -221,12 +221,17 @@ impl Installation {
         workload.loki.as_ref()?.persistent_volume(&configured.map(str::to_owned).or_else(under_prefix)?)
     }
 
+    /// Whether new chunks go to a pod's disk.
+    pub(super) fn uses_filesystem(&self) -> bool {
+        let periods = self.config_at("schema_config.configs").items();
+        periods.last().is_some_and(|period| period.text_at("object_store") == "filesystem")
+    }
+
     /// Whether the workload keeps its chunks in a folder that is deleted with the pod.
     pub(super) fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
         let paths = ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
         let folder = paths.into_iter().find_map(|path| self.config_at(path).text());
-        let periods = self.config_at("schema_config.configs").items();
-        periods.last().is_some_and(|period| period.text_at("object_store") == "filesystem")
+        self.uses_filesystem()
             && folder
                 .zip(workload.loki.as_ref())
                 .is_some_and(|(folder, loki)| loki.persistent_volume(folder).is_none())

@@ -17,6 +17,7 @@ pub(super) mod object;
 pub(super) mod observation;
 mod refusals;
 pub(super) mod settings;
+mod storage;
 #[cfg(test)]
 mod tests;
 pub(super) mod transition;

@@ -218,6 +218,35 @@ fn logs_without_a_volume_need_a_flush_that_ends_in_time() {
 }
 
 #[test]
+fn a_claim_that_goes_with_a_single_binary_is_named() {
+    let policy =
+        "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}\n  serviceName";
+    let old = edit(
+        &base(),
+        &[("-target=write", "-target=all"), ("replicas: 3", "replicas: 4"), ("serviceName", policy)],
+    );
+    let smaller = edit(&old, &[("replicas: 4", "replicas: 3")]);
+    assert_plan(&request(&old, &smaller), PlanVerdict::Unknown, "delete a volume claim");
+    let retained = edit(&smaller, &[("whenScaled: Delete", "whenScaled: Retain")]);
+    assert!(!request(&old, &retained).preliminary_plan().unwrap().to_text().contains("volume claim"));
+
+    let on_disk = edit(
+        &old,
+        &[("    memberlist:", "    schema_config: {configs: [{object_store: filesystem}]}\n    memberlist:")],
+    );
+    let renamed = edit(&on_disk, &[("name: writer,", "name: other,")]);
+    assert_plan(&request(&on_disk, &renamed), PlanVerdict::Worse, "delete all logs");
+}
+
+#[test]
+fn a_new_operator_needs_crds_that_no_upgrade_installs() {
+    let role = "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: operator}\n\
+                rules: [{resources: [zoneawarepoddisruptionbudgets], verbs: [list]}]\n";
+
+    assert_plan(&request(&base(), &(base() + role)), PlanVerdict::Unknown, "CRDs");
+}
+
+#[test]
 fn what_is_not_understood_is_named_and_never_safe() {
     let policy =
         "---\napiVersion: cilium.io/v2\nkind: CiliumNetworkPolicy\nmetadata: {name: fence}\nspec: {a: b}\n";

@@ -8,6 +8,7 @@ use super::installation::Installation;
 use super::object::{ObjectId, hook_events, is_workload_kind};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
 use super::settings::{is_risky_setting, locate_config};
+use super::storage::deleted_claim;
 use super::validation::check_object;
 use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
@@ -128,6 +129,13 @@ impl Transition {
             hazards,
         }
     }
+
+    /// Whether stored logs are deleted with a pod.
+    pub(in crate::plan) fn loses_chunks(&self) -> bool {
+        self.hazards.iter().any(|hazard| {
+            matches!(hazard, Hazard::ChunksInPod { .. } | Hazard::ClaimDeleted { has_chunks: true, .. })
+        })
+    }
 }
 
 /// The proxies that may stand before Loki, such as the chart's gateway.
@@ -184,6 +192,7 @@ impl<'a> Sides<'a> {
 
     fn find_hazards(&self, config_changes: &[ConfigChange], recreated: &[String]) -> Vec<Hazard> {
         let mut hazards = self.refusals(recreated);
+        hazards.extend(deleted_claim(self.old, self.new));
         hazards.extend(self.lost_roles());
         hazards.extend(self.scaling_hazards().into_iter().flatten());
         hazards.extend(self.ring_hazards().map(Hazard::UnknownRing));
@@ -192,7 +201,21 @@ impl<'a> Sides<'a> {
         hazards.extend(self.risky_settings(config_changes));
         hazards.extend(self.broken_route().or_else(|| self.lost_services()));
         hazards.extend(self.unread_objects());
+        hazards.extend(self.operator_without_crds());
         hazards
+    }
+
+    /// Only an operator that needs the CRDs may read their objects.
+    fn operator_without_crds(&self) -> Option<Hazard> {
+        const CRD: &str = "zoneawarepoddisruptionbudgets";
+
+        let needs_crds = |side: &Installation| {
+            let mut roles = side.objects.iter().filter(|(id, _)| id.kind == "Role");
+            roles.any(|(_, role)| role.get("rules").to_yaml().contains(CRD))
+        };
+        let has_crds = self.old.objects.keys().any(|id| id.name.starts_with(CRD));
+        (needs_crds(self.new) && !needs_crds(self.old) && !has_crds)
+            .then_some(Hazard::Open(Question::OperatorCrds))
     }
 
     fn refusals(&self, recreated: &[String]) -> Vec<Hazard> {

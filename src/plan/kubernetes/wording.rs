@@ -4,8 +4,8 @@ use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
 use super::object::ObjectId;
 use super::transition::Transition;
 use crate::base::text::format_short_list;
-use crate::change::route::step::Wait;
-use crate::plan::concerns::{Concern, open_question, regression};
+use crate::doctor::config::AUTO_DELETE_KEY;
+use crate::plan::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
 use crate::plan::step::Step;
 use crate::sim::Target;
 
@@ -104,6 +104,7 @@ fn describe(hazard: &Hazard) -> Concern {
             );
             concern.usual_if(!is_new, "restart-loses-chunks")
         }
+        Hazard::ClaimDeleted { id, has_chunks } => describe_deleted_claim(id, *has_chunks),
         Hazard::PartitionsOrphaned { first, last } => {
             let partitions = if first == last { format!("partition {first} stays") } else { format!("partitions {first} to {last} stay") };
             regression(
@@ -121,6 +122,27 @@ fn describe(hazard: &Hazard) -> Concern {
         Hazard::UnknownRing(question) => describe_unknown_ring(question).without_simulation(),
         Hazard::Open(question) => describe_question(question),
     }
+}
+
+fn describe_deleted_claim(id: &ObjectId, has_chunks: bool) -> Concern {
+    let cause = "Grafana’s chart, and the community’s before 18.3, have Kubernetes delete a single binary’s claim by \
+                 default when its pod is removed.";
+    let concern = if has_chunks {
+        let explanation = format!(
+            "{cause} With filesystem storage, that claim has all logs, and a flush doesn’t save them."
+        );
+        regression(
+            "claim-deleted",
+            format!("this can delete all logs with the volume claim of {id}"),
+            explanation,
+        )
+    } else {
+        let explanation = format!("{cause} Logs that the pod fails to flush are deleted with it.");
+        open_question("claim-deleted", format!("this can delete a volume claim of {id}"), explanation)
+    };
+    concern.with_steps(&[format!(
+        "Set {AUTO_DELETE_KEY}: false, and merge only that first. It restarts nothing."
+    )])
 }
 
 fn describe_flaw(flaw: Flaw) -> String {
@@ -200,8 +222,8 @@ fn describe_question(question: &Question) -> Concern {
         )
         .with_steps(&[
             &format!(
-                "Count the running ingesters, and remove any surplus one at a time. Let each flush, and wait {} after it exits.",
-                Wait::IndexAfterExit.describe_default()
+                "Count the running ingesters, and remove any surplus one at a time. {}",
+                describe_removal()
             ),
             "Merge.",
         ]),
@@ -232,6 +254,16 @@ fn describe_question(question: &Question) -> Concern {
             format!("all pods of {id} restart at the same time"),
             "Loki’s configuration names it, so requests may fail meanwhile.",
         ),
+        Question::OperatorCrds => open_question(
+            OPERATOR_CRDS_KEY,
+            "the files don’t show whether the rollout operator’s CRDs are installed",
+            "Helm doesn’t install them in an upgrade. Without them the operator doesn’t start, and with OnDelete, later \
+             upgrades then restart no ingester.",
+        )
+        .with_steps(&[
+            "Apply the two CRDs of rollout-operator.grafana.com, which helm show crds prints for your chart.",
+            "Merge, and check that the operator’s pod becomes Ready.",
+        ]),
         Question::NotUnderstood(ids) => open_question(
             "unread",
             format!("the manifests differ in {}, which the plan doesn’t understand", list(ids)),

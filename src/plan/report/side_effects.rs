@@ -86,5 +86,8 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
 /// after their next download of the index (`resync_interval`, 5 minutes by default).
 fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
     let current = comparison.current();
-    comparison.restarts_pods() && current.flushes_on_shutdown() && !current.is_persistent
+    comparison.restarts_pods()
+        && current.flushes_on_shutdown()
+        && !current.is_persistent
+        && !comparison.transition.loses_chunks()
 }

@@ -6,11 +6,10 @@ use super::side_effects::describe_client_retries;
 use super::table;
 use crate::base::text::{capitalize, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
-use crate::change::route::step::Wait;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
-use crate::plan::concerns::Concern;
 use crate::plan::concerns::doubt::Doubt;
+use crate::plan::concerns::{Concern, describe_removal};
 use crate::plan::context::MissingOld;
 use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
 use crate::plan::gate::{Gate, Scope, worst_verdict};
@@ -101,10 +100,7 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let gain = describe_tolerance_gain(comparison);
     let unaffected = if transition.restarts_any_pod { "ingester" } else { "pod" };
     let changes_replicas = transition.changes.iter().any(|change| change.key == comparison.replicas_key());
-    let removal_advice = format!(
-        "Let each flush, and wait {} after it exits before you remove another, or queries lack recent logs.",
-        Wait::IndexAfterExit.describe_default()
-    );
+    let removal_advice = describe_removal();
     let (summary, reason) = match comparison.strategy {
         RolloutStrategy::NoRestart if new_count > old_count => {
             let share = format_whole_percent(comparison.load_change().moved_copies * 100.0);

@@ -66,7 +66,7 @@ impl BlindSpot {
 }
 
 /// The values in a text, for questions that a `ConfigReport` doesn't answer.
-pub(crate) struct ChartValues<'a>(ConfigFile<'a>);
+pub(crate) struct ChartValues<'a>(pub(super) ConfigFile<'a>);
 
 impl<'a> ChartValues<'a> {
     /// The `name` of each item in the list at `path`.

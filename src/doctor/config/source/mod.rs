@@ -10,5 +10,6 @@ pub(super) mod product;
 pub(super) mod recognise;
 pub(super) mod service;
 pub(super) mod startup;
+pub(super) mod storage;
 pub(super) mod unread;
 pub(super) mod wrapper;
