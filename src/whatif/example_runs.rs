@@ -82,7 +82,7 @@ pub(super) fn first_failure_link(
     let failed_run = runs
         .iter()
         .enumerate()
-        .find_map(|(index, run)| Some((index, FailureSample::decode(run).0.first_failure?)));
+        .find_map(|(index, run)| Some((index, FailureSample::decode::<0>(run).0.first_failure?)));
     let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, first_failure)| {
         (run_index, FIRST_STEP_AT.as_secs() + first_failure as u64 + 2)
     });

@@ -9,6 +9,8 @@ use crate::draw::timeline::format_share;
 
 pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
+/// It follows any word that lines are safe while pushes fail.
+pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines after 4 to 9 minutes.";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AnswerNote {
@@ -51,7 +53,7 @@ pub(super) fn describe_lost_lines(
     if lost == 0 {
         return Vec::new();
     }
-    let mut kept = "None is lost: each pod replays its WAL when it returns.".to_owned();
+    let mut kept = "No accepted line is lost: each pod replays its WAL when it returns.".to_owned();
     if let Some(share) =
         map.query_spare_without(lost).and_then(|spare| map.share_with_copies_up_to(spare, lost))
     {
@@ -66,7 +68,7 @@ pub(super) fn describe_lost_lines(
         Some(share) => {
             format!("The unflushed lines of {} are lost.", describe_streams(mean_lost_share.unwrap_or(share)))
         }
-        None => "None is lost, unless it already lacked a copy.".to_owned(),
+        None => "No accepted line is lost, unless it already lacked a copy.".to_owned(),
     };
     if let Some(share) = map.query_spare_without(0).and_then(|spare| map.share_with_copies_up_to(spare, lost))
         && Some(share) > gone
@@ -75,6 +77,11 @@ pub(super) fn describe_lost_lines(
             " Queries can lack lines of {} until the last copies are flushed, which can take over 2 hours.",
             describe_streams(share)
         );
+    }
+    if map.unwritable_share(lost) > 0.0 {
+        for text in [&mut kept, &mut destroyed] {
+            *text += &format!(" Meanwhile, pushes fail, and {REFUSED_LINES}");
+        }
     }
     vec![AnswerNote { title: DISKS_KEPT, text: kept }, AnswerNote { title: DISKS_LOST, text: destroyed }]
 }

@@ -19,6 +19,7 @@ impl LineStatus {
             LineLevel::Safe => "log lines are safe",
             LineLevel::NoneAccepted => "no log lines are accepted",
             LineLevel::Unknown => "log lines aren’t counted",
+            LineLevel::Offline if self.has_refused => "no accepted log lines are lost",
             LineLevel::Offline => "no log lines are lost",
             LineLevel::Dropped => "clients may drop log lines",
             LineLevel::Hidden => "some log lines are hidden",

@@ -142,6 +142,10 @@ impl Outage {
 /// What became of the log lines of a run whose cursor is at the end of its record.
 pub(super) fn summarize_lines(run: &Branch) -> String {
     let Some(lines) = run.line_status() else { return String::new() };
+    if lines.has_refused && matches!(lines.level, LineLevel::Safe | LineLevel::Offline) {
+        return "No accepted log lines were lost, but clients drop refused ones after some minutes"
+            .to_owned();
+    }
     if lines.level != LineLevel::Safe {
         let extent = lines.extent().map(|extent| format!(" {extent}")).unwrap_or_default();
         return capitalize(&format!("{}{extent}", lines.label()));

@@ -5,6 +5,7 @@ use super::pod_loss::Outcome;
 use crate::base::text::capitalize;
 use crate::dskit::ring::{RingConfig, push_quorum};
 use crate::loki::service::Availability;
+use crate::whatif::notes::REFUSED_LINES;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Effect {
@@ -106,6 +107,9 @@ impl Outcome {
             "That holds if the pods keep their volumes, and no line already lacks a copy.".to_owned();
         if self.min_copies < push_quorum(config.replication_factor) {
             detail += " If the disks go too, some lines keep so few copies that queries can miss them.";
+        }
+        if self.impact.unwritable_share > 0.0 {
+            detail += &format!(" {REFUSED_LINES}");
         }
         effect(Availability::NoSpare, "No accepted line should be lost", detail)
     }

@@ -5,7 +5,7 @@ use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
 use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST};
+use crate::whatif::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, REFUSED_LINES};
 use crate::whatif::parameter::{DOWN_MINUTES, FACTOR};
 use crate::whatif::supplement::Supplement;
 use crate::whatif::unit::MINUTES_PER_MONTH;
@@ -107,9 +107,9 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let shape = query.shape("");
     let Some(spare) = shape.spare() else { return Supplement::default() };
     let kept = if spare == 0 {
-        "None is lost. But while one ingester is out of the ring, even for a restart, queries can fail or lack its recent lines."
+        "No accepted line is lost. But while one ingester is out of the ring, even for a restart, queries can fail or lack its recent lines."
     } else {
-        "None is lost: each pod replays its WAL when it returns."
+        "No accepted line is lost: each pod replays its WAL when it returns."
     };
     let lost = match shape.replica_count() {
         1 => "Each lost disk takes its unflushed lines with it.".into(),
@@ -118,8 +118,11 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
              while an ingester was down has fewer copies."
         ),
     };
-    vec![AnswerNote { title: DISKS_KEPT, text: kept.into() }, AnswerNote { title: DISKS_LOST, text: lost }]
-        .into()
+    vec![
+        AnswerNote { title: DISKS_KEPT, text: format!("{kept} {REFUSED_LINES}") },
+        AnswerNote { title: DISKS_LOST, text: lost },
+    ]
+    .into()
 }
 
 fn data_point(model: &DowntimeModel<'_>, stream_count: usize) -> DataPoint {

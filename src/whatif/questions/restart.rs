@@ -11,7 +11,7 @@ use super::store_outage::FAILURE_TIME_METRICS;
 use crate::base::text::capitalize;
 use crate::base::time::DurationStyle;
 use crate::change::cluster::{Cluster, DISK_WORK, PodSet};
-use crate::change::driver::{ChangeRun, ChangeScript};
+use crate::change::driver::{ChangeRun, ChangeScript, RecordedRun};
 use crate::change::harm::Harm;
 use crate::change::stage::{Stage, StageEnd};
 use crate::change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
@@ -23,7 +23,7 @@ use crate::whatif::counting::replica_sets::share_without_replicas;
 use crate::whatif::counting::zone_sizes::ZONES;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
-use crate::whatif::notes::{AnswerNote, describe_streams};
+use crate::whatif::notes::{AnswerNote, REFUSED_LINES, describe_streams};
 use crate::whatif::parameter::{FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, VOLUMES};
 use crate::whatif::supplement::Supplement;
 use crate::whatif::unit::describe_share;
@@ -98,25 +98,44 @@ struct RolloutSample {
     streams_refused: f64,
     /// For how long the query frontend's retries make queries slow instead of failing.
     queries_slow_for: f64,
+    /// Whether `Harm` passes it. Following the lines takes long, so that is only asked of the first run at a fixed pace.
+    is_safe: bool,
 }
 
 impl RolloutSample {
     fn encode(self) -> Vec<f64> {
-        self.failures.encode([self.lasts, self.streams_refused, self.queries_slow_for])
+        self.failures.encode([
+            self.lasts,
+            self.streams_refused,
+            self.queries_slow_for,
+            f64::from(self.is_safe),
+        ])
     }
 
     fn decode(run: &[f64]) -> Self {
-        let (failures, [lasts, streams_refused, queries_slow_for]) = FailureSample::decode(run);
-        Self { failures, lasts, streams_refused, queries_slow_for }
+        let (failures, [lasts, streams_refused, queries_slow_for, is_safe]) = FailureSample::decode(run);
+        Self { failures, lasts, streams_refused, queries_slow_for, is_safe: is_safe > 0.0 }
     }
 }
 
 impl RestartPlan {
     pub(crate) fn sample(&self, seed: u64, run_index: u32) -> Result<Vec<f64>, WhatifError> {
-        self.measure(seed.wrapping_add(u64::from(run_index)), &mut SampleCache::default())
+        let mut sample =
+            self.measure(seed.wrapping_add(u64::from(run_index)), &mut SampleCache::default())?;
+        if run_index == 0 && self.interval_secs.is_some() && sample.failures.first_failure.is_none() {
+            sample.is_safe = self.record()?.harm.is_safe();
+        }
+        Ok(sample.encode())
     }
 
-    fn measure(&self, seed: u64, cache: &mut SampleCache) -> Result<Vec<f64>, WhatifError> {
+    /// A run that follows the log lines, with the index at its slowest.
+    fn record(&self) -> Result<RecordedRun, SimulationError> {
+        let mut script = self.script();
+        script.cluster.settings.index.worst_case = true;
+        script.record(&mut |_| {})
+    }
+
+    fn measure(&self, seed: u64, cache: &mut SampleCache) -> Result<RolloutSample, WhatifError> {
         let run = self.run(seed, cache)?;
         let outcome = &run.outcome;
         let lasts = outcome.lasts.as_secs_f64().max(1.0);
@@ -139,8 +158,8 @@ impl RestartPlan {
             lasts,
             streams_refused,
             queries_slow_for: run.slow_queries().as_secs_f64(),
-        }
-        .encode())
+            is_safe: false,
+        })
     }
 
     fn run(&self, seed: u64, cache: &mut SampleCache) -> Result<ChangeRun, SimulationError> {
@@ -173,7 +192,9 @@ impl RestartPlan {
 /// What this question answers for `shape`, with the defaults for all else.
 pub(crate) fn typical_restart(shape: ClusterShape, cache: &mut SampleCache) -> Option<DataPoint> {
     let plan = RestartPlan { shape, cluster: shape.cluster(), interval_secs: None, down_secs: 0 };
-    let runs = (1..=RESTART.runs).map(|seed| plan.measure(seed.into(), cache).ok()).collect::<Option<_>>()?;
+    let runs = (1..=RESTART.runs)
+        .map(|seed| Some(plan.measure(seed.into(), cache).ok()?.encode()))
+        .collect::<Option<_>>()?;
     Some(DataPoint { at: String::new(), metrics: rollout_metrics(&runs) })
 }
 
@@ -210,9 +231,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
             ClusterShape { has_volumes, ..asked.resized(count, asked.zones) },
             query.text_value("pace"),
         );
-        let mut script = plan.script();
-        script.cluster.settings.index.worst_case = true;
-        let Ok(recorded) = script.record(&mut |_| {}) else { continue };
+        let Ok(recorded) = plan.record() else { continue };
         supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.shape) });
         if has_volumes == asked.has_volumes {
             supplement.picture = html! {
@@ -225,20 +244,21 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
 }
 
 fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
-    match harm.hidden {
-        _ if shape.spare().is_none() => "This cluster accepts none.".into(),
+    let accepted = match harm.hidden {
+        _ if shape.spare().is_none() => return "This cluster accepts none.".into(),
         _ if harm.lost_share > 0.0 => format!(
             "The unflushed lines of {} are lost. In Distributed mode, the Helm chart has no volumes by default.",
             describe_streams(harm.lost_share)
         ),
         _ if harm.is_incomplete => "The simulator couldn’t follow them to the end.".into(),
         _ if shape.hides_lines_in_restart() => format!(
-            "None is lost, but queries lack recent lines until their index arrives, up to {} after the last flush.",
+            "No accepted line is lost, but queries lack recent lines until their index arrives, up to {} after the last flush.",
             DurationStyle::Short.format(IndexIntervals::default().max_download_delay())
         ),
-        Some(hidden) if hidden.has_earlier => "None is lost, but queries can lack recent lines while pods are out of the ring.".into(),
-        _ => "None is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
-    }
+        Some(hidden) if hidden.has_earlier => "No accepted line is lost, but queries can lack recent lines while pods are out of the ring.".into(),
+        _ => "No accepted line is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
+    };
+    if harm.pushes_fail.is_zero() { accepted } else { format!("{accepted} {REFUSED_LINES}") }
 }
 
 /// A pod's replacement can only start once the pod has flushed and exited.
@@ -401,6 +421,12 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let missing_logs_note = match selected_point.value("streams_missing") {
         _ if plan.shape.loses_lines_in_restart() => ". All unflushed logs are lost".into(),
         _ if plan.shape.hides_lines_in_restart() => ". Recent logs are hidden for minutes".into(),
+        0.0 if plan.interval_secs.is_some()
+            && selected_point.value("runs_with_failures") == 0.0
+            && !is_safe(&samples[selected_index]) =>
+        {
+            ", but queries can lack recent logs".into()
+        }
         0.0 => String::new(),
         share => {
             format!(", but queries silently miss logs of {}", describe_share(share, "stream", "streams"))
@@ -415,7 +441,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
     let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
-        (Some(_), ..) => describe_safe_interval(&points),
+        (Some(_), ..) => describe_safe_interval(&points, samples),
         (None, 0, _) => {
             format!("With 3 zones, Kubernetes restarts one in each at once, and {}.", outcome_of(2))
         }
@@ -451,15 +477,22 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     }
 }
 
-/// A sentence that names the shortest restart interval at and above which nothing fails.
-fn describe_safe_interval(points: &[DataPoint]) -> String {
-    let is_safe =
-        |point: &DataPoint| point.value("runs_with_failures") == 0.0 && point.value("streams_missing") == 0.0;
-    let shortest_safe = points[1..].iter().rev().take_while(|point| is_safe(point)).last();
-    shortest_safe.map_or_else(
-        || "None of the intervals tried is safe.".to_owned(),
-        |point| format!("With {}\u{202f}s or more between restarts, nothing failed in any run.", point.at),
-    )
+/// Whether the runs at a fixed pace show that it is safe.
+fn is_safe(runs: &Samples) -> bool {
+    let runs: Vec<_> = runs.iter().map(|run| RolloutSample::decode(run)).collect();
+    runs.iter().any(|run| run.is_safe) && runs.iter().all(|run| run.failures.first_failure.is_none())
+}
+
+/// A sentence that names the shortest restart interval at and above which a rollout is safe.
+fn describe_safe_interval(points: &[DataPoint], samples: &[Samples]) -> String {
+    let paced = points.iter().zip(samples).skip(1);
+    match paced.rev().take_while(|(_, runs)| is_safe(runs)).last() {
+        Some((point, _)) => format!(
+            "With {}\u{202f}s or more between restarts, no request failed in any run, and no earlier line was hidden.",
+            point.at
+        ),
+        None => "None of the intervals tried is safe.".to_owned(),
+    }
 }
 
 #[cfg(test)]
@@ -473,5 +506,17 @@ mod tests {
         let outcome = RestartPlan::from_query(&query, "90").script().run().unwrap().outcome;
 
         assert!(outcome.finished && outcome.failing.is_empty(), "{outcome:?}");
+    }
+
+    #[test]
+    fn a_pace_that_hides_earlier_lines_is_not_recommended() {
+        let mut query = WhatIfQuery::from_link("restart.html?pace=20").unwrap();
+        query.runs = 1;
+
+        let answer = query.answer().unwrap();
+
+        assert!(!RestartPlan::from_query(&query, "20").record().unwrap().harm.is_safe());
+        assert!(answer.headline.contains("queries can lack recent logs"), "{}", answer.headline);
+        assert!(answer.detail.contains("With 45\u{202f}s or more"), "{}", answer.detail);
     }
 }

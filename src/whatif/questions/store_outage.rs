@@ -8,7 +8,7 @@ use crate::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulatio
 use crate::simulator::view::snapshot;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
-use crate::whatif::notes::AnswerNote;
+use crate::whatif::notes::{AnswerNote, REFUSED_LINES};
 use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
@@ -113,7 +113,7 @@ impl ScenarioJob {
 
 /// Computes the metrics about failed requests from runs in the format of `ScenarioJob::run`.
 pub(crate) fn failure_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
-    let runs: Vec<_> = runs.iter().map(|run| FailureSample::decode(run).0).collect();
+    let runs: Vec<_> = runs.iter().map(|run| FailureSample::decode::<0>(run).0).collect();
     let mean = |field: fn(&FailureSample) -> f64| Estimate::mean(&runs.iter().map(field).collect::<Vec<_>>());
     let runs_with_failures = runs.iter().filter(|run| run.pushes_failed + run.queries_failed > 0.0).count();
     let first_failure_secs = runs.iter().filter_map(|run| run.first_failure);
@@ -242,11 +242,10 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     }
     let accepted = "None is lost, with or without disks, because no ingester stops. Don’t restart any meanwhile: without \
                     a volume or a flush, that destroys its copies.";
-    let refused =
-        "Clients send them again. Promtail and Alloy give up after 4 to 9 minutes, and then drop them.";
+    let refused = format!("Clients send them again. {REFUSED_LINES}");
     Supplement::from(vec![
         AnswerNote { title: "Log lines that were accepted", text: accepted.into() },
-        AnswerNote { title: "Log lines that are refused", text: refused.into() },
+        AnswerNote { title: "Log lines that are refused", text: refused },
     ])
 }
 

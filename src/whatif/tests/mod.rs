@@ -556,3 +556,17 @@ fn two_varied_settings_give_a_grid_with_labelled_cells() {
     single_axis.runs = 1;
     assert_eq!(answer.points[2..4], single_axis.answer().unwrap().points[..]);
 }
+
+#[test]
+fn lines_are_not_called_safe_without_a_word_on_those_that_failing_pushes_refuse() {
+    for (link, do_pushes_fail) in [
+        ("lose-ingesters.html?ingesters=3&lost=3", true),
+        ("lose-ingesters.html?ingesters=3&lost=1", false),
+        ("lose-a-zone.html?zone_awareness=off", true),
+        ("restart.html?ingesters=3&zones=3", true),
+    ] {
+        let notes = supplement::Supplement::of(&WhatIfQuery::from_link(link).unwrap()).notes;
+
+        assert_eq!(notes[0].text.contains(notes::REFUSED_LINES), do_pushes_fail, "{link}");
+    }
+}

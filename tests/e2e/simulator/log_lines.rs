@@ -17,7 +17,7 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
         page.click("[data-testid=fault-kill]");
         page.wait_for_text("[data-testid=caption]", headline);
     }
-    page.wait_for_text(STATUS, "No log lines are lost");
+    page.wait_for_text(STATUS, "No accepted log lines are lost");
     page.click_moving("[data-testid=offer-forget]");
     page.wait_for_text(STATUS, "hidden");
     page.click("[data-testid=tab-copies]");

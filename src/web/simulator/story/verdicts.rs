@@ -60,6 +60,7 @@ impl Row {
         let lines = run.line_status()?;
         let is_retried = lines.has_refused && lines.level != LineLevel::Dropped;
         let short_label = match lines.level {
+            LineLevel::Safe | LineLevel::Offline if lines.has_refused => "Accepted lines kept",
             LineLevel::Safe => "Log lines safe",
             LineLevel::Offline => "No log lines lost",
             LineLevel::Hidden => "Log lines hidden",
@@ -71,7 +72,9 @@ impl Row {
             severity: lines.severity(),
             label: lines.label().to_owned(),
             short_label,
-            note: lines.extent().or_else(|| is_retried.then(|| "clients retry refused ones".to_owned())),
+            note: lines
+                .extent()
+                .or_else(|| is_retried.then(|| "clients retry refused ones for minutes".to_owned())),
             has_no_spare: false,
             explanation: lines.explanation(run.simulation()),
             next_step: Some(NextStep::ShowCopies),
