@@ -25,7 +25,7 @@ export const updateAddress = (settings) => {
 // Simulate and What if hand a cluster to each other within a tab (src/web/handover.rs).
 const CLUSTER_KEY = "ringside-cluster";
 /** What goes along besides a cluster's size, zones and replication factor. */
-export const FURTHER_SETTINGS = ["volumes", "flush_on_shutdown", "heartbeat_timeout", "how", "mode", "megabytes", "per_day", "streams", "stream_limit"];
+export const FURTHER_SETTINGS = ["volumes", "flush_on_shutdown", "heartbeat_timeout", "how", "mode", "chart", "storage", "megabytes", "per_day", "streams", "stream_limit"];
 /** The tab's cluster. It is empty in an iframe, and if storage is blocked. */
 export const storedCluster = () => {
   try {

@@ -8,6 +8,8 @@ import { ask, idle, open } from "./workers.js";
 
 /** The settings that each of the two clusters has. Those of the second start with `after_`. */
 const KEYS = ["ingesters", "zones", "replication_factor", "volumes", "flush_on_shutdown", "heartbeat_timeout", "how"];
+/** What a text says about the cluster that runs today, so the text for After must not replace it. */
+const NOW_ONLY = ["chart", "storage", "not_active"];
 
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
@@ -53,6 +55,11 @@ let previous = settings();
 let turn = 0;
 let isSimulating = false;
 let isExample = true;
+/**
+ * A pasted ring with ingesters that aren't ACTIVE. It stays out of the address, because it has their names.
+ * @type {unknown}
+ */
+let ring;
 /** The table with everything filled in, as soon as that is there. */
 let markdown = Promise.resolve(main.dataset.markdown ?? "");
 
@@ -67,7 +74,7 @@ const show = ({ html, link, share }) => {
 
 const compute = async () => {
   const mine = ++turn;
-  const request = { name: "compare", settings: settings() };
+  const request = { name: "compare", settings: settings(), ring };
   // A large simulation takes longer to finish than a new worker takes to start.
   if (isSimulating) {
     workers.simulating?.then((worker) => worker.terminate(), () => {});
@@ -166,15 +173,22 @@ source.addEventListener("click", async ({ target }) => {
   if (target.value === "close") return source.close();
   try {
     const read = await ask(await workerFor("counting"), { read: one(source, "textarea", HTMLTextAreaElement).value });
-    for (const [key, value] of Object.entries(read.settings)) set(target.value === "now" || !KEYS.includes(key) ? key : `after_${key}`, String(value));
-    if (target.value === "now") undo();
+    const isNow = target.value === "now";
+    if (!isNow && !isExample && read.settings.mode && read.settings.mode !== settings().mode) {
+      throw new Error("These values have another deployment mode than Now. A change of mode replaces the ingesters, and can delete their volumes, so check it in Before you merge.");
+    }
+    for (const [key, value] of Object.entries(read.settings)) {
+      if (isNow || !NOW_ONLY.includes(key)) set(isNow || !KEYS.includes(key) ? key : `after_${key}`, String(value));
+    }
+    if (isNow) undo();
+    if (isNow && "ring" in read) ring = read.ring;
     source.close();
     element("unread").hidden = "volumes" in read.settings;
     keepCluster();
     change(read.note);
     if (read.settings.ingesters) return;
     element("carried").classList.add("warn");
-    inputs(target.value === "now" ? "ingesters" : "after_ingesters")[0].select();
+    inputs(isNow ? "ingesters" : "after_ingesters")[0].select();
   } catch (error) {
     refusal.textContent = messageOf(error);
   }

@@ -4,13 +4,20 @@ use ringside_engine::internal::PodSettings;
 
 use super::cluster::{Cluster, PodSet, with_assumed_times};
 use crate::sim::{GoDuration, Options, PodGroup, Target};
-use crate::simulator::setup::shape::ClusterShape;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mode {
     Distributed,
     SimpleScalable,
     SingleBinary,
+}
+
+/// The two Helm charts named `loki`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Chart {
+    Grafana,
+    Community,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,6 +62,17 @@ impl Mode {
     }
 }
 
+impl Chart {
+    /// The key, in the ingesters' section, for their StatefulSet's update strategy. `None` if the chart has none.
+    pub(crate) const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
+        match (self, mode) {
+            (Self::Community, _) => Some("strategy"),
+            (Self::Grafana, Mode::Distributed) => Some("updateStrategy"),
+            (Self::Grafana, _) => None,
+        }
+    }
+}
+
 impl ClusterShape {
     /// As the chart lays it out in Distributed mode.
     pub(crate) fn cluster(self) -> Cluster {
@@ -66,6 +84,10 @@ impl Release {
     pub(crate) const fn new(shape: ClusterShape, mode: Mode) -> Self {
         let factor = shape.replication_factor;
         Self { shape, mode, write_factor: factor, read_factor: factor, is_manual: false, migration: None }
+    }
+
+    pub(crate) fn has_operator(self) -> bool {
+        !self.is_manual && self.shape.strategy != Strategy::Rolling
     }
 
     pub(crate) fn awareness(self) -> Awareness {

@@ -255,7 +255,9 @@ impl WhatIfQuery {
                 WhatifError::Setting { question: self.question.name, name: name.chars().take(40).collect() }
             })?;
         let value = self.question.knobs[index].parse(value)?;
-        if let Some(page) = &self.ring {
+        if let Some(page) = &self.ring
+            && !self.is_comparison()
+        {
             // A real ring fixes the number of ingesters. Its zones can only be kept or turned off.
             let (zone_count, current) = (page.zones().len().to_string(), &self.values[index]);
             let allowed = match name {
@@ -274,7 +276,7 @@ impl WhatIfQuery {
 
     /// Uses a real ring instead of a random one, and asks what happens if one more ingester is lost. If the
     /// ring has several zones, zone awareness is assumed unless `zones` is set to 0. A comparison only takes
-    /// the numbers of ingesters and zones.
+    /// the numbers of ingesters and zones, and the states.
     pub fn use_real_ring(&mut self, page: RingPage) -> Result<(), WhatifError> {
         if !self.is_comparison() && self.question.name != questions::ingester_loss::LOSE_INGESTERS.name {
             return Err(WhatifError::NoStart(self.question.name));
@@ -288,7 +290,12 @@ impl WhatIfQuery {
         for (name, value) in [("ingesters", instances.len()), ("zones", zone_count)] {
             self.set(name, &value.to_string())?;
         }
-        if !self.is_comparison() {
+        if self.is_comparison() {
+            let count = compare::ring_state::inactive_entries(&page).len();
+            self.set(compare::ring_state::NOT_ACTIVE.name, &count.to_string())?;
+            // Only the entries that need repair have to be named.
+            self.ring = (count > 0).then(|| Arc::new(page));
+        } else {
             self.set("lost", "1")?;
             self.ring = Some(Arc::new(page));
         }

@@ -128,7 +128,7 @@ impl WhatIfAnswer {
 }
 
 /// The fields of a `/ring` response that questions use, in that endpoint's JSON format.
-fn ring_to_json(page: &RingPage) -> Value {
+pub(super) fn ring_to_json(page: &RingPage) -> Value {
     let instance_json = |(id, instance): (&Arc<str>, &InstanceDesc)| {
         let (state, tokens) = (page.shown_state(id), &instance.tokens[..]);
         json!({ "id": **id, "state": state, "zone": *instance.zone, "tokens": tokens })

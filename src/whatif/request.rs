@@ -7,7 +7,7 @@
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
-//! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note"}`: the cluster in it |
+//! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "ring"?}`: the cluster in it |
 //! | an invalid request | `{"error"}` |
 
 use std::time::Duration;

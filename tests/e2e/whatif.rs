@@ -119,10 +119,11 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     page.wait_for_text("#headline", "You still get 6 ingesters, 2 in each zone.");
     page.navigate("whatif/compare.html?ingesters=5&after_ingesters=3");
     page.wait_for_text("#route", "Remove ingester-4");
+    page.wait_for_text("#route .assumes", "assume an object store");
     page.click("#at-once");
     page.wait_for_text("#route .heading", "Queries can lack recent logs");
     page.click("#watch");
-    page.wait_for_text("main", "loki-ingester-4 is prepared for shutdown");
+    page.wait_for_text("main", "loki-ingester-4 flushes and leaves the ring");
     page.assert_console_is_clean();
 }
 
@@ -286,5 +287,35 @@ fn the_streams_go_along_with_their_limit_even_through_simulate() {
     page.wait_for_text("#carried", "can’t take 90000 streams");
     page.navigate("whatif/add-ingesters.html");
     page.wait_for_text("#notes", "With 90,000 streams");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn what_a_paste_says_about_dead_entries_and_the_storage_outlasts_an_edit() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/compare.html", site.address), Screen::DESKTOP);
+    let paste = |text: &str| {
+        page.click("#open-source");
+        page.fill("#source textarea", text);
+        page.click("#source [value=now]");
+    };
+    let entry = |index: u32| {
+        let state = if index == 0 { "UNHEALTHY" } else { "ACTIVE" };
+        format!(r#"{{"id": "acme-{index}", "state": "{state}", "tokens": [{}]}}"#, index << 30)
+    };
+    paste(&format!(r#"{{"shards": [{}]}}"#, [0, 1, 2].map(entry).join(",")));
+    page.wait_for_text("#carried", "acme-0 is UNHEALTHY");
+    page.click("[aria-label='After: Ingesters: one more']");
+    page.wait_for_text("#route li", "acme-0 is UNHEALTHY");
+    assert_eq!(page.eval("return location.search.includes('acme')", &[]), false);
+
+    paste(
+        "deploymentMode: SingleBinary\nsingleBinary: {replicas: 1}\nloki: {storage: {type: filesystem}, commonConfig: {replication_factor: 1}}",
+    );
+    page.wait_for_text("#carried", "Read as values");
+    page.click("[aria-label='After: Ingesters: one more']");
+    page.wait_for_text("#detail", "each pod only reads its own logs");
+    page.click("[name=storage][value=object-store]");
+    page.wait_for_text("#route", "Scale to 2");
     page.assert_console_is_clean();
 }

@@ -4,7 +4,7 @@ use maud::{Markup, PreEscaped, html};
 use ringside::whatif::{AllowedValues, AnswerSnippets, Parameter, SITE_PLACEHOLDER, WhatIfQuery, respond};
 use serde_json::Value;
 
-use crate::fields::{CLUSTER_SETTINGS, field, more_button};
+use crate::fields::{CLUSTER_SETTINGS, detached_field, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::questions::{self, Preview};
 
@@ -46,6 +46,9 @@ pub(crate) fn build_page(
                 }
                 (assumptions())
                 div id="size" class="notes" { (part("size")) }
+                div id="deployment" role="group" aria-label="Your deployment" {
+                    @for parameter in ["mode", "chart", "storage"].into_iter().filter_map(parameter) { (detached_field(parameter, "clusters")) }
+                }
                 section id="route" { (part("route")) }
             }
             (source_dialog())
@@ -76,7 +79,7 @@ fn cluster_fields(title: &str, prefix: &str, ingesters: &str, aside: &Markup) ->
             strong { (title) }
             @for field in CLUSTER_SETTINGS.into_iter().filter_map(field_of) { (field) }
             p { (aside) }
-            div class="rare" { @for field in ["heartbeat_timeout", "how", "mode"].into_iter().filter_map(field_of) { (field) } }
+            div class="rare" { @for field in ["heartbeat_timeout", "how", "not_active"].into_iter().filter_map(field_of) { (field) } }
         }
     }
 }

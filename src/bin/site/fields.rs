@@ -14,6 +14,19 @@ pub(crate) fn more_button() -> Markup {
     html! { button type="button" class="line" id="more" aria-expanded="false" { "More" } }
 }
 
+/// A choice that belongs to the form `form`, but stands elsewhere on the page.
+pub(crate) fn detached_field(parameter: &Parameter, form: &str) -> Markup {
+    let Parameter { name, label, default, choice: AllowedValues::OneOf(choices), .. } = *parameter else {
+        return html! {};
+    };
+    html! {
+        div class="setting" {
+            span { (label) }
+            div class="choices" role="radiogroup" aria-label=(label) { (radio_buttons(name, choices, default, Some(form))) }
+        }
+    }
+}
+
 /// `prefix` starts the field's name for screen readers, if the card has two clusters.
 pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup {
     let Parameter { name, offered, .. } = *parameter;
@@ -33,29 +46,30 @@ pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup 
         }
         AllowedValues::Number(min, max) => html! {
             div class="choices" role="radiogroup" aria-label=(full_label) data-min=(min) data-max=(max) {
-                (radio_buttons(name, offered, value))
+                (radio_buttons(name, offered, value, None))
             }
         },
         AllowedValues::OneOf(choices) => html! {
-            div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value)) }
+            div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value, None)) }
         },
         AllowedValues::Text { offers } => text_field(name, &full_label, &offers(), value),
     };
     html! { div class="setting" { span { (label) } (control) } }
 }
 
-fn radio_buttons(name: &str, choices: &[&str], value: &str) -> Markup {
+fn radio_buttons(name: &str, choices: &[&str], value: &str, form: Option<&str>) -> Markup {
     let label_of = |choice: &str| match choice {
         "0" if name.ends_with("zones") => "None".to_owned(),
         "one-in-each-zone" => "All at once".into(),
         "one-at-a-time" => "Pod after pod".into(),
+        "grafana" => "Grafana’s".into(),
         "ready" => "When ready".into(),
         "etcd" | "memberlist" => choice.into(),
         _ => capitalize(&choice.replace(['_', '-'], " ")),
     };
     html! {
         @for &choice in choices {
-            label { input type="radio" name=(name) value=(choice) checked[choice == value]; span { (label_of(choice)) } }
+            label { input type="radio" form=[form] name=(name) value=(choice) checked[choice == value]; span { (label_of(choice)) } }
         }
     }
 }

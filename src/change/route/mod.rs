@@ -15,7 +15,7 @@ use step::{Action, Purpose, RouteTimers, Step, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};
 use super::harm::Harm;
-use super::release::{Mode, Release};
+use super::release::{Chart, Mode, Release};
 use super::upgrade::Upgrade;
 use crate::sim::{GoDuration, SimulationError};
 use crate::simulator::setup::shape::ClusterShape;
@@ -33,12 +33,12 @@ pub struct ChangeRoute {
 
 impl ChangeRoute {
     /// It has no steps if requests would fail afterwards.
-    pub(crate) fn between(now: ClusterShape, after: ClusterShape, mode: Mode) -> Self {
+    pub(crate) fn between(now: ClusterShape, after: ClusterShape, mode: Mode, chart: Chart) -> Self {
         // Only Distributed mode has zones.
         let mode = if now.is_zone_aware || after.is_zone_aware { Mode::Distributed } else { mode };
         let start = Release::new(now, mode);
         let Planner { steps, risk, .. } =
-            Planner::plan(start, if after.spare().is_some() { after } else { now });
+            Planner::plan(start, if after.spare().is_some() { after } else { now }, chart);
         Self { timers: RouteTimers::default(), start, steps, lacks_spare: risk.stops_without_spare > 0 }
     }
 
@@ -72,6 +72,10 @@ impl ChangeRoute {
             .any(|step| !matches!(step.action, Action::Upgrade(Purpose::Grow | Purpose::SetStrategy)));
         let lacks_spare = stops_pods && before.shape.spare().min(after.shape.spare()) < Some(1);
         Some(Self { steps, lacks_spare, ..*self })
+    }
+
+    pub(crate) fn adds_operator(&self) -> bool {
+        !self.start.has_operator() && self.steps.iter().any(|step| step.after.has_operator())
     }
 
     /// Whether distributors, queriers or single binaries restart.

@@ -2,7 +2,7 @@
 
 use super::step::{Action, Farewell, Purpose, Step, Wait};
 use crate::change::cluster::PodSet;
-use crate::change::release::{Awareness, Migration, Mode, Release};
+use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
 use crate::dskit::ring::push_quorum;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
@@ -28,17 +28,18 @@ pub(super) struct Planner {
     pub(super) risk: Risk,
     current: Release,
     goal: ClusterShape,
+    chart: Chart,
     /// The fewest copies with which unflushed lines were written.
     min_copies: usize,
 }
 
 impl Planner {
     /// Tries each order, and each replication factor for the time in which ingesters stop.
-    pub(super) fn plan(start: Release, goal: ClusterShape) -> Self {
-        let mut best = Self::plan_with(start, goal, start.write_factor, RestartTime::AfterShrinking);
+    pub(super) fn plan(start: Release, goal: ClusterShape, chart: Chart) -> Self {
+        let mut best = Self::plan_with(start, goal, chart, start.write_factor, RestartTime::AfterShrinking);
         for factor in [start.write_factor, goal.replication_factor, MIN_FACTOR_WITH_SPARE] {
             for restart_time in [RestartTime::AfterShrinking, RestartTime::BeforeShrinking] {
-                let other = Self::plan_with(start, goal, factor, restart_time);
+                let other = Self::plan_with(start, goal, chart, factor, restart_time);
                 if other.risk < best.risk {
                     best = other;
                 }
@@ -47,9 +48,16 @@ impl Planner {
         best
     }
 
-    fn plan_with(start: Release, goal: ClusterShape, factor: usize, restart_time: RestartTime) -> Self {
+    fn plan_with(
+        start: Release,
+        goal: ClusterShape,
+        chart: Chart,
+        factor: usize,
+        restart_time: RestartTime,
+    ) -> Self {
         let min_copies = start.shape.replica_count();
-        let mut planner = Self { steps: Vec::new(), risk: Risk::default(), current: start, goal, min_copies };
+        let mut planner =
+            Self { steps: Vec::new(), risk: Risk::default(), current: start, goal, chart, min_copies };
         planner.grow();
         planner.switch_factor(factor);
         if restart_time == RestartTime::BeforeShrinking {
@@ -143,12 +151,8 @@ impl Planner {
         if size < ring.ingesters {
             self.store_thin_lines();
             (size..ring.ingesters).for_each(|remaining| self.count_stops(ring.resized(remaining + 1, 1), 1));
-            self.push(Action::Remove(self.farewell()), self.resized(size, 1), Some(Wait::IndexAfterExit));
+            self.push(Action::Remove, self.resized(size, 1), Some(Wait::IndexAfterExit));
         }
-    }
-
-    fn farewell(&self) -> Farewell {
-        if self.current.mode == Mode::SingleBinary { Farewell::Drain } else { Farewell::PrepareShutdown }
     }
 
     /// Drains the pods that `after` lacks, because the chart would stop them in all zones at once.
@@ -226,7 +230,8 @@ impl Planner {
         let shape = self.current.shape;
         let keeps_disks = shape.has_volumes && self.goal.has_volumes;
         let restarts_all_zones = shape.is_zone_aware && shape.strategy == Strategy::Rolling;
-        if !keeps_disks || restarts_all_zones && self.goal.strategy == Strategy::Rolling {
+        let can_hold = self.chart.strategy_key(self.current.mode).is_some();
+        if can_hold && (!keeps_disks || restarts_all_zones && self.goal.strategy == Strategy::Rolling) {
             self.upgrade(Purpose::HoldRestarts, Release { is_manual: true, ..self.current });
         } else if restarts_all_zones {
             self.set_strategy();
@@ -241,11 +246,19 @@ impl Planner {
         {
             self.flush(Wait::IndexAfterFlush);
         }
-        self.upgrade(Purpose::Configure, self.configured());
-        if self.current.is_manual {
-            let farewell = if keeps_disks { Farewell::Nothing } else { self.farewell() };
+        // Kubernetes never updates a pod that lacks a claim, which holds the restarts on any chart.
+        let is_manual = self.current.is_manual || !shape.has_volumes && self.goal.has_volumes;
+        if !is_manual && !keeps_disks {
+            // A single binary may be killed before it has uploaded the index of what it flushed.
+            let wait = (self.current.mode == Mode::SingleBinary).then_some(Wait::IndexAfterFlush);
+            self.push(Action::PrepareRollout, self.current, wait);
+        }
+        self.upgrade(Purpose::Configure, Release { is_manual, ..self.configured() });
+        if is_manual {
+            let farewell = if keeps_disks { Farewell::Nothing } else { Farewell::Drain };
             let wait = (!keeps_disks).then_some(Wait::IndexAfterExit);
-            self.push(Action::Replace(self.batches(|_| true), farewell), self.current, wait);
+            let replaced = Release { is_manual: can_hold, ..self.current };
+            self.push(Action::Replace(self.batches(|_| true), farewell), replaced, wait);
         }
         if self.current.mode != Mode::Distributed {
             self.store_thin_lines();

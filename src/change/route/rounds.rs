@@ -42,26 +42,26 @@ impl Step {
                 once(vec![Stage::new(upgrade_actions(self.before, self.after), until)])
             }
             Action::Upgrade(_) => once(upgrade(self.before, self.after)),
-            Action::Flush => {
-                let sets = self.before.ingester_sets().into_iter();
-                let flushes = sets.map(|set| Change::Flush { pod: format!("group:{}", set.group.name) });
-                once(vec![Stage::new(flushes, StageEnd::Elapsed(DISK_WORK.0))])
+            Action::Flush => once(vec![flush(self.before)]),
+            Action::PrepareRollout => {
+                let pods = self.before.cluster(1).ingester_names();
+                let requests = pods.into_iter().map(|pod| Change::PrepareShutdown { pod });
+                once(vec![flush(self.before), Stage::new(requests, StageEnd::Stopped)])
             }
-            Action::Remove(farewell) => {
+            Action::Remove => {
                 let names = self.before.cluster(1).ingester_names();
                 let sized = |count| Release { shape: self.before.shape.resized(count, 1), ..self.before };
                 let remove = |ordinal: usize| {
                     let pods = vec![names[ordinal].clone()];
-                    let stages =
-                        [farewell.stages(&pods), upgrade(sized(ordinal + 1), sized(ordinal))].concat();
+                    let mut stages = vec![drain(&pods)];
+                    stages.extend(upgrade(sized(ordinal + 1), sized(ordinal)));
                     Round { pods, stages }
                 };
                 (self.after.shape.ingesters..names.len()).rev().map(remove).collect()
             }
-            Action::Drain(batches) => batches
-                .iter()
-                .map(|pods| Round { pods: pods.clone(), stages: Farewell::Drain.stages(pods) })
-                .collect(),
+            Action::Drain(batches) => {
+                batches.iter().map(|pods| Round { pods: pods.clone(), stages: vec![drain(pods)] }).collect()
+            }
             Action::Replace(batches, farewell) => {
                 batches.iter().map(|pods| replace(pods, *farewell)).collect()
             }
@@ -80,15 +80,15 @@ impl Step {
     }
 }
 
-impl Farewell {
-    fn stages(self, pods: &[String]) -> Vec<Stage> {
-        let request = match self {
-            Self::Nothing => return Vec::new(),
-            Self::PrepareShutdown => |pod| Change::PrepareShutdown { pod },
-            Self::Drain => |pod| Change::Shutdown { pod, flush: true, delete_ring_tokens: true },
-        };
-        vec![Stage::new(pods.iter().cloned().map(request), StageEnd::Stopped)]
-    }
+fn flush(release: Release) -> Stage {
+    let sets = release.ingester_sets().into_iter();
+    let flushes = sets.map(|set| Change::Flush { pod: format!("group:{}", set.group.name) });
+    Stage::new(flushes, StageEnd::Elapsed(DISK_WORK.0))
+}
+
+fn drain(pods: &[String]) -> Stage {
+    let request = |pod| Change::Shutdown { pod, flush: true, delete_ring_tokens: true };
+    Stage::new(pods.iter().cloned().map(request), StageEnd::Stopped)
 }
 
 fn upgrade(before: Release, after: Release) -> Vec<Stage> {
@@ -106,7 +106,10 @@ fn upgrade_actions(before: Release, after: Release) -> Vec<RunAction> {
 
 fn replace(pods: &[String], farewell: Farewell) -> Round {
     let each = || pods.iter().cloned();
-    let mut stages = farewell.stages(pods);
+    let mut stages = match farewell {
+        Farewell::Nothing => Vec::new(),
+        Farewell::Drain => vec![drain(pods)],
+    };
     stages.extend([
         Stage::new(each().map(|pod| Command::Terminate { pod }), StageEnd::Stopped),
         Stage::pause(StageEnd::Elapsed(POD_REPLACEMENT.0)),

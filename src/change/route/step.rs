@@ -21,8 +21,10 @@ pub(crate) enum Action {
     /// One `helm upgrade`.
     Upgrade(Purpose),
     Flush,
-    /// Lowers the replicas by one in each round.
-    Remove(Farewell),
+    /// Flushes all ingesters, and makes them flush again when they stop. For a rollout that can't be held.
+    PrepareRollout,
+    /// Drains the last pod and lowers the replicas by one in each round.
+    Remove,
     /// Makes these batches of pods flush and leave the ring, while their processes keep running.
     Drain(Vec<Vec<String>>),
     /// Deletes these batches of pods, so that they come back with their new template.
@@ -49,8 +51,7 @@ pub(crate) enum Purpose {
 pub(crate) enum Farewell {
     /// Its lines stay on its volume.
     Nothing,
-    PrepareShutdown,
-    /// For a pod whose grace period is too short for a flush.
+    /// Unlike a flush on shutdown, this can be seen to have worked while the pod still has its disk.
     Drain,
 }
 

@@ -1,25 +1,43 @@
 //! The values of Loki's Helm chart that take one release to another.
 
+use super::model::{Comparison, Metric};
 use crate::base::text::{format_list, join_sentences};
-use crate::change::release::{Awareness, Mode, Release};
+use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
+use crate::change::route::ChangeRoute;
+use crate::doctor::config::publishes_unready_pods;
+use crate::sim::Target;
 use crate::simulator::setup::shape::Strategy;
 
-/// The version of the community's chart with which these keys were rendered.
-pub(super) const CHART_VERSION: &str = "18.11";
+const ZONES: &str = "ingester.zoneAwareReplication";
+
+/// What the keys depend on besides the release.
+#[derive(Clone, Copy)]
+pub(super) struct KeyContext {
+    pub(super) chart: Chart,
+    /// The size of a new volume.
+    pub(super) gibibytes: u64,
+}
 
 /// A flag in the `extraArgs` of these components.
 #[derive(PartialEq)]
 struct Flag(String, &'static [&'static str]);
 
 /// Sentences that set what differs.
-pub(super) fn describe_edits(before: Release, after: Release) -> String {
-    let old_values = values(before);
-    let changed = values(after).into_iter().filter(|value| !old_values.contains(value));
+pub(super) fn describe_edits(before: Release, after: Release, context: KeyContext) -> String {
+    let mut old_values = values(before, context);
+    if before.migration.is_none() {
+        old_values.extend(["writePath", "readPath"].map(|key| format!("{ZONES}.migration.{key}: false")));
+    }
+    let changed = values(after, context).into_iter().filter(|value| !old_values.contains(value));
     let changed: Vec<_> = changed.map(|value| format!("`{value}`")).collect();
     let mut sentences = Vec::new();
     if !changed.is_empty() {
         sentences.push(format!("Set {}.", format_list(&changed)));
     }
+    if before.migration.is_some() && after.migration.is_none() {
+        sentences.push(format!("Remove `{ZONES}.migration`."));
+    }
+    sentences.extend(describe_batch(before, after));
     let [old, new] = [before, after].map(flags);
     for (flags, others, verb, preposition) in [(&old, &new, "Remove", "from"), (&new, &old, "Add", "to")] {
         for Flag(flag, components) in flags.iter().filter(|flag| !others.contains(flag)) {
@@ -28,43 +46,115 @@ pub(super) fn describe_edits(before: Release, after: Release) -> String {
             sentences.push(format!("{verb} `{flag}` {preposition} {}.", format_list(&keys)));
         }
     }
+    let loses_own_mount = !before.shape.has_volumes && after.shape.has_volumes;
+    if loses_own_mount && needs_own_empty_dir(before, context.chart) {
+        sentences.push(
+            "Remove your own mount of `/var/loki` from `singleBinary.extraVolumeMounts`, with its volume."
+                .into(),
+        );
+    }
     join_sentences(sentences.iter().map(String::as_str))
 }
 
-fn values(release: Release) -> Vec<String> {
-    const ZONES: &str = "ingester.zoneAwareReplication";
+/// How many pods of a zone the operator restarts at once, if that changes.
+fn describe_batch(before: Release, after: Release) -> Option<String> {
+    let Strategy::ZoneAfterZone { percent } = after.shape.strategy else { return None };
+    let configured = match before.shape.strategy {
+        Strategy::Rolling => Strategy::OPERATOR_DEFAULT,
+        strategy => strategy,
+    };
+    let set_size = after.shape.set_size();
+    if configured == after.shape.strategy {
+        None
+    } else if configured.batch_size(set_size) == after.shape.strategy.batch_size(set_size) {
+        Some("In zones this small, the operator restarts one pod at a time anyway.".into())
+    } else {
+        Some(format!("Set `{ZONES}.maxUnavailablePct: {}`.", percent.max(1)))
+    }
+}
 
+/// Twice what Loki's guide to the WAL measured, which is up to 15 GB at 5 MB/s, in steps of the chart's default.
+pub(super) fn volume_gibibytes(comparison: &Comparison) -> u64 {
+    const GIBIBYTES_PER_MEGABYTE: f64 = 2.0 * 15.0 / 5.0;
+
+    let loads = comparison.row(Metric::Load).into_iter().flat_map(|row| row.values).flatten();
+    let needed = loads.fold(0.0, f64::max) / 1e6 * GIBIBYTES_PER_MEGABYTE;
+    (needed.ceil() as u64).max(1).next_multiple_of(10)
+}
+
+/// The components that start or stop on the way, while their Service lists pods that aren't ready. The query frontend
+/// isn't among them, because it may only become ready once queriers have found it.
+pub(super) fn unready_components(route: &ChangeRoute, chart: Chart) -> Vec<&'static str> {
+    let has_one_pod = route.releases().iter().all(|release| release.shape.ingesters == 1);
+    let candidates = match route.start.mode {
+        Mode::Distributed => vec![("distributor", Target::Distributor, route.restarts_clients())],
+        Mode::SimpleScalable => {
+            vec![("write", Target::Write, !has_one_pod), ("read", Target::Read, route.restarts_clients())]
+        }
+        Mode::SingleBinary => vec![("singleBinary", Target::All, !has_one_pod)],
+    };
+    candidates
+        .into_iter()
+        .filter(|(_, target, is_changed)| {
+            *is_changed && publishes_unready_pods(*target, chart.rendered_version())
+        })
+        .map(|(name, ..)| name)
+        .collect()
+}
+
+pub(super) fn describe_service_keys(components: &[&str]) -> String {
+    let keys: Vec<_> =
+        components.iter().map(|name| format!("`{name}.service.publishNotReadyAddresses: false`")).collect();
+    format!("Set {}.", format_list(&keys))
+}
+
+/// Without persistence, Grafana's chart mounts nothing at `/var/loki` in a single binary, whose root is read-only.
+fn needs_own_empty_dir(release: Release, chart: Chart) -> bool {
+    chart == Chart::Grafana && release.mode == Mode::SingleBinary && !release.shape.has_volumes
+}
+
+fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<String> {
     let Release { shape, mode, migration, is_manual, .. } = release;
     let component = mode.component();
     let volumes_key = if mode == Mode::SimpleScalable { "volumeClaimsEnabled" } else { "enabled" };
-    let has_operator = !is_manual && shape.strategy != Strategy::Rolling;
-    let has_switched = |awareness| migration.is_some_and(|migration| migration.awareness >= awareness);
+    let has_operator = release.has_operator();
     let mut values = vec![
         format!("{component}.replicas: {}", migration.map_or(shape.ingesters, |migration| migration.unzoned)),
         format!("{ZONES}.enabled: {}", shape.is_zone_aware),
-        format!("{ZONES}.migration.enabled: {}", migration.is_some()),
-        format!("{ZONES}.migration.writePath: {}", has_switched(Awareness::Writers)),
-        format!("{ZONES}.migration.readPath: {}", has_switched(Awareness::All)),
         format!("loki.commonConfig.replication_factor: {}", shape.replication_factor),
         format!("loki.ingester.lifecycler.ring.heartbeat_timeout: {}s", shape.heartbeat_timeout_secs),
         format!("loki.ingester.wal.flush_on_shutdown: {}", shape.flushes_on_shutdown),
         format!("{component}.persistence.{volumes_key}: {}", shape.has_volumes),
-        format!(
-            "{component}.strategy.type: {}",
-            if is_manual || has_operator { "OnDelete" } else { "RollingUpdate" }
-        ),
-        format!("rollout_operator.enabled: {has_operator}"),
     ];
-    // Kubernetes refuses the chart's default for this beside OnDelete.
-    if is_manual && mode != Mode::Distributed {
-        values.push(format!("{component}.strategy.rollingUpdate: null"));
+    if let Some(Migration { awareness, .. }) = migration {
+        values.push(format!("{ZONES}.migration.enabled: true"));
+        values.push(format!("{ZONES}.migration.writePath: {}", awareness >= Awareness::Writers));
+        values.push(format!("{ZONES}.migration.readPath: {}", awareness >= Awareness::All));
+    }
+    if let Some(key) = chart.strategy_key(mode) {
+        let strategy = if is_manual || has_operator { "OnDelete" } else { "RollingUpdate" };
+        values.push(format!("{component}.{key}.type: {strategy}"));
+        // Kubernetes refuses the chart's default for this beside OnDelete.
+        if is_manual && mode != Mode::Distributed {
+            values.push(format!("{component}.{key}.rollingUpdate: null"));
+        }
+    }
+    values.push(format!("rollout_operator.enabled: {has_operator}"));
+    match mode {
+        _ if !shape.has_volumes => {}
+        // Helm replaces a list as a whole, and the chart ignores `ingester.persistence.size`.
+        Mode::Distributed => values.push(format!(
+            "ingester.persistence.claims: [{{name: data, accessModes: [ReadWriteOnce], size: {gibibytes}Gi}}]"
+        )),
+        _ => values.push(format!("{component}.persistence.size: {gibibytes}Gi")),
+    }
+    if needs_own_empty_dir(release, chart) {
+        values.push("singleBinary.extraVolumes: [{name: data, emptyDir: {}}]".into());
+        values.push("singleBinary.extraVolumeMounts: [{name: data, mountPath: /var/loki}]".into());
     }
     // The chart gives single binaries 30 s, and other ingesters this.
     if mode == Mode::SingleBinary && shape.hides_lines_in_restart() {
         values.push("singleBinary.terminationGracePeriodSeconds: 300".into());
-    }
-    if let Strategy::ZoneAfterZone { percent } = shape.strategy {
-        values.push(format!("{ZONES}.maxUnavailablePct: {}", percent.max(1)));
     }
     values
 }

@@ -20,6 +20,8 @@ pub(super) fn question_behind(
         Metric::SpareIngesters | Metric::SpareZones | Metric::FailedPushes | Metric::FailedQueries => {
             ("replication-factor", after.ingesters)
         }
+        // That question assumes an object store.
+        Metric::LostLines if comparison.assumptions.deployment.uses_filesystem() => return None,
         Metric::RestartFailures | Metric::RestartTime | Metric::LostLines | Metric::HiddenLines => {
             ("restart", after.ingesters)
         }

@@ -1,10 +1,13 @@
 //! "From this cluster to that one": two clusters side by side, and the steps from one to the other.
 //!
-//! `model` decides with types, `words`, `steps`, `keys` and `verdict` phrase the result, and `views` lays it out.
+//! `model` decides with types, `words`, `conditions`, `steps`, `keys` and `verdict` phrase the result, and `views` lays it out.
 
+mod conditions;
+pub(super) mod deployment;
 mod keys;
 mod links;
 mod model;
+pub(super) mod ring_state;
 mod size;
 pub(super) mod source;
 mod steps;
@@ -16,7 +19,9 @@ mod words;
 
 use std::time::Duration;
 
+use deployment::{CHART, Deployment, MODE, STORAGE};
 use model::{Assumptions, Comparison, Metric};
+use ring_state::NOT_ACTIVE;
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
@@ -32,7 +37,6 @@ use crate::change::route::ChangeRoute;
 use crate::whatif::supplement::Supplement;
 
 const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
-const MODE: Parameter = Parameter::new("mode", "Mode", AllowedValues::OneOf(Mode::NAMES), Mode::NAMES[0]);
 
 /// The same parameter for the second cluster. If it is empty, that has the value of the first.
 const fn after(name: &'static str, now: Parameter) -> Parameter {
@@ -64,6 +68,9 @@ pub(super) static COMPARE: Question = Question {
         PER_DAY,
         STREAMS,
         STREAM_LIMIT,
+        CHART,
+        STORAGE,
+        NOT_ACTIVE,
     ],
     runs: 0,
     supplement: |_| Supplement::default(),
@@ -78,9 +85,10 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         tenant: query.tenant(),
         streams_per_push: query.number_value(STREAMS_PER_PUSH.name),
         down_minutes: query.number_value(DOWN_MINUTES.name),
-        mode: Mode::ALL[query.choice_index(MODE.name)],
+        deployment: Deployment::of(query),
     };
-    Comparison::new([query.shape(""), query.shape("after_")], assumptions)
+    let comparison = Comparison::new([query.shape(""), query.shape("after_")], assumptions);
+    Comparison { inactive: ring_state::describe_inactive(query), ..comparison }
 }
 
 /// The name in JSON and CSV.

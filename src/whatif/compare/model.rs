@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use ringside_engine::internal::IndexIntervals;
 
+use super::deployment::{Deployment, Obstacle};
 use crate::change::driver::RecordedRun;
-use crate::change::release::Mode;
 use crate::change::route::ChangeRoute;
 use crate::change::upgrade::SampleCache;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
@@ -26,7 +26,7 @@ pub(super) struct Assumptions {
     pub(super) streams_per_push: usize,
     /// For how long each ingester is down in a month.
     pub(super) down_minutes: usize,
-    pub(super) mode: Mode,
+    pub(super) deployment: Deployment,
 }
 
 /// What a row measures, the most important first. Times are in minutes.
@@ -72,7 +72,11 @@ pub(super) struct Comparison {
     /// The row that should decide comes first, and the unchanged ones last.
     pub(super) rows: Vec<Row>,
     pub(super) has_restart_costs: bool,
+    /// It has no steps if there is an obstacle.
     pub(super) route: ChangeRoute,
+    pub(super) obstacle: Option<Obstacle>,
+    /// Sentences about the ingesters that aren't ACTIVE now. All numbers are for a ring without any.
+    pub(super) inactive: Option<String>,
     pub(super) limit: LimitOutlook,
     /// `None` until it is simulated.
     pub(super) runs: Option<Runs>,
@@ -135,6 +139,7 @@ impl Row {
 impl Comparison {
     pub(super) fn new(asked: [ClusterShape; 2], assumptions: Assumptions) -> Self {
         let shapes @ [now, after] = asked.map(ClusterShape::deployed);
+        let deployment = assumptions.deployment;
         let load = after.rings().typical_load_change(&now.rings());
         let failures = |metric, rate: &dyn Fn(&DowntimeModel<'_>) -> f64| {
             let rates = shapes.map(|shape| shape.with_model(assumptions.down_minutes, rate));
@@ -183,11 +188,12 @@ impl Comparison {
                 ),
             });
         }
-        let loses_lines = shapes.map(ClusterShape::loses_lines_in_restart);
+        let loses_lines = shapes.map(|shape| deployment.loses_lines_in_restart(shape));
         rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
-        if shapes.into_iter().any(ClusterShape::hides_lines_in_restart) {
+        let hides_lines = shapes.map(|shape| deployment.hides_lines_in_restart(shape));
+        if hides_lines.contains(&true) {
             let minutes = IndexIntervals::default().max_download_delay().as_secs_f64() / 60.0;
-            let values = shapes.map(|shape| if shape.hides_lines_in_restart() { minutes } else { 0.0 });
+            let values = hides_lines.map(|hides| if hides { minutes } else { 0.0 });
             let row = rows.push_mut(Row::of_cost(Metric::HiddenLines, values, 0.0));
             // Hidden lines are no step back from lost ones.
             if loses_lines.contains(&true) {
@@ -196,9 +202,24 @@ impl Comparison {
         }
         rows.sort_by_key(|row| (row.trend, row.metric));
         rows[1..].sort_by_key(|row| (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric));
-        let route = ChangeRoute::between(now, after, assumptions.mode);
+        let mut route = ChangeRoute::between(now, after, deployment.mode, deployment.assumed_chart());
+        let obstacle = deployment.find_obstacle(&route);
+        if obstacle.is_some() {
+            route.steps.clear();
+        }
         let limit = assumptions.tenant.outlook(&route.releases());
-        Self { limit, asked, shapes, assumptions, rows, has_restart_costs: false, route, runs: None }
+        Self {
+            limit,
+            asked,
+            shapes,
+            assumptions,
+            rows,
+            has_restart_costs: false,
+            route,
+            obstacle,
+            inactive: None,
+            runs: None,
+        }
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {

@@ -9,13 +9,15 @@ use super::model::Comparison;
 use crate::base::text::{format_count, plural_without_separators as plural};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::ChartUnit;
-use crate::whatif::notes::AnswerNote;
+use crate::whatif::notes::{AnswerNote, text};
 
 const GUIDE: &str = "https://grafana.com/docs/loki/latest/setup/size/";
 /// The bytes per second on each ingester at the upper ends of that guide's tiers, with three copies: 3 TB a day on 6
 /// ingesters, and 30 TB on 90 or 150.
 const GUIDE_LOAD: RangeInclusive<f64> = 6.95e6..=17.4e6;
 const SMALLEST_TIER: u64 = 6;
+/// Loki's `ingestion_rate_mb`, in bytes per second.
+const DEFAULT_RATE_LIMIT: f64 = 4.0 * 1_048_576.0;
 
 fn mean_load(shape: ClusterShape, rate: f64) -> f64 {
     rate * shape.replica_count() as f64 / shape.ingesters as f64
@@ -51,9 +53,14 @@ pub(super) fn describe(comparison: &Comparison) -> [AnswerNote; 3] {
     } else {
         String::new()
     };
+    let rate_limit = if rate > DEFAULT_RATE_LIMIT {
+        " For one tenant, this needs a higher `ingestion_rate_mb` than Loki’s default of 4."
+    } else {
+        ""
+    };
     let size = format!(
         "For {} and replication factor {factor}, about {count}{tier}. That is a rule of thumb: Grafana’s sizing guide implies 7 to \
-         17\u{202f}MB/s on each. After the change, each gets {} on average.",
+         17\u{202f}MB/s on each. After the change, each gets {} on average.{rate_limit}",
         format_daily(rate),
         ChartUnit::BytesPerSecond.format(mean_load(after, rate)),
     );
@@ -136,7 +143,7 @@ pub(super) fn to_html(comparison: &Comparison) -> Markup {
         div {
             h2 { (size.title) }
             (draw_rates(&loads, |load| ChartUnit::BytesPerSecond.format(load)))
-            p { (size.text) " For CPUs and memory, see " a href=(GUIDE) { "that guide" } "." }
+            p { (text(&size.text)) " For CPUs and memory, see " a href=(GUIDE) { "that guide" } "." }
         }
         div { h2 { (traffic.title) } (draw_rates(&crossings, format_daily)) p { (traffic.text) } }
         div { h2 { (stored.title) } (draw_rates(&copies, format_daily)) p { (stored.text) " The bars leave out compression." } }

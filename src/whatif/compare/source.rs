@@ -2,12 +2,15 @@
 
 use serde_json::{Value, json};
 
-use crate::base::text::{format_list, plural_without_separators as plural};
+use super::deployment::{chart_name, storage_name};
+use super::ring_state::{NOT_ACTIVE, describe_inactive};
+use crate::base::text::{format_list, join_sentences, plural_without_separators as plural};
 use crate::change::release::Mode;
 use crate::cluster::endpoints::ring;
 use crate::doctor::config::{self, ChartValues, ConfigFlavour, ConfigReport, EffectiveValue};
 use crate::simulator::setup::shape::{ClusterShape, Strategy, switch_name};
 use crate::whatif::WhatIfQuery;
+use crate::whatif::output::ring_to_json;
 
 const NO_COUNT: &str = "Enter the number of ingesters: none was found in this text.";
 
@@ -16,15 +19,18 @@ pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, String> {
     let Ok(page) = ring::parse(text) else { return read_values(text) };
     let mut query = WhatIfQuery::new(super::COMPARE.name).map_err(|error| error.to_string())?;
     query.use_real_ring(page).map_err(|error| error.to_string())?;
-    let [ingesters, zones] = ["ingesters", "zones"].map(|name| query.number_value(name));
+    let [ingesters, zones, not_active] =
+        ["ingesters", "zones", NOT_ACTIVE.name].map(|name| query.number_value(name));
     let note = format!(
         "Your ring has {}{}. It doesn’t show the replication factor, volumes or the flush, so check those.",
         plural(ingesters, "ingester"),
         if zones > 1 { format!(" in {zones} zones, and zone awareness is assumed") } else { String::new() },
     );
-    Ok(
-        json!({ "settings": { "ingesters": ingesters, "zones": if zones > 1 { zones } else { 0 } }, "note": note }),
-    )
+    Ok(json!({
+        "settings": { "ingesters": ingesters, "zones": if zones > 1 { zones } else { 0 }, "not_active": not_active },
+        "note": join_sentences([&*note, &*describe_inactive(&query).unwrap_or_default()]),
+        "ring": query.ring.as_deref().map(ring_to_json),
+    }))
 }
 
 fn read_values(text: &str) -> Result<Value, String> {
@@ -59,6 +65,8 @@ fn read_values(text: &str) -> Result<Value, String> {
         "heartbeat_timeout": timeout,
         "how": Strategy::from_values(&report).unwrap_or(Strategy::Rolling).name(),
         "flush_on_shutdown": switch_name(flushes),
+        "chart": chart_name(&report),
+        "storage": storage_name(values.as_ref().and_then(ChartValues::chunk_storage)),
     });
     let Some(topology) = topology else {
         return Ok(

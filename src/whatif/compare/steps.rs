@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::keys::{CHART_VERSION, describe_edits};
-use super::model::{Comparison, Metric, Row};
-use super::words::{describe_size, describe_strategy, format_ratio};
+use super::keys::{KeyContext, describe_edits, volume_gibibytes};
+use super::model::Comparison;
+use super::words::{describe_size, describe_strategy};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::base::time::DurationStyle;
 use crate::change::release::{Awareness, Mode, Release};
@@ -13,7 +13,15 @@ use crate::change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, W
 use crate::draw::rollout::{StepMark, short_name};
 
 const SHUTDOWN: &str = "`POST /ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false`";
-const PREPARATION: &str = "Make room";
+/// `/flush` answers before it has begun, and a flush leaves the queue while it is retried.
+const FLUSH_PROOF: &str = "The flush has worked when `loki_ingester_flush_queue_length` is 0, and \
+    `loki_ingester_chunks_flush_failures_total` hasn’t risen. If it has, stop here, and repair the object store.";
+/// Loki answers that request only after the last chunk is stored, and not at all after its write timeout.
+const DRAIN_PROOF: &str = "The flush has worked once it answers 204, or `/services` shows `ingester => Terminated`. Until \
+    then, keep the pod running. If it logs `failed to flush`, repair the object store.";
+/// Loki exits with status 0 even if this upload fails.
+const INDEX_PROOF: &str = "A pod uploads its index as it exits, so don’t force-delete it, and follow its log. If \
+    `finished uploading table` doesn’t follow `stopping table manager`, stop here, and keep all remaining disks.";
 
 pub(super) struct StepText {
     pub(super) title: String,
@@ -22,71 +30,24 @@ pub(super) struct StepText {
 
 impl Comparison {
     /// The chart has three zones or none, and only in Distributed mode.
-    fn fits_chart(&self) -> bool {
-        self.route.start.mode == self.assumptions.mode
+    pub(super) fn fits_chart(&self) -> bool {
+        self.route.start.mode == self.assumptions.deployment.mode
             && self.shapes.iter().all(|shape| matches!(shape.zones, 1 | 3))
     }
 
     pub(super) fn step_texts(&self) -> Vec<StepText> {
         let steps = &self.route.steps;
+        let context = KeyContext {
+            chart: self.assumptions.deployment.assumed_chart(),
+            gibibytes: volume_gibibytes(self),
+        };
         let to_text = |(index, step): (usize, &Step)| {
-            let keys = if self.fits_chart() { describe_keys(step) } else { String::new() };
+            let keys = if self.fits_chart() { describe_keys(step, context) } else { String::new() };
             let wait = describe_wait(step, self.route.timers, index + 1 == steps.len());
-            StepText { title: title(step), text: join_sentences([&*describe_action(step), &*keys, &*wait]) }
+            let parts = [&*describe_action(step), &*keys, describe_check(step), &*wait];
+            StepText { title: title(step), text: join_sentences(parts) }
         };
-        self.describe_preparation().into_iter().chain(steps.iter().enumerate().map(to_text)).collect()
-    }
-
-    fn describe_preparation(&self) -> Option<StepText> {
-        let route = &self.route;
-        let load = |release: Release| {
-            release.write_ring().replica_count() as f64 / release.write_ring().ingesters as f64
-        };
-        let peak = route.steps.iter().map(|step| load(step.after)).fold(0.0, f64::max);
-        let mut sentences = Vec::new();
-        if peak > load(route.start) {
-            let at_the_end = self.row(Metric::Load).and_then(Row::ratio).unwrap_or(1.0);
-            let ratio = if peak > load(route.end()) { peak / load(route.start) } else { at_the_end };
-            sentences.push(format!(
-                "Check that each ingester has memory and disk for {} times the logs.",
-                format_ratio(ratio)
-            ));
-        }
-        let tenant = self.assumptions.tenant;
-        // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
-        if let Some(advice) = tenant.advise(self.limit)
-            && (self.limit.refused_share > 0.0
-                || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start)
-        {
-            sentences.push(advice);
-        }
-        (!sentences.is_empty()).then(|| StepText { title: PREPARATION.into(), text: sentences.join(" ") })
-    }
-
-    /// What the steps rest on.
-    pub(super) fn describe_conditions(&self) -> String {
-        let mode = match self.assumptions.mode {
-            Mode::Distributed => "Distributed mode",
-            Mode::SimpleScalable => "simple scalable mode",
-            Mode::SingleBinary => "single binaries",
-        };
-        let keys = if self.fits_chart() {
-            format!("The keys are for {mode} in the community’s Helm chart {CHART_VERSION}.")
-        } else {
-            "Loki’s Helm chart only has zones in Distributed mode, and then exactly 3, so these steps have no keys. \
-             They assume separate distributors and queriers."
-                .into()
-        };
-        let clients = if self.route.restarts_clients() {
-            "Other pods restart too: run at least two of each, and only send requests to those that are ready."
-        } else {
-            ""
-        };
-        join_sentences([
-            &*keys,
-            "Let each upgrade finish before the next. The waits assume Loki’s default intervals.",
-            clients,
-        ])
+        self.preparations().into_iter().chain(steps.iter().enumerate().map(to_text)).collect()
     }
 }
 
@@ -94,12 +55,15 @@ impl Comparison {
 pub(super) fn mark_steps(
     route: &ChangeRoute,
     stage_starts: &[Duration],
-    has_preparation: bool,
+    preparations: &[StepText],
 ) -> Vec<StepMark> {
-    let mut marks = Vec::new();
-    if has_preparation {
-        marks.push(StepMark { at: None, number: 1, label: PREPARATION.into(), wait: None });
-    }
+    let to_mark = |(number, step): (usize, &StepText)| StepMark {
+        at: None,
+        number,
+        label: step.title.clone(),
+        wait: None,
+    };
+    let mut marks: Vec<_> = (1..).zip(preparations).map(to_mark).collect();
     let mut stage_index = 0;
     for (number, step) in (marks.len() + 1..).zip(&route.steps) {
         let wait = step.wait.map(|wait| match DurationStyle::Short.format(wait.duration(route.timers)) {
@@ -115,7 +79,7 @@ pub(super) fn mark_steps(
                 [] => "",
             };
             let label = match step.action {
-                Action::Remove(_) => format!("Remove {pods}"),
+                Action::Remove => format!("Remove {pods}"),
                 Action::Drain(_) => format!("Drain {pods}"),
                 Action::Replace(..) => format!("Replace {pods}"),
                 _ => title(step),
@@ -151,9 +115,9 @@ fn title(step: &Step) -> String {
         Action::Upgrade(Purpose::Configure) => "Change settings".into(),
         Action::Upgrade(Purpose::SetStrategy) => "Set the strategy".into(),
         Action::Upgrade(Purpose::Everything) => "One upgrade".into(),
-        Action::Flush => "Flush".into(),
-        Action::Remove(_) if step.before.shape.ingesters == size + 1 => "Remove one pod".into(),
-        Action::Remove(_) => "Remove one pod at a time".into(),
+        Action::Flush | Action::PrepareRollout => "Flush".into(),
+        Action::Remove if step.before.shape.ingesters == size + 1 => "Remove one pod".into(),
+        Action::Remove => "Remove one pod at a time".into(),
         Action::Drain(batches) if batches.len() == 1 => "Drain the old pods".into(),
         Action::Drain(batches) => format!("Drain {}", pace(batches)),
         Action::Replace(batches, _) => format!("Replace {}", pace(batches)),
@@ -162,34 +126,66 @@ fn title(step: &Step) -> String {
 }
 
 fn describe_action(step: &Step) -> String {
-    let farewell = |farewell, pods: &str| match farewell {
-        Farewell::Nothing => String::new(),
-        Farewell::PrepareShutdown => format!("Send {pods} `POST /ingester/prepare_shutdown`. "),
-        Farewell::Drain => format!("Send {pods} {SHUTDOWN}, and wait until it has left the ring. "),
-    };
     match &step.action {
         Action::Upgrade(purpose) => describe_upgrade(*purpose, step.before, step.after),
-        Action::Flush => {
-            "Send every ingester `POST /flush`, because earlier lines don’t have their copies where queries \
-                          will expect them. The flush is over when `loki_ingester_flush_queue_length` is 0."
-                .into()
-        }
-        Action::Remove(how) => {
-            format!("{}Then lower the replicas by one.", farewell(*how, "the pod with the highest number"))
+        Action::Flush => format!(
+            "Send every ingester `POST /flush`, because earlier lines don’t have their copies where queries will expect \
+             them. {FLUSH_PROOF}"
+        ),
+        Action::PrepareRollout => format!(
+            "This chart has no key to hold restarts, so the next upgrade deletes each pod’s disk. First send every \
+             ingester `POST /flush`. {FLUSH_PROOF} Then send each `POST /ingester/prepare_shutdown`, so that it flushes \
+             the rest as it stops."
+        ),
+        Action::Remove => {
+            format!(
+                "Send the pod with the highest number {SHUTDOWN}. {DRAIN_PROOF} Then lower the replicas by one."
+            )
         }
         Action::Drain(batches) => {
             let order = match &batches.iter().map(|pods| name_batch(pods)).collect::<Vec<_>>()[..] {
                 [first, second, _, _, .., last] => format!("{first}, then to {second}, and so on to {last}"),
                 names => names.join(", then to "),
             };
-            format!("Send {SHUTDOWN} to {order}. A drained pod has left the ring, but keeps running.")
+            format!(
+                "Send {SHUTDOWN} to {order}. {DRAIN_PROOF} A drained pod has left the ring, but keeps running."
+            )
         }
-        Action::Replace(batches, how) => {
+        Action::Replace(batches, farewell) => {
             let first = name_batch(&batches[0]);
             let (it, is) = if batches[0].len() == 1 { ("it", "it is") } else { ("them", "they are") };
-            format!("Begin with {first}. {}Delete {it}, and wait until {is} ready again.", farewell(*how, it))
+            let delete = match farewell {
+                Farewell::Nothing => "Delete".to_owned(),
+                Farewell::Drain => format!("Send {it} {SHUTDOWN}. {DRAIN_PROOF} Then delete"),
+            };
+            format!(
+                "Begin with {first}, and go upwards. Each time, check first that all other pods are ready. {delete} {it}, \
+                 and wait until {is} ready again."
+            )
         }
         Action::Forget(_) => "Press Forget on `/ring` for each removed ingester.".into(),
+    }
+}
+
+/// What shows that the step has worked, if the next one depends on that.
+fn describe_check(step: &Step) -> &'static str {
+    match step.action {
+        Action::PrepareRollout if step.before.mode == Mode::SingleBinary => {
+            "The chart kills a single binary after 30\u{202f}s, and what it hasn’t flushed by then is lost. With volumes \
+             under After, the steps don’t have that risk."
+        }
+        Action::Upgrade(Purpose::HoldRestarts) => {
+            "Go on only if `updateStrategy` is `OnDelete` in each StatefulSet of ingesters: a chart silently ignores the \
+             wrong key."
+        }
+        Action::Upgrade(Purpose::SetStrategy) if step.after.has_operator() && !step.before.has_operator() => {
+            "Check that the operator’s pod is ready, and that `updateStrategy` is `OnDelete` in each StatefulSet of \
+             ingesters. Without the operator, later upgrades restart no ingester."
+        }
+        Action::Remove | Action::Replace(_, Farewell::Drain) | Action::Upgrade(Purpose::RemoveDrained) => {
+            INDEX_PROOF
+        }
+        _ => "",
     }
 }
 
@@ -209,13 +205,11 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
     };
     match purpose {
         Purpose::Grow if before.mode == Mode::SingleBinary && before.shape.ingesters == 1 => format!(
-            "Run {}. They need a shared object store: the chart refuses this with `filesystem` storage.",
+            "Run {}. They need a shared object store, and logs from `filesystem` storage don’t move into it.",
             describe_size(after.shape)
         ),
         Purpose::Grow => format!("Run {}. No logs are moved.", describe_size(after.shape)),
-        Purpose::RemoveDrained => {
-            "Stop the drained pods. They upload their index as they exit, so don’t force-delete them.".into()
-        }
+        Purpose::RemoveDrained => "Stop the drained pods.".into(),
         Purpose::SwitchWriters => switch("distributors", after.write_factor),
         Purpose::SwitchReaders => switch("queriers and rulers", after.read_factor),
         Purpose::StartMigration if after.awareness() == Awareness::Off => format!(
@@ -229,9 +223,18 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         ),
         Purpose::HoldRestarts => "Make ingesters restart only when you delete them.".into(),
         Purpose::Configure if before.shape.has_volumes != after.shape.has_volumes => {
-            "A StatefulSet’s volumes can’t change, so first delete each StatefulSet of ingesters with \
-             `--cascade=orphan`, which leaves its pods running. Then give all pods the settings of After."
-                .into()
+            let effect = if after.shape.has_volumes {
+                "Pause node drains until all pods are replaced: meanwhile, Kubernetes may not recreate one that is lost. An \
+                 upgrade can’t change the size later, and from 90\u{202f}% full, an ingester refuses pushes."
+            } else if after.is_manual {
+                "Ingesters keep running."
+            } else {
+                "All of them restart."
+            };
+            format!(
+                "A StatefulSet’s volumes can’t change, so first delete each StatefulSet of ingesters with \
+                 `--cascade=orphan`, which leaves its pods running. Then give all pods the settings of After. {effect}"
+            )
         }
         Purpose::Configure | Purpose::Everything => {
             let kept = if after.read_factor == after.shape.replication_factor {
@@ -254,22 +257,19 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
     }
 }
 
-fn describe_keys(step: &Step) -> String {
+fn describe_keys(step: &Step, context: KeyContext) -> String {
     let Step { before, after, .. } = *step;
     let more = match step.action {
-        Action::Remove(_) => {
+        Action::Remove => {
             return format!("End at `{}.replicas: {}`.", after.mode.component(), after.shape.ingesters);
         }
         Action::Upgrade(Purpose::StartMigration) if !before.shape.is_zone_aware => {
             "Set `ingester.zoneAwareReplication.zoneA.nodeSelector: {topology.kubernetes.io/zone: YOUR_ZONE}`, and the \
              same with other zones for `zoneB` and `zoneC`."
         }
-        Action::Upgrade(Purpose::HoldRestarts | Purpose::SetStrategy) if !before.is_manual => {
-            "Check `updateStrategy` in the StatefulSets afterwards: charts before 18.5 can silently ignore this key."
-        }
         _ => "",
     };
-    join_sentences([&*describe_edits(before, after), more])
+    join_sentences([&*describe_edits(before, after, context), more])
 }
 
 fn describe_wait(step: &Step, timers: RouteTimers, is_last: bool) -> String {
@@ -277,9 +277,10 @@ fn describe_wait(step: &Step, timers: RouteTimers, is_last: bool) -> String {
     let time = DurationStyle::Words.format(wait.duration(timers));
     let reason = "until queriers have the index";
     match (&step.action, step.rounds(timers).len()) {
+        (Action::PrepareRollout, _) => format!("Then wait {time}, {reason}, and flush once more."),
         (Action::Drain(_), 1) => String::new(),
         (Action::Drain(_), _) => format!("Between these, wait {time} from leaving the ring, {reason}."),
-        (Action::Remove(_), 2..) => format!("After each pod has exited, wait {time}, {reason}."),
+        (Action::Remove, 2..) => format!("After each pod has exited, wait {time}, {reason}."),
         (_, 2..) => format!("Each time, wait {time} before you go on, {reason}."),
         _ if wait == Wait::QueryWindow => {
             format!("Then wait {time}, as Loki’s guide says (`query_ingesters_within`).")

@@ -2,12 +2,16 @@ use std::collections::BTreeMap;
 
 use serde_json::json;
 
+use super::deployment::Obstacle;
 use super::model::{Metric, Trend};
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
+use crate::change::release::Chart;
+use crate::change::route::step::{Action, Farewell, Purpose, Step};
 use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
+use crate::doctor::config::ChunkStorage;
 use crate::plan::PlanRequest;
 use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::{Permalink, RunLink};
@@ -21,7 +25,7 @@ const ASSUMED: Assumptions = Assumptions {
     tenant: Tenant { streams: 4_000, limit: 5_000 },
     streams_per_push: 1,
     down_minutes: 60,
-    mode: Mode::Distributed,
+    deployment: Deployment { mode: Mode::Distributed, chart: None, storage: None },
 };
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
@@ -193,8 +197,10 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
         ("mode=simple-scalable&replication_factor=1&after_replication_factor=3", &["status 429"]),
+        ("ingesters=12&zones=3&after_how=one-at-a-time", &["maxUnavailablePct: 1`"]),
+        ("after_zones=3", &["Remove `ingester.zoneAwareReplication.migration`"]),
         ("after_ingesters=9", &["max_global_streams_per_user"]),
-        ("volumes=off&after_heartbeat_timeout=120", &["prepare_shutdown", "OnDelete", "RollingUpdate"]),
+        ("volumes=off&after_heartbeat_timeout=120", &["terminate=false", "OnDelete", "RollingUpdate"]),
         (
             "after_zones=3&after_how=zone-after-zone",
             &["nodeSelector", "ruler.extraArgs", "3 hours", "OnDelete"],
@@ -213,11 +219,191 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
     }
 }
 
+const ONE_POD: &str = "mode=single-binary&ingesters=1&replication_factor=1";
+
+#[test]
+fn no_step_gives_up_a_disk_that_has_or_may_have_all_logs() {
+    for (change, obstacle) in [
+        ("volumes=off&after_volumes=on", Some(Obstacle::ChunksInPod)),
+        ("storage=filesystem&volumes=off&after_flush_on_shutdown=on", Some(Obstacle::ChunksInPod)),
+        ("storage=filesystem&after_volumes=off", Some(Obstacle::VolumeRemoved)),
+        ("storage=filesystem&after_ingesters=3", Some(Obstacle::ChunksNotShared)),
+        ("storage=filesystem&after_heartbeat_timeout=120", None),
+        ("storage=object-store&volumes=off&after_volumes=on", None),
+    ] {
+        let comparison = compare(&query("compare", &format!("{ONE_POD}&{change}")));
+
+        assert_eq!(comparison.obstacle, obstacle, "{change}");
+        assert_eq!(comparison.route.steps.is_empty(), obstacle.is_some(), "{change}");
+        assert_eq!(comparison.detail().contains("`filesystem`"), obstacle.is_some(), "{change}");
+    }
+}
+
+#[test]
+fn a_flush_to_an_empty_dir_does_not_count_as_safe() {
+    let comparison =
+        compare(&query("compare", &format!("{ONE_POD}&storage=filesystem&volumes=off&flush_on_shutdown=on")));
+
+    assert_eq!(comparison.row(Metric::LostLines).unwrap().values, [Some(1.0); 2]);
+}
+
+#[test]
+fn what_is_assumed_stands_above_the_first_step() {
+    let comparison = compare(&query("compare", "after_ingesters=4"));
+    for text in [views::markdown(&comparison), views::route(&comparison).0] {
+        let (above, _) = text.split_once("Make room").unwrap();
+
+        assert!(
+            above.contains("community’s Helm chart 18.11") && above.contains("assume an object store"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn the_keys_follow_the_chart() {
+    let flush_on = "volumes=off&after_flush_on_shutdown=on";
+    let keep_claims = "enableStatefulSetAutoDeletePVC: false";
+    let unready = "singleBinary.service.publishNotReadyAddresses: false";
+    for (settings, on_grafanas, on_the_communitys) in [
+        (flush_on, "`ingester.updateStrategy.type: OnDelete`", "`ingester.strategy.type: OnDelete`"),
+        (&format!("mode=simple-scalable&{flush_on}"), "prepare_shutdown", "`write.strategy.type: OnDelete`"),
+        ("mode=single-binary&after_ingesters=4", keep_claims, unready),
+        ("mode=single-binary&after_volumes=off", "mountPath: /var/loki", unready),
+    ] {
+        let [grafana, community] =
+            ["grafana", "community"].map(|chart| steps_of(&format!("chart={chart}&{settings}")));
+
+        assert!(grafana.contains(on_grafanas) && !grafana.contains(on_the_communitys), "{grafana}");
+        assert!(community.contains(on_the_communitys) && !community.contains(on_grafanas), "{community}");
+    }
+    assert!(steps_of("mode=single-binary&after_ingesters=4").contains(keep_claims));
+}
+
+#[test]
+fn every_disk_is_given_up_only_after_proof_of_a_flush() {
+    for case in 0..case_count(300) {
+        let mut prng = Prng::stream(1, "proofs", case);
+        let deployment = Deployment {
+            mode: Mode::ALL[prng.index(3)],
+            chart: Some([Chart::Grafana, Chart::Community][prng.index(2)]),
+            storage: Some(ChunkStorage::ObjectStore),
+        };
+        let shapes = [(); 2].map(|()| random_shape(&mut prng, 6));
+        let comparison = Comparison::new(shapes, Assumptions { deployment, ..ASSUMED });
+        let texts = comparison.step_texts().split_off(comparison.preparations().len());
+        let has_proof = |index: usize| texts[index].text.contains("The flush has worked");
+
+        for (index, Step { action, before, after, .. }) in comparison.route.steps.iter().enumerate() {
+            let keeps_disks = before.shape.has_volumes && after.shape.has_volumes;
+            let is_proven = match action {
+                Action::Remove | Action::Replace(_, Farewell::Drain) => has_proof(index),
+                Action::Replace(_, Farewell::Nothing) => keeps_disks,
+                Action::Upgrade(Purpose::RemoveDrained) => has_proof(index - 1),
+                Action::Upgrade(Purpose::Configure) => keeps_disks || after.is_manual || has_proof(index - 1),
+                _ => true,
+            };
+            assert!(is_proven, "{case}: {action:?}");
+        }
+    }
+}
+
+#[test]
+fn the_operator_gets_its_crds_first_and_is_checked_last() {
+    let steps = compare(&query("compare", "zones=3&after_how=zone-after-zone")).step_texts();
+
+    assert!(steps[0].text.contains("helm show crds"));
+    assert!(steps.last().unwrap().text.contains("operator’s pod is ready"));
+}
+
+#[test]
+fn new_volumes_get_a_size_for_the_load_under_the_key_that_the_chart_reads() {
+    let steps = steps_of("volumes=off&after_volumes=on");
+
+    assert!(steps.contains("claims: [{name: data, accessModes: [ReadWriteOnce], size: 40Gi}]"), "{steps}");
+    assert!(steps.contains("Pause node drains") && steps.contains("go upwards"), "{steps}");
+    assert!(
+        steps_of("mode=simple-scalable&megabytes=1&volumes=off&after_volumes=on")
+            .contains("write.persistence.size: 10Gi")
+    );
+}
+
+#[test]
+fn only_the_components_that_serve_requests_should_run_twice() {
+    let conditions = |settings: &str| compare(&query("compare", settings)).describe_conditions();
+
+    assert!(conditions("after_heartbeat_timeout=120").contains("Distributors, queriers and query frontends"));
+    assert!(!conditions(&format!("{ONE_POD}&after_heartbeat_timeout=120")).contains("at least two"));
+}
+
+#[test]
+fn the_summary_sends_the_reader_to_the_steps_unless_one_upgrade_does_it() {
+    for (settings, needs_steps) in [
+        ("after_ingesters=3", true),
+        ("zones=3&after_ingesters=3", true),
+        ("volumes=off&after_flush_on_shutdown=on", true),
+        ("mode=single-binary&after_heartbeat_timeout=120", true),
+        ("stream_limit=0&after_ingesters=9", false),
+    ] {
+        let detail = compare(&query("compare", settings)).detail();
+
+        assert_eq!(detail.contains("Follow the steps"), needs_steps, "{detail}");
+    }
+}
+
+#[test]
+fn entries_that_are_not_active_are_named_before_any_step_but_not_in_links() {
+    let entry = |index: u32| {
+        let state = if index < 2 { "UNHEALTHY" } else { "ACTIVE" };
+        json!({ "id": format!("acme-{index}"), "state": state, "tokens": [index * 600_000_000] })
+    };
+    let ring = json!({ "shards": (0..6).map(entry).collect::<Vec<_>>() });
+    let read = source::read_cluster(&ring.to_string()).unwrap();
+    let mut settings = read["settings"].clone();
+    settings["after_ingesters"] = 4.into();
+    let request = json!({ "name": "compare", "settings": settings, "ring": read["ring"] });
+    let asked = WhatIfQuery::from_json(&request.to_string()).unwrap();
+
+    let comparison = compare(&asked);
+    let from_link = compare(&query("compare", &asked.to_query_string()));
+
+    for text in [comparison.detail(), comparison.step_texts().swap_remove(0).text] {
+        assert!(
+            text.contains("acme-0 is UNHEALTHY and acme-1 is UNHEALTHY. Queries and some pushes fail."),
+            "{text}"
+        );
+    }
+    assert!(from_link.detail().starts_with("2 ingesters are not ACTIVE"));
+    assert!(!asked.to_query_string().contains("acme"));
+}
+
+#[test]
+fn pasted_values_only_decide_the_chart_and_the_storage_that_they_state() {
+    let periods = |stores: &[&str]| {
+        let periods: Vec<_> = stores.iter().map(|store| format!("{{object_store: {store}}}")).collect();
+        format!("schemaConfig: {{configs: [{}]}}", periods.join(", "))
+    };
+    for (comment, loki, expected) in [
+        ("", "auth_enabled: false".into(), ["unknown", "unknown"]),
+        ("# helm.sh/chart: loki-7.3.0", "storage: {type: filesystem}".into(), ["grafana", "filesystem"]),
+        ("# helm.sh/chart: loki-18.11.0", periods(&["s3"]), ["community", "object-store"]),
+        ("# helm.sh/chart: loki-13.1.0", periods(&["filesystem", "s3"]), ["unknown", "unknown"]),
+        ("", format!("storage: {{type: s3}}, {}", periods(&["filesystem"])), ["unknown", "filesystem"]),
+    ] {
+        let values = format!(
+            "{comment}\ndeploymentMode: SingleBinary\nsingleBinary: {{replicas: 1}}\nloki: {{{loki}}}"
+        );
+        let read = source::read_cluster(&values).unwrap();
+
+        assert_eq!(["chart", "storage"].map(|key| read["settings"][key].clone()), expected, "{values}");
+    }
+}
+
 #[test]
 fn no_keys_are_printed_for_a_cluster_that_the_chart_cannot_express() {
     for settings in ["after_zones=2&after_ingesters=8", "mode=simple-scalable&after_zones=3"] {
         assert!(!steps_of(settings).contains("`ingester."), "{settings}");
-        assert!(compare(&query("compare", settings)).describe_conditions().contains("no keys"));
+        assert!(compare(&query("compare", settings)).describe_assumptions().contains("no keys"));
     }
 }
 
@@ -257,6 +443,15 @@ fn comparisons_match_their_snapshots() {
         (
             "single-binaries-with-1-copy",
             "mode=single-binary&ingesters=3&replication_factor=1&after_ingesters=2",
+        ),
+        (
+            "flush-on-for-grafanas-write-pods",
+            "chart=grafana&mode=simple-scalable&ingesters=3&volumes=off&after_flush_on_shutdown=on",
+        ),
+        ("volumes-on", "ingesters=3&volumes=off&after_volumes=on"),
+        (
+            "volumes-on-for-one-pod",
+            "mode=single-binary&ingesters=1&replication_factor=1&volumes=off&after_volumes=on",
         ),
         ("short-timeout", "after_heartbeat_timeout=10"),
     ];

@@ -9,7 +9,7 @@ use crate::change::driver::RecordedRun;
 use crate::change::harm::{Harm, HiddenLines};
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::{Action, Purpose, Wait};
-use crate::whatif::notes::describe_streams;
+use crate::whatif::notes::{REFUSED_LINES, describe_streams};
 
 /// Texts that don't apply are empty.
 #[derive(Default)]
@@ -34,7 +34,12 @@ impl Verdict {
         let route = &comparison.route;
         let at_once = match &runs.at_once {
             Some((route, run)) => {
-                let mut text = describe_harm("All at once", &run.harm, route);
+                let opening = if comparison.inactive.is_some() {
+                    "All at once, in a repaired ring"
+                } else {
+                    "All at once"
+                };
+                let mut text = describe_harm(opening, &run.harm, route);
                 if comparison.assumptions.tenant.outlook(&route.releases()).refused_share > 0.0 {
                     text += " The stream limit refuses new streams.";
                 }
@@ -46,9 +51,11 @@ impl Verdict {
             None => String::new(),
         };
         let (heading, outcome) = if run.harm.is_safe() {
+            let opening =
+                if comparison.inactive.is_some() { "Once the ring is repaired" } else { "With these steps" };
             (
                 "Get there safely",
-                "No request fails, no log line is lost, and none from before is hidden.".into(),
+                format!("{opening}, no request fails, no log line is lost, and none from before is hidden."),
             )
         } else if route.start.shape.spare().is_none() {
             (unknown.heading, describe_harm("Requests fail already. On the way", &run.harm, route))
@@ -112,12 +119,13 @@ fn describe_harm(opening: &str, harm: &Harm, route: &ChangeRoute) -> String {
         ),
         _ => "no accepted line is lost".into(),
     };
+    let clients = if harm.unwritable_share > 0.0 { format!(" {REFUSED_LINES}") } else { String::new() };
     let doubt = if harm.has_short_timeout {
         " With so short a heartbeat timeout, more can fail or be hidden at any time."
     } else {
         ""
     };
-    format!("{opening}, {requests}. {}.{doubt}", capitalize(&lines))
+    format!("{opening}, {requests}. {}.{clients}{doubt}", capitalize(&lines))
 }
 
 fn describe_new_lines(hidden: Option<HiddenLines>, route: &ChangeRoute) -> String {

@@ -5,7 +5,7 @@ use maud::{Markup, PreEscaped, html};
 use super::links::question_behind;
 use super::model::{Comparison, Row, Trend};
 use super::size;
-use super::steps::mark_steps;
+use super::steps::{StepText, mark_steps};
 use super::verdict::Verdict;
 use super::words::{describe_size, describe_strategy};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
@@ -65,19 +65,20 @@ pub(super) fn route(comparison: &Comparison) -> Markup {
         }
         div class="in-steps" {
             @if let Some(run) = in_steps {
-                (draw(&comparison.route, run, steps.len() > comparison.route.steps.len(), &verdict.in_steps))
+                (draw(&comparison.route, run, &comparison.preparations(), &verdict.in_steps))
             } @else if runs.is_none() {
                 p class="lanes" id="progress" { "Simulating the steps…" }
             }
             @if !verdict.on_the_way.is_empty() {
                 p class="aside" { (verdict.on_the_way) " " a href="../learn/what-can-i-lose.html#the-index" { "Why?" } }
             }
+            p class="assumes" { (text(&comparison.describe_assumptions())) }
             ol { @for step in steps { li { h3 { (step.title) } p { (text(&step.text)) } } } }
             p class="note" { @if at_once.is_none() { (verdict.at_once) " " } (text(&comparison.describe_conditions())) }
         }
         @if let Some((route, run)) = at_once {
             div class="at-once" {
-                (draw(route, run, false, &verdict.at_once))
+                (draw(route, run, &[], &verdict.at_once))
                 @if let Some(link) = watch_link(comparison, run) {
                     p class="aside" { a href={ "../#/simulate?" (link) } { "Watch it happen all at once" } }
                 }
@@ -86,8 +87,8 @@ pub(super) fn route(comparison: &Comparison) -> Markup {
     }
 }
 
-fn draw(route: &ChangeRoute, run: &RecordedRun, has_preparation: bool, title: &str) -> Markup {
-    let steps = mark_steps(route, &run.run.stage_starts, has_preparation);
+fn draw(route: &ChangeRoute, run: &RecordedRun, preparations: &[StepText], title: &str) -> Markup {
+    let steps = mark_steps(route, &run.run.stage_starts, preparations);
     PreEscaped(RolloutLanes { steps, ..run.lanes.clone() }.to_html(title))
 }
 
@@ -146,6 +147,7 @@ pub(super) fn markdown(comparison: &Comparison) -> String {
     }
     let Verdict { heading, in_steps, on_the_way, at_once } = Verdict::of(comparison);
     text += &format!("\n**{heading}.** {}\n\n", join_sentences([&*in_steps, &*on_the_way]));
+    text += &format!("{}\n\n", comparison.describe_assumptions());
     for (number, step) in (1..).zip(comparison.step_texts()) {
         text += &format!("{number}. {}. {}\n", step.title, step.text);
     }

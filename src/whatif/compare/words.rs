@@ -4,9 +4,8 @@ use ringside_engine::internal::format_short_number;
 
 use super::model::{Comparison, Metric, Row, Trend};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
-use crate::base::time::DurationStyle;
 use crate::change::release::Mode;
-use crate::change::route::step::{Action, Purpose};
+use crate::change::route::step::{Action, Step};
 use crate::draw::timeline::format_share;
 use crate::dskit::ring::push_quorum;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
@@ -126,6 +125,7 @@ impl Comparison {
             _ => "Afterwards".into(),
         };
         match after.spare() {
+            _ if self.obstacle.is_some() => "This change can cost you the logs on the pod’s disk.".into(),
             None if now == after => "This cluster fails every push.".into(),
             None => format!("{subject}, every push fails."),
             _ if now != after => format!("{subject}, {}.", self.describe_row(&self.rows[0])),
@@ -178,8 +178,27 @@ impl Comparison {
         }
     }
 
-    /// At most two sentences: the reason or the way there, and the other side of the trade.
+    /// What follows the headline. A warning comes first, or takes the place of the rest.
     pub(super) fn detail(&self) -> String {
+        let repair = self
+            .inactive
+            .as_ref()
+            .map(|inactive| format!("{inactive} Repair that before you change anything."));
+        let loses_all_logs = self.assumptions.deployment.uses_filesystem() && !self.shapes[0].has_volumes;
+        let storage = match self.describe_obstacle() {
+            None if loses_all_logs => {
+                Some("With `filesystem` storage and no volume, any restart deletes all logs.".into())
+            }
+            obstacle => obstacle,
+        };
+        if repair.is_none() && storage.is_none() {
+            return self.describe_trade();
+        }
+        join_sentences([repair.as_deref(), storage.as_deref()].into_iter().flatten())
+    }
+
+    /// The reason for the headline, the other side of the trade, and the way there.
+    fn describe_trade(&self) -> String {
         let [now, after] = self.shapes;
         let deciding = &self.rows[0];
         let Some(spare) = after.spare() else {
@@ -207,7 +226,7 @@ impl Comparison {
             (Metric::LostLines | Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
                 "Without volumes, flushed lines are hidden until their index arrives.".into()
             }
-            _ => self.describe_way(),
+            _ => String::new(),
         };
         let gain = self.rows.iter().find(|row| row.trend == Trend::Better && row.metric <= Metric::Load);
         let survives = |verb: &str| {
@@ -233,35 +252,27 @@ impl Comparison {
             }
             _ => survives("survives"),
         };
-        join_sentences([&*reason, &*trade])
+        join_sentences([&*reason, &*trade, &*self.describe_way()])
     }
 
-    /// A sentence on how to change the size; empty unless that is the whole route.
+    /// What someone who reads nothing else has to know about the way there. It never stands in for the steps.
     fn describe_way(&self) -> String {
-        let Some(first) = self.route.steps.first() else { return String::new() };
-        if self.limit.refused_share > 0.0 {
-            return format!(
-                "Raise the stream limit first, or up to {} of new streams are refused on the way.",
-                format_share(self.limit.refused_share)
-            );
-        }
-        let wait = DurationStyle::Words
-            .format(first.wait.map(|wait| wait.duration(self.route.timers)).unwrap_or_default());
-        let way = match (&first.action, self.route.steps.len()) {
-            (Action::Upgrade(Purpose::Grow), 1) => "Add them all at once".into(),
-            (Action::Remove(_), 1) if first.rounds(self.route.timers).len() == 1 => {
-                "Let it flush its logs first".into()
+        let needs_preparation = self.describe_services().is_some() || self.route.adds_operator();
+        let way = match &self.route.steps[..] {
+            [] => return String::new(),
+            [Step { action: Action::Upgrade(_), .. }] if !needs_preparation => "",
+            steps if steps.iter().all(|step| matches!(step.action, Action::Upgrade(_))) => {
+                "Follow the steps, or requests can fail."
             }
-            (Action::Remove(_), 1) => format!("Remove them {wait} apart"),
-            (Action::Drain(batches), 2) if batches.len() == first.before.shape.zones => {
-                format!("Shrink the zones {wait} apart")
-            }
-            _ => return String::new(),
+            _ => "Follow the steps, or logs can be hidden or lost.",
         };
-        match self.runs.as_ref().and_then(|runs| runs.in_steps.as_ref()) {
-            Some(run) if run.harm.is_safe() => format!("{way}, and no request fails."),
-            Some(run) if run.harm.can_fail_requests() => format!("{way}, but some requests can fail."),
-            _ => format!("{way}."),
+        if self.limit.refused_share == 0.0 {
+            return way.into();
         }
+        let refused = format_share(self.limit.refused_share);
+        join_sentences([
+            way,
+            &*format!("Raise the stream limit first, or up to {refused} of new streams are refused."),
+        ])
     }
 }

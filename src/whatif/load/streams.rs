@@ -158,7 +158,9 @@ impl Tenant {
             0.0 => "an ingester can reach its share of the stream limit".to_owned(),
             share => format!("up to {} of new streams would be refused with status 429", format_share(share)),
         };
-        let needed = outlook.needed_limit.ceil() as u64;
+        // The limit grows as the need does, so that as many new streams fit as before.
+        let scaled = self.limit as f64 * outlook.needed_limit / outlook.needed_limit_at_start;
+        let needed = outlook.needed_limit.max(scaled).round() as u64;
         let rounded = needed.next_multiple_of(10_u64.pow(needed.ilog10().saturating_sub(1)));
         Some(format!(
             "With {} streams, {risk}. First raise `max_global_streams_per_user` to at least {rounded} in the runtime overrides.",
@@ -224,6 +226,14 @@ mod tests {
 
         assert!((measured.low..measured.high).contains(&outlook(380, [3, 6]).refused_share));
         assert_eq!(outlook(380, [3, 3]).refused_share, 0.0);
+    }
+
+    #[test]
+    fn the_advised_limit_leaves_as_much_room_as_the_current_one() {
+        let tenant = Tenant { streams: 4_000, limit: 5_000 };
+        let releases = [3, 6].map(|size| Release::new(ClusterShape::new(size, 1), Mode::Distributed));
+
+        assert!(tenant.advise(tenant.outlook(&releases)).unwrap().contains("at least 10000 "));
     }
 
     #[test]

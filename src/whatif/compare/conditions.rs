@@ -1,0 +1,178 @@
+//! Words what a route assumes, what has to be done before it, and why there is none. Text between backticks is code.
+
+use super::deployment::Obstacle;
+use super::keys::{describe_service_keys, unready_components};
+use super::model::{Comparison, Metric, Row};
+use super::steps::StepText;
+use super::words::format_ratio;
+use crate::base::text::join_sentences;
+use crate::change::release::{Chart, Mode, Release};
+use crate::doctor::config::AUTO_DELETE_KEY;
+
+impl Comparison {
+    /// It stands above the first step.
+    pub(super) fn describe_assumptions(&self) -> String {
+        let deployment = self.assumptions.deployment;
+        let mode = match deployment.mode {
+            Mode::Distributed => "Distributed mode",
+            Mode::SimpleScalable => "simple scalable mode",
+            Mode::SingleBinary => "single binaries",
+        };
+        let keys = match deployment.chart {
+            _ if !self.fits_chart() => {
+                "Loki’s Helm chart only has zones in Distributed mode, and then exactly 3, so these \
+                                        steps have no keys. They assume separate distributors and queriers."
+                    .to_owned()
+            }
+            Some(Chart::Grafana) => format!("The keys are for {mode} in Grafana’s Helm chart 7.3."),
+            Some(Chart::Community) => format!("The keys are for {mode} in the community’s Helm chart 18.11."),
+            None => format!(
+                "These steps assume {mode} in the community’s Helm chart 18.11. Grafana’s chart and older versions ignore \
+                 some of its keys, which can lose logs, so choose your chart first."
+            ),
+        };
+        let storage = match deployment.storage {
+            None => {
+                "The steps also assume an object store. With `filesystem` storage, a flush saves nothing, and removing \
+                     a disk deletes its logs."
+            }
+            Some(_) => "",
+        };
+        join_sentences([&*keys, storage])
+    }
+
+    /// What holds for all steps.
+    pub(super) fn describe_conditions(&self) -> String {
+        let clients = match self.route.start.mode {
+            _ if !self.route.restarts_clients() => "",
+            Mode::Distributed => {
+                "Distributors, queriers and query frontends restart too, so run at least two of each. A query that \
+                 reaches a restarting frontend can still fail."
+            }
+            Mode::SimpleScalable => "The read pods restart too, so run at least two.",
+            Mode::SingleBinary => "",
+        };
+        join_sentences([
+            "Let each upgrade finish before the next. The waits assume Loki’s default intervals.",
+            clients,
+        ])
+    }
+
+    pub(super) fn describe_obstacle(&self) -> Option<String> {
+        let reason = match self.obstacle? {
+            Obstacle::ChunksInPod => {
+                "all logs are on the pod’s emptyDir, and any restart deletes them, even after a flush. Don’t upgrade or \
+                 delete the pod until you have copied `/var/loki` out of it."
+            }
+            Obstacle::VolumeRemoved => {
+                "all logs are on the pod’s volume. Without it, you lose them, and every restart deletes the new ones."
+            }
+            Obstacle::ChunksNotShared => {
+                "each pod only reads its own logs, and the chart refuses more than one pod. An object store takes a new \
+                 schema period, and the old logs stay on the first pod’s volume."
+            }
+        };
+        let advice = match self.assumptions.deployment.storage {
+            None => "If you have an object store, choose that as your storage to get the steps.".to_owned(),
+            Some(_) if self.shapes[0].has_volumes => {
+                format!(
+                    "Set `{AUTO_DELETE_KEY}: false` before any other change, or the chart may delete that volume."
+                )
+            }
+            Some(_) => String::new(),
+        };
+        Some(join_sentences([&*format!("With `filesystem` storage, {reason}"), &*advice]))
+    }
+
+    /// The steps that come first, and that aren't simulated.
+    pub(super) fn preparations(&self) -> Vec<StepText> {
+        let steps = [
+            ("Repair the ring", self.describe_repair()),
+            ("Keep the claims", self.describe_claims()),
+            ("Apply the CRDs", self.describe_crds()),
+            ("Skip unready pods", self.describe_services()),
+            ("Make room", self.describe_room()),
+        ];
+        steps
+            .into_iter()
+            .filter_map(|(title, text)| Some(StepText { title: title.into(), text: text? }))
+            .collect()
+    }
+
+    fn describe_repair(&self) -> Option<String> {
+        let inactive = self.inactive.as_ref()?;
+        Some(format!(
+            "{inactive} Go on only when all are ACTIVE. `ringside check` and My cluster say what to do. Keep the volumes of \
+             pods that are down."
+        ))
+    }
+
+    pub(super) fn describe_claims(&self) -> Option<String> {
+        let deployment = self.assumptions.deployment;
+        let [now, after] = self.shapes;
+        let removes_pods = after.ingesters < now.ingesters || self.route.start.mode != deployment.mode;
+        if deployment.mode != Mode::SingleBinary || !now.has_volumes || !removes_pods {
+            return None;
+        }
+        let charts = match deployment.chart {
+            Some(Chart::Community) => return None,
+            Some(Chart::Grafana) => {
+                "Grafana’s chart deletes a single binary’s volume claim when its pod is removed. Set"
+            }
+            None => {
+                "Grafana’s chart, and the community’s before 18.3, delete a single binary’s volume claim when its pod is \
+                 removed. On those, set"
+            }
+        };
+        Some(format!("{charts} `{AUTO_DELETE_KEY}: false` in an upgrade of its own. It restarts nothing."))
+    }
+
+    fn describe_crds(&self) -> Option<String> {
+        self.route.adds_operator().then(|| {
+            "Apply the two CRDs of `rollout-operator.grafana.com`, which `helm show crds` prints for your chart. An upgrade \
+             doesn’t install them, and the rollout operator doesn’t start without them."
+                .to_owned()
+        })
+    }
+
+    pub(super) fn describe_services(&self) -> Option<String> {
+        let components = unready_components(&self.route, self.assumptions.deployment.assumed_chart());
+        if components.is_empty() {
+            return None;
+        }
+        let reason =
+            "This chart’s Services also send requests to pods that aren’t ready, and those requests fail.";
+        let remedy = if self.fits_chart() {
+            format!("{} It restarts nothing.", describe_service_keys(&components))
+        } else {
+            "Turn off their `publishNotReadyAddresses`.".to_owned()
+        };
+        Some(format!("{reason} {remedy}"))
+    }
+
+    fn describe_room(&self) -> Option<String> {
+        let route = &self.route;
+        let load = |release: Release| {
+            release.write_ring().replica_count() as f64 / release.write_ring().ingesters as f64
+        };
+        let peak = route.steps.iter().map(|step| load(step.after)).fold(0.0, f64::max);
+        let mut sentences = Vec::new();
+        if peak > load(route.start) {
+            let at_the_end = self.row(Metric::Load).and_then(Row::ratio).unwrap_or(1.0);
+            let ratio = if peak > load(route.end()) { peak / load(route.start) } else { at_the_end };
+            sentences.push(format!(
+                "Check that each ingester has memory and disk for {} times the logs.",
+                format_ratio(ratio)
+            ));
+        }
+        let tenant = self.assumptions.tenant;
+        // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
+        if let Some(advice) = tenant.advise(self.limit)
+            && (self.limit.refused_share > 0.0
+                || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start)
+        {
+            sentences.push(advice);
+        }
+        (!sentences.is_empty()).then(|| sentences.join(" "))
+    }
+}
