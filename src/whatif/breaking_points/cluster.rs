@@ -158,7 +158,7 @@ impl RealCluster {
     pub(crate) fn comparison_link(&self) -> String {
         let options = &self.settings.options;
         format!(
-            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&how={}&flush_on_shutdown={}",
+            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&how={}&flush_on_shutdown={}&volumes={}&not_active={}",
             self.ingesters.len(),
             Some(self.zones().len())
                 .filter(|count| *count > 1 && options.zone_awareness_enabled)
@@ -166,7 +166,9 @@ impl RealCluster {
             options.replication_factor,
             options.lifecycler.heartbeat_timeout.0.as_secs(),
             self.settings.strategy.unwrap_or(Strategy::Rolling).name(),
-            switch_name(options.ingester.flush_on_shutdown),
+            switch_name(options.ingester.flush_on_shutdown || !options.ingester.wal),
+            switch_name(self.settings.has_volumes != Some(false) && options.ingester.wal),
+            self.lost().len(),
         )
     }
 

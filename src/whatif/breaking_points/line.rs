@@ -23,7 +23,7 @@ pub(crate) struct Line {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Outlook {
     Holds,
-    /// Requests would fail, or may.
+    /// Requests would fail or logs would be lost, or they may.
     Breaks,
     /// Requests fail without any further fault.
     Broken,

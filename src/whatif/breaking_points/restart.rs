@@ -7,7 +7,7 @@ use super::line::{
     Fault, Line, OPENS_AFTER, Outlook, describe_impact, describe_pushes, describe_streams, fails,
 };
 use super::losses::impact_with;
-use crate::base::text::plural;
+use crate::base::text::{capitalize, plural};
 use crate::base::time::DurationStyle;
 use crate::change::cluster::Cluster;
 use crate::change::upgrade::Upgrade;
@@ -31,7 +31,42 @@ struct Cost {
     first_failure: Option<Duration>,
 }
 
+/// Lost logs matter more than failed requests, so they take the answer's place.
 pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
+    let line = judge_requests(cluster, rings);
+    let ingester = &cluster.settings.options.ingester;
+    let flushes = ingester.flush_on_shutdown || !ingester.wal;
+    let with_loss = |answer: &str, reason: &str| Line {
+        answer: answer.into(),
+        detail: format!("{reason} {}. {}", capitalize(&line.answer), line.detail),
+        outlook: Outlook::Breaks,
+        fault: line.fault.clone(),
+    };
+    match cluster.settings.has_volumes {
+        _ if line.outlook == Outlook::Broken => line,
+        Some(true) => line,
+        Some(false) if !flushes => with_loss(
+            "all unflushed logs are lost",
+            "The ingesters have no volumes, and don’t flush on shutdown.",
+        ),
+        Some(false) if line.outlook == Outlook::Holds => with_loss(
+            "queries lack recent logs for minutes",
+            "The ingesters have no volumes, so their logs are lost unless the flush to an object store works.",
+        ),
+        Some(false) => Line {
+            detail: line.detail
+                + " Without volumes, logs are lost unless the flush to an object store works.",
+            ..line
+        },
+        None => Line {
+            detail: line.detail
+                + " Logs can be lost if the ingesters have no volumes, which only Helm values show.",
+            ..line
+        },
+    }
+}
+
+fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     let has_sets = by_group(&cluster.ingesters).len() > 1;
     let strategy = cluster.settings.strategy.filter(|_| has_sets).unwrap_or(Strategy::Rolling);
     let upgrade = Upgrade::restart(cluster.to_cluster(strategy));
@@ -86,9 +121,8 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
         if !cost.queries_are_slow.is_zero() {
             detail += &format!(" Queries are slow for {}.", describe_estimate(cost.queries_are_slow));
         }
-        detail += " Without disks, recent logs can be lost.";
         return Line {
-            answer: format!("nothing fails, and it takes about {duration}"),
+            answer: format!("no request fails, and it takes about {duration}"),
             detail,
             outlook: Outlook::Holds,
             fault,
@@ -96,7 +130,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
     };
     detail += &format!(" That takes about {duration}.");
     if has_sets && strategy == Strategy::Rolling && is_safe_zone_after_zone(cluster, rings) {
-        detail += " Zone after zone, as the rollout operator does it, nothing fails.";
+        detail += " Zone after zone, as the rollout operator does it, no request fails.";
     }
     Line { answer, detail, outlook: Outlook::Breaks, fault }
 }

@@ -16,6 +16,8 @@ pub(crate) struct RealSettings {
     pub(crate) options: Options,
     /// `None` if no Helm values say how pods are updated.
     pub(super) strategy: Option<Strategy>,
+    /// Whether the WAL outlives its pod. `None` if no Helm values say it.
+    pub(super) has_volumes: Option<bool>,
     pub(super) source: SettingsSource,
     pub(crate) is_factor_known: bool,
     pub(crate) is_awareness_known: bool,
@@ -77,6 +79,9 @@ impl RealSettings {
         };
         Some(Self {
             strategy: configs.iter().find_map(|config| Strategy::from_values(config)),
+            has_volumes: configs
+                .iter()
+                .find_map(|config| config.topology.as_ref()?.updates.persistence.value.as_bool()),
             source,
             is_factor_known: assumptions.is_factor_known,
             is_awareness_known: assumptions.is_awareness_known

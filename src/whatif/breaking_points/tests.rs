@@ -123,6 +123,24 @@ fn cards_match_their_snapshots() {
 }
 
 #[test]
+fn a_restart_without_volumes_answers_with_its_logs_and_hands_that_to_compare() {
+    let values = |chart| {
+        format!(
+            "# helm.sh/chart: loki-{chart}\ndeploymentMode: Distributed\ningester: {{replicas: 3, zoneAwareReplication: {{enabled: false}}}}"
+        )
+    };
+    for (chart, answer) in
+        [("6.55.0", "All unflushed logs are lost"), ("18.11.0", "Queries lack recent logs for minutes")]
+    {
+        let cluster = shape(3, 0, 0).with(&values(chart));
+        let [.., restart] = build_card(&cluster);
+
+        assert_eq!((&*restart.answer, restart.outlook), (answer, Outlook::Breaks));
+        assert!(cluster.comparison_link().contains("volumes=off"));
+    }
+}
+
+#[test]
 fn the_simulator_shows_what_each_line_says() {
     let cluster = shape(6, 3, 0).with(ZONE_AWARE);
     let [ingesters, zone, restart] = build_card(&cluster);
