@@ -139,7 +139,7 @@ fn describe_action(step: &Step) -> String {
         ),
         Action::Remove => {
             format!(
-                "Send the pod with the highest number {SHUTDOWN}. {DRAIN_PROOF} Then lower the replicas by one."
+                "Send {SHUTDOWN} to the pod with the highest number. {DRAIN_PROOF} Then lower the replicas by one."
             )
         }
         Action::Drain(batches) => {
@@ -156,7 +156,7 @@ fn describe_action(step: &Step) -> String {
             let (it, is) = if batches[0].len() == 1 { ("it", "it is") } else { ("them", "they are") };
             let delete = match farewell {
                 Farewell::Nothing => "Delete".to_owned(),
-                Farewell::Drain => format!("Send {it} {SHUTDOWN}. {DRAIN_PROOF} Then delete"),
+                Farewell::Drain => format!("Send {SHUTDOWN} to {it}. {DRAIN_PROOF} Then delete"),
             };
             format!(
                 "Begin with {first}, and go upwards. Each time, check first that all other pods are ready. {delete} {it}, \
