@@ -10,7 +10,7 @@ pub use crate::change::harm::{Harm, HiddenLines};
 pub use crate::change::route::ChangeRoute;
 pub use crate::change::route::step::RouteTimers;
 pub use crate::change::stage::{Stage, StageEnd};
-pub use crate::cluster::access::served_configs::{CONFIGS_PATH, ServedConfigs};
+pub use crate::cluster::access::served_configs::{CONFIGS_PATH, ServedConfigs, UnreadConfig};
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};
 pub use crate::cluster::traffic::{RequestCounts, TrafficSample};

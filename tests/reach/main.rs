@@ -5,6 +5,7 @@
 
 mod addresses;
 mod caddy;
+mod configs;
 mod examples;
 mod kubernetes;
 mod nginx;

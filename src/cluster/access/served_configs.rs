@@ -1,6 +1,81 @@
-//! What `ringside serve ADDRESS` tells the web UI of the processes' `/config`, which it doesn't relay.
+//! What `check` and `serve` pass on of the processes' `/config`, which isn't relayed.
+
+use crate::cluster::endpoints::response::NO_RESPONSE_PREFIX;
 
 pub const CONFIGS_PATH: &str = "/relay/configs";
 
-/// The name and the masked text of each kind of configuration, as `check` reads them.
+const REQUEST: &str = "### request\nGET /config HTTP/1.1\nHost: ";
+
+/// The name and the text of each file, as `check` reads them: each kind of configuration, masked, and each
+/// [`UnreadConfig`].
 pub type ServedConfigs = Vec<(String, String)>;
+
+/// A `/config` that timed out, failed or couldn't be parsed.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct UnreadConfig {
+    pub process: String,
+    pub reason: String,
+}
+
+impl UnreadConfig {
+    /// As a file, so that an archive and the web UI get the same verdict as `check`.
+    pub fn to_file(&self) -> (String, String) {
+        let Self { process, reason } = self;
+        (format!("{process}/config.http"), format!("{REQUEST}{process}\n{NO_RESPONSE_PREFIX}{reason}\n"))
+    }
+
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let (process, rest) = text.strip_prefix(REQUEST)?.split_once('\n')?;
+        let reason = rest.strip_prefix(NO_RESPONSE_PREFIX)?.lines().next()?;
+        Some(Self { process: process.to_owned(), reason: reason.to_owned() })
+    }
+}
+
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) fn unread_configs(files: &[(String, String)]) -> impl Iterator<Item = UnreadConfig> {
+    files.iter().filter_map(|(_, text)| UnreadConfig::parse(text))
+}
+
+/// Adds the earlier configurations that `latest` couldn't renew. A failed request must not make a finding disappear.
+#[cfg_attr(not(feature = "web"), allow(dead_code))]
+pub(crate) fn keep_last_good(earlier: &ServedConfigs, mut latest: ServedConfigs) -> ServedConfigs {
+    let missing: Vec<_> =
+        unread_configs(&latest).map(|unread| format!("{}/config", unread.process)).collect();
+    let has_no_config = missing.len() == latest.len();
+
+    let good = earlier.iter().filter(|(_, text)| UnreadConfig::parse(text).is_none());
+    latest.extend(good.filter(|(name, _)| has_no_config || missing.contains(name)).cloned());
+    latest
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(process: &str, text: &str) -> (String, String) {
+        (format!("{process}/config"), text.to_owned())
+    }
+
+    fn unread(process: &str) -> (String, String) {
+        UnreadConfig { process: process.to_owned(), reason: "timed out after 5s".to_owned() }.to_file()
+    }
+
+    #[test]
+    fn a_configuration_is_kept_for_as_long_as_its_process_fails_to_send_it() {
+        let first = vec![read("a", "old"), read("b", "old")];
+        let failed = vec![read("a", "new"), unread("b")];
+
+        let second = keep_last_good(&first, failed.clone());
+        assert_eq!(second, [read("a", "new"), unread("b"), read("b", "old")]);
+        assert_eq!(keep_last_good(&second, failed), second);
+        assert_eq!(keep_last_good(&second, vec![read("a", "new")]), [read("a", "new")]);
+    }
+
+    #[test]
+    fn a_response_without_any_configuration_replaces_none() {
+        let earlier = vec![read("a", "old"), unread("b")];
+
+        assert_eq!(keep_last_good(&earlier, Vec::new()), [read("a", "old")]);
+        assert_eq!(keep_last_good(&earlier, vec![unread("c")]), [unread("c"), read("a", "old")]);
+    }
+}

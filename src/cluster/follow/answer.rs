@@ -44,11 +44,12 @@ pub(crate) enum ListingFailure {
 }
 
 /// The server's response at `DISCOVERY_PATH`.
-#[derive(Debug, serde::Serialize, serde::Deserialize)]
+#[derive(Debug, Clone, serde::Serialize, serde::Deserialize)]
 pub struct ServedCluster {
     #[serde(flatten)]
     pub discovery: Discovery,
-    /// What the server read itself, as named files: the request counters, and other rings by their pod.
+    /// What the server read itself, as named files: the request counters, other rings by their pod, and a
+    /// `/config` that failed.
     #[serde(default)]
     pub observed: Vec<(String, String)>,
 }

@@ -7,6 +7,7 @@ use super::live::healthy_lead;
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::base::text::format_short_list;
 use crate::base::time::WallTime;
+use crate::cluster::access::served_configs::UnreadConfig;
 use crate::cluster::platform::neutralize_commands;
 use crate::doctor::config::{self, ConfigFinding, ConfigReport};
 use crate::doctor::finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
@@ -15,7 +16,7 @@ use crate::doctor::logs::{LogReport, strip_random_suffix};
 use crate::doctor::rings::conclusion::conclude;
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::wrong_join_address;
-use crate::doctor::rings::{ClusterDiagnosis, Finding, RingAssumptions};
+use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
@@ -74,7 +75,8 @@ pub(super) fn check_all(
     let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
     let from_files = own_findings
         .chain(differences)
-        .chain(unread_files(unread.iter().chain(&census.damaged_files).collect()));
+        .chain(unread_files(unread.iter().chain(&census.damaged_files).collect()))
+        .chain(unread_configs(&census.unread_configs, processes));
     let (mut diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
     let looks_healthy = !diagnosis.verdict.needs_attention() || healthy_lead(&diagnosis).is_some();
     // A live check reads the logs unasked, and sees for itself whether requests work.
@@ -164,4 +166,29 @@ fn unread_files(names: BTreeSet<&String>) -> Option<Diagnostic<'_>> {
             text.explain("A file that is damaged, too large or in an unknown format may show a problem.");
         },
     ))
+}
+
+/// Keeps a cluster from counting as healthy on settings that are only assumed.
+fn unread_configs<'a>(
+    unread: &'a BTreeSet<UnreadConfig>,
+    processes: &[ProcessEvidence],
+) -> Option<Diagnostic<'a>> {
+    // A process that doesn't respond at all has a finding of its own.
+    let silent: BTreeSet<_> = processes.iter().filter(|it| it.is_unresponsive()).map(|it| &it.name).collect();
+    let unread: Vec<_> = unread.iter().filter(|config| !silent.contains(&config.process)).collect();
+    let first = *unread.first()?;
+
+    let step = Step::in_words("Request /config yourself to see why. If it is only slow, raise --timeout");
+    Some(Diagnostic::new(FindingKind::Unread, Verdict::CantTell, step).describe(move |text| {
+        let names = format_short_list(&unread.iter().map(|config| &config.process).collect::<Vec<_>>(), 3);
+        let reason = if unread.iter().all(|config| config.reason == first.reason) {
+            first.reason.clone()
+        } else {
+            format!("for {}, {}", first.process, first.reason)
+        };
+        text.state(neutralize_commands(&format!("The /config of {names} wasn’t read: {reason}.")));
+        text.explain(
+            "The ring doesn’t show the replication factor or other settings, so a mistake may be hidden.",
+        );
+    }))
 }

@@ -30,6 +30,7 @@ use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use crate::doctor::case::config_causes::render_with_configs;
 use crate::doctor::case::report::NamedConfigReport;
 use crate::doctor::config::setup::{SetupFile, examine_setup};
+use crate::doctor::input::file::is_named_like_dump;
 use crate::doctor::input::file::{UnusableInput, is_named_like_log};
 use crate::doctor::input::kind::InputKind;
 use crate::doctor::input::unsupported::UnsupportedInput;
@@ -193,6 +194,8 @@ pub(crate) struct ClusterSession {
     /// What `ringside serve` has read from the relayed addresses, and when it was last asked.
     pub(super) served_configs: RwSignal<ServedConfigs>,
     pub(super) configs_asked_at: StoredValue<Option<Instant>>,
+    /// `served_configs`, for as long as one of those addresses is watched.
+    pub(super) watched_configs: Memo<ServedConfigs>,
     /// The ID of the source whose ring is displayed.
     pub(super) selected_source_id: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
@@ -222,7 +225,8 @@ impl ClusterSession {
         let followed_config = followed_config(followed);
         let tracked_sources = RwSignal::new_local(Vec::new());
         let served_configs = RwSignal::default();
-        let relayed_configs = relayed_configs(served_configs, tracked_sources);
+        let watched_configs = watched_configs(served_configs, tracked_sources);
+        let relayed_configs = relayed_configs(watched_configs);
         // A memo of its own, so that a new log or ring doesn't have the configurations examined again.
         let setup = Memo::new(move |_| files.with(|files| setup_files(files)));
         let configs = Memo::new(move |_| {
@@ -266,6 +270,7 @@ impl ClusterSession {
             confirmed: RwSignal::default(),
             served_configs,
             configs_asked_at: StoredValue::new(None),
+            watched_configs,
             selected_source_id: RwSignal::new(None),
             cursor: RwSignal::new(None),
             marked_at: RwSignal::new(None),
@@ -420,19 +425,23 @@ fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<N
     })
 }
 
-/// The reports on what the relayed processes run, for as long as one of them is watched.
-fn relayed_configs(
+/// A memo of its own, so that unchanged texts aren't examined again.
+fn watched_configs(
     served: RwSignal<ServedConfigs>,
     sources: RwSignal<Vec<TrackedSource>, LocalStorage>,
-) -> Memo<Vec<NamedConfigReport>> {
+) -> Memo<ServedConfigs> {
     let is_watching = Memo::new(move |_| {
         sources.read().iter().any(|tracked| tracked.poller.is_some() && is_relayed(&tracked.source.address))
     });
-    // A memo of its own, so that unchanged texts aren't examined again.
-    let texts = Memo::new(move |_| if is_watching.get() { served.get() } else { Vec::new() });
+    Memo::new(move |_| if is_watching.get() { served.get() } else { Vec::new() })
+}
+
+/// The reports on what the relayed processes run.
+fn relayed_configs(texts: Memo<ServedConfigs>) -> Memo<Vec<NamedConfigReport>> {
     Memo::new(move |_| {
-        let files: Vec<_> =
-            texts.read().iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
+        let texts = texts.read();
+        let dumps = texts.iter().filter(|(name, _)| is_named_like_dump(name));
+        let files: Vec<_> = dumps.filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
         examine_setup(&files)
     })
 }

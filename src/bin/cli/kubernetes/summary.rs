@@ -10,8 +10,8 @@ use super::role::{self, Right};
 use super::server::{Product, find_container};
 use super::survey::{Config, ConfigSource, Survey};
 use crate::remote::{
-    Endpoint, Failure, Obstacle, ProcessResponses, RING_LABEL, Snapshot, check_endpoint, check_readiness,
-    group_by_reason,
+    CONFIG_LABEL, Endpoint, Failure, Obstacle, ProcessResponses, RING_LABEL, Snapshot, check_endpoint,
+    check_readiness, group_by_reason,
 };
 use crate::terminal::check_list::{CheckLine, CheckStatus};
 
@@ -120,6 +120,7 @@ impl Survey {
             files.push((format!("endpoints/{}.http", process.name), secrets.mask(&process.transcript())));
         }
         files.extend(self.traffic_file.take());
+        files.extend(self.located.unread_config_files());
         for Config { source, text } in self.configs.drain(..) {
             let name = match source {
                 ConfigSource::Pod(pod) => format!("{pod}/config"),
@@ -287,27 +288,30 @@ impl Survey {
     }
 
     fn check_config(&self) -> Option<CheckLine> {
-        const LABEL: &str = "Configuration";
-
-        Some(match (self.configs.first().map(|config| &config.source), &self.located.config_file) {
-            _ if self.installation.id.product != Product::Loki => return None,
+        if self.installation.id.product != Product::Loki {
+            return None;
+        }
+        let missing = &self.located.missing_configs;
+        let status = passed_if(missing.is_empty());
+        let source = self.configs.first().map(|config| &config.source);
+        let mut line = match (source, &self.located.config_file) {
             (Some(ConfigSource::Pod(_)), _) => {
                 let pods: Vec<_> = self.configs.iter().filter_map(Config::pod).collect();
-                CheckLine::new(
-                    CheckStatus::Passed,
-                    LABEL,
-                    format!("read from {}", format_short_list(&pods, 2)),
-                )
+                CheckLine::new(status, CONFIG_LABEL, format!("read from {}", format_short_list(&pods, 2)))
             }
             (Some(ConfigSource::ConfigMap(name)), _) => {
                 let text = format!("read from ConfigMap {name}; the pods may run an earlier one");
-                CheckLine::new(CheckStatus::Passed, LABEL, text)
+                CheckLine::new(status, CONFIG_LABEL, text)
             }
-            (None, Some((_, Err(failure)))) => not_read(LABEL, failure),
-            (None, _) => {
-                CheckLine::new(CheckStatus::Skipped, LABEL, "not read: no pod or ConfigMap gave valid YAML")
-            }
-        })
+            (None, Some((_, Err(failure)))) => not_read(CONFIG_LABEL, failure),
+            (None, _) => CheckLine::new(
+                CheckStatus::Skipped,
+                CONFIG_LABEL,
+                "not read: no pod or ConfigMap gave valid YAML",
+            ),
+        };
+        line.text += &group_by_reason(missing.iter().map(|(pod, reason)| (&**pod, reason.to_string())));
+        Some(line)
     }
 
     fn check_logs(&self) -> Option<CheckLine> {

@@ -6,7 +6,7 @@ use futures_util::future::join_all;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
-use ringside::doctor::config::{FLAGS_COMMENT, mask_config};
+use ringside::doctor::config::{FLAGS_COMMENT, examine, mask_config};
 use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
@@ -14,7 +14,9 @@ use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
 use crate::input;
-use crate::remote::{Budget, Endpoint, Failure, ProcessResponses, Response, Secrets, watch_traffic};
+use crate::remote::{
+    Budget, Endpoint, Failure, NoConfig, ProcessResponses, Response, Secrets, config_text, watch_traffic,
+};
 
 /// The most pods whose logs are read. Pods with the same trouble write the same lines.
 const MAX_LOGS: usize = 24;
@@ -42,7 +44,16 @@ pub(crate) struct LocatedPods {
     pub(crate) pods: Vec<LokiPod>,
     /// The name of an ingester's ConfigMap, and the configuration in it.
     pub(super) config_file: Option<(String, Result<String, Failure>)>,
+    /// The pods that were asked for `/config` in vain.
+    pub(super) missing_configs: Vec<(String, NoConfig)>,
     pub(super) secrets: Secrets,
+}
+
+impl LocatedPods {
+    /// A file for each `/config` that failed.
+    pub(crate) fn unread_config_files(&self) -> Vec<(String, String)> {
+        self.missing_configs.iter().filter_map(|(pod, reason)| reason.to_file(pod, &self.secrets)).collect()
+    }
 }
 
 /// A configuration with its secrets masked.
@@ -188,6 +199,7 @@ pub(crate) async fn locate_pods(
     LocatedPods {
         pods: pods.into_iter().map(|(pod, _)| pod).collect(),
         config_file: config_file.map(|((name, _), file)| (name.to_owned(), file)),
+        missing_configs: Vec::new(),
         secrets,
     }
 }
@@ -246,15 +258,23 @@ pub(crate) async fn read_config(
     located: &mut LocatedPods,
     may_ask: impl Fn(&LokiPod) -> bool,
 ) -> Option<Config> {
-    let LocatedPods { pods, config_file, secrets } = located;
+    let LocatedPods { pods, config_file, missing_configs, secrets } = located;
     let first = pods.first().filter(|pod| pod.product == Product::Loki)?;
-    let pod = pods.iter().find(|pod| pod.is_running && may_ask(pod));
-    if let Some(pod) = pod
-        && let Ok(response) = budget.retry(|| client.proxy(pod, Endpoint::CONFIG, "")).await
-        && response.status.is_success()
-        && let Some(text) = mask_config(&response.text(), &pod.ip, &mut |key, value| secrets.add(key, value))
-    {
-        return Some(Config { source: ConfigSource::Pod(pod.name.clone()), text: secrets.mask(&text) });
+    if let Some(pod) = pods.iter().find(|pod| pod.is_running && may_ask(pod)) {
+        let result = budget.retry(|| client.proxy(pod, Endpoint::CONFIG, "")).await;
+        let masked = config_text(result).and_then(|text| {
+            let masked = mask_config(&text, &pod.ip, &mut |key, value| secrets.add(key, value));
+            masked.filter(|text| examine(text).is_ok()).ok_or_else(NoConfig::unparsable)
+        });
+        match masked {
+            Ok(text) => {
+                return Some(Config {
+                    source: ConfigSource::Pod(pod.name.clone()),
+                    text: secrets.mask(&text),
+                });
+            }
+            Err(reason) => missing_configs.push((pod.name.clone(), reason)),
+        }
     }
     let (name, file) = config_file.as_ref()?;
     let text = mask_config(file.as_ref().ok()?, "", &mut |_, _| ())?;

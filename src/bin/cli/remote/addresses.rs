@@ -1,5 +1,6 @@
 //! Reads the processes at the addresses that the user gave.
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
 
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -7,7 +8,7 @@ use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
 use ringside::internal::ServedConfigs;
 
-use super::configs::{self, RunningConfig};
+use super::configs::RunningConfigs;
 use super::{
     Address, Budget, Endpoint, Failure, HttpClient, Obstacle, ProcessResponses, RING_LABEL, Response,
     Snapshot, check_endpoint, check_readiness, watch_traffic,
@@ -43,12 +44,13 @@ impl Addresses {
         let (configs, traffic) = tokio::join!(configs, traffic);
         if processes.iter().any(|process| process.has_read(Endpoint::RING)) {
             for process in &mut processes {
-                if configs.iter().any(|config| config.process == process.name && !config.uses_ring()) {
+                if configs.read.iter().any(|config| config.process == process.name && !config.uses_ring()) {
                     process.forget_missing_pages();
                 }
             }
         }
-        let configs = configs::to_files(configs, &mut secrets);
+        let config_check = configs.check_line();
+        let configs = configs.into_files(&mut secrets);
         let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
             // The doctor takes the name from the folder; the number keeps apart processes with the same name.
             (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
@@ -58,6 +60,7 @@ impl Addresses {
             check_endpoint("Memberlist", Endpoint::MEMBERLIST, &processes),
             check_readiness(&processes),
             check_endpoint("Metrics", Endpoint::METRICS, &processes),
+            config_check,
         ];
         Snapshot {
             files: files.chain(configs).chain(traffic).collect(),
@@ -70,27 +73,24 @@ impl Addresses {
 
     pub(crate) async fn read_masked_configs(&self, budget: &Budget) -> ServedConfigs {
         let configs = self.read_configs(self.addresses.iter(), budget).await;
-        configs::to_files(configs, &mut self.client.secrets())
+        configs.into_files(&mut self.client.secrets())
     }
 
     async fn read_configs(
         &self,
         addresses: impl Iterator<Item = &Address>,
         budget: &Budget,
-    ) -> Vec<RunningConfig> {
+    ) -> RunningConfigs {
         let mut names = Vec::new();
         let mut requests = Vec::new();
         for address in addresses {
             names.push(self.name_and_host(address).0);
             requests.push(budget.run(self.client.get(address, Endpoint::CONFIG, "", HeaderMap::new())));
         }
-        let results = join_all(requests).await.into_iter().zip(names);
-        let configs = results.filter_map(|(result, name)| {
-            let response = result.ok().filter(|response| response.status.is_success())?;
-            RunningConfig::parse(name, response.text().into_owned())
-        });
+        let results = names.into_iter().zip(join_all(requests).await);
         // Parsing takes long enough to make other requests time out.
-        tokio::task::spawn_blocking(|| configs.collect()).await.unwrap_or_default()
+        let parsing = tokio::task::spawn_blocking(|| RunningConfigs::parse(results));
+        parsing.await.unwrap_or_else(|error| resume_unwind(error.into_panic()))
     }
 
     fn name_and_host(&self, address: &Address) -> (String, Option<String>) {

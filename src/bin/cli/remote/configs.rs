@@ -2,10 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use ringside::doctor::config::{ConfigReport, ConfigValue, examine, find_scalar, mask_config};
-use ringside::internal::uses_ingester_ring;
+use axum::http::StatusCode;
+use ringside::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, examine, find_scalar, mask_config};
+use ringside::internal::{UnreadConfig, uses_ingester_ring};
 
-use super::Secrets;
+use super::{Failure, Response, Secrets, group_by_reason};
+use crate::terminal::check_list::{CheckLine, CheckStatus};
+
+pub(crate) const CONFIG_LABEL: &str = "Configuration";
 
 const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
@@ -22,6 +26,51 @@ const COMPARED_KEYS: [&str; 9] = [
     "memberlist.tls_enabled",
 ];
 
+/// Why a process's `/config` gave no configuration of Loki.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum NoConfig {
+    /// Asking again wouldn't help: a proxy only exposes some endpoints, or the process is Mimir's or Tempo's.
+    #[error("not offered ({0})")]
+    NotOffered(String),
+    /// There may be a configuration, and it may have a mistake.
+    #[error("{0}")]
+    Failed(String),
+}
+
+impl NoConfig {
+    pub(crate) fn unparsable() -> Self {
+        Self::Failed("the response isn’t Loki’s configuration".to_owned())
+    }
+
+    /// `None` unless the lack keeps the cluster from counting as healthy.
+    pub(crate) fn to_file(&self, process: &str, secrets: &Secrets) -> Option<(String, String)> {
+        match self {
+            Self::NotOffered(_) => None,
+            Self::Failed(reason) => {
+                Some(UnreadConfig { process: process.to_owned(), reason: secrets.mask(reason) }.to_file())
+            }
+        }
+    }
+}
+
+/// The body of a successful response to `/config`.
+pub(crate) fn config_text(result: Result<Response, Failure>) -> Result<String, NoConfig> {
+    use StatusCode as S;
+
+    let status = match result {
+        Ok(response) if response.status.is_success() => return Ok(response.text().into_owned()),
+        Ok(Response { status, .. }) | Err(Failure::Redirect { status, .. }) => status,
+        Err(Failure::Forbidden { .. }) => S::FORBIDDEN,
+        Err(failure) => return Err(NoConfig::Failed(failure.to_string())),
+    };
+    let refusals = [S::UNAUTHORIZED, S::FORBIDDEN, S::NOT_FOUND, S::METHOD_NOT_ALLOWED];
+    if refusals.contains(&status) || status.is_redirection() {
+        Err(NoConfig::NotOffered(status.to_string()))
+    } else {
+        Err(NoConfig::Failed(format!("it answered {status}")))
+    }
+}
+
 pub(super) struct RunningConfig {
     pub(super) process: String,
     text: String,
@@ -29,10 +78,13 @@ pub(super) struct RunningConfig {
 }
 
 impl RunningConfig {
-    /// `None` for a login page, or the configuration of another product.
-    pub(super) fn parse(process: String, text: String) -> Option<Self> {
-        find_scalar(&text, FACTOR_KEY)?;
-        Some(Self { process, report: examine(&text).ok()?, text })
+    fn parse(process: &str, text: String) -> Result<Self, NoConfig> {
+        let report = examine(&text).map_err(|_| NoConfig::unparsable())?;
+        match (find_scalar(&text, FACTOR_KEY), report.flavour) {
+            (Some(_), _) => Ok(Self { process: process.to_owned(), text, report }),
+            (None, ConfigFlavour::Sibling(_)) => Err(NoConfig::NotOffered("it isn’t Loki".to_owned())),
+            (None, _) => Err(NoConfig::unparsable()),
+        }
     }
 
     fn text_of(&self, key: &str) -> Option<&str> {
@@ -47,19 +99,63 @@ impl RunningConfig {
     }
 }
 
-/// The name and the masked text of each kind of configuration, whatever the order of the processes is.
-pub(super) fn to_files(mut configs: Vec<RunningConfig>, secrets: &mut Secrets) -> Vec<(String, String)> {
-    configs.sort_by(|a, b| a.process.cmp(&b.process));
-    let mut kinds = BTreeSet::new();
-    let mut files = Vec::new();
-    for config in &configs {
-        let values = COMPARED_KEYS.map(|key| config.report.get(key).map(|setting| setting.value.to_string()));
-        let rules: Vec<_> = config.report.findings.iter().map(|finding| finding.rule).collect();
-        if kinds.insert((values, rules)) {
-            let own_ip = config.text_of("ingester.lifecycler.address").unwrap_or_default();
-            let text = mask_config(&config.text, own_ip, &mut |key, value| secrets.add(key, value));
-            files.extend(text.map(|text| (format!("{}/config", config.process), text)));
+/// The responses of all processes to `/config`.
+#[derive(Default)]
+pub(super) struct RunningConfigs {
+    pub(super) read: Vec<RunningConfig>,
+    /// By the name of the process.
+    missing: Vec<(String, NoConfig)>,
+}
+
+impl RunningConfigs {
+    pub(super) fn parse(results: impl Iterator<Item = (String, Result<Response, Failure>)>) -> Self {
+        let mut configs = Self::default();
+        for (process, result) in results {
+            match config_text(result).and_then(|text| RunningConfig::parse(&process, text)) {
+                Ok(config) => configs.read.push(config),
+                Err(reason) => configs.missing.push((process, reason)),
+            }
         }
+        configs
     }
-    files.into_iter().map(|(name, text)| (name, secrets.mask(&text))).collect()
+
+    /// `None` if no process was asked.
+    pub(super) fn check_line(&self) -> Option<CheckLine> {
+        let has_failure = self.missing.iter().any(|(_, reason)| matches!(reason, NoConfig::Failed(_)));
+        let status = match (self.read.len(), self.missing.len()) {
+            (0, 0) => return None,
+            (_, 0) => CheckStatus::Passed,
+            (0, _) if has_failure => CheckStatus::Failed,
+            (0, _) => CheckStatus::Skipped,
+            _ => CheckStatus::Warning,
+        };
+        let asked_count = self.read.len() + self.missing.len();
+        let reasons =
+            group_by_reason(self.missing.iter().map(|(name, reason)| (&**name, reason.to_string())));
+        let text = format!("read from {} of {asked_count} asked{reasons}", self.read.len());
+        Some(CheckLine::new(status, CONFIG_LABEL, text))
+    }
+
+    /// The name and the masked text of each kind of configuration, whatever the order of the processes is, and a
+    /// file for each failure.
+    pub(super) fn into_files(mut self, secrets: &mut Secrets) -> Vec<(String, String)> {
+        self.read.sort_by(|a, b| a.process.cmp(&b.process));
+        let mut kinds = BTreeSet::new();
+        let mut files = Vec::new();
+        for config in &self.read {
+            let values =
+                COMPARED_KEYS.map(|key| config.report.get(key).map(|setting| setting.value.to_string()));
+            let rules: Vec<_> = config.report.findings.iter().map(|finding| finding.rule).collect();
+            if !kinds.insert((values, rules)) {
+                continue;
+            }
+            let own_ip = config.text_of("ingester.lifecycler.address").unwrap_or_default();
+            match mask_config(&config.text, own_ip, &mut |key, value| secrets.add(key, value)) {
+                Some(text) => files.push((format!("{}/config", config.process), text)),
+                None => self.missing.push((config.process.clone(), NoConfig::unparsable())),
+            }
+        }
+        let failures = self.missing.iter().filter_map(|(process, reason)| reason.to_file(process, secrets));
+        files.into_iter().map(|(name, text)| (name, secrets.mask(&text))).chain(failures).collect()
+    }
 }

@@ -27,6 +27,8 @@ const MAX_CONCURRENT: usize = 16;
 const PODS_MAX_AGE: Duration = Duration::from_secs(2);
 
 const CONFIG_MAX_AGE: Duration = Duration::from_secs(60);
+/// While a pod's configuration is missing, the cluster can't count as healthy.
+const CONFIG_RETRY_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Listing hundreds of pods takes longer than a pod may.
 const MIN_LIST_TIMEOUT: Duration = Duration::from_secs(10);
@@ -54,8 +56,30 @@ pub(super) struct Cluster {
 
 struct Listing {
     installation: Installation,
-    latest: Option<(Instant, Result<Discovery, Failure>)>,
-    config: Option<(Instant, String)>,
+    latest: Option<(Instant, Result<ServedCluster, Failure>)>,
+    config: LastConfig,
+}
+
+#[derive(Default)]
+struct LastConfig {
+    text: Option<String>,
+    /// The file that says why the last attempt failed, if it did.
+    unread: Vec<(String, String)>,
+    due_at: Option<Instant>,
+}
+
+impl LastConfig {
+    fn update(&mut self, text: Option<String>, unread: Vec<(String, String)>) {
+        if unread.is_empty() {
+            self.due_at = text.is_some().then(|| Instant::now() + CONFIG_MAX_AGE);
+            self.text = text;
+        } else {
+            self.due_at = Some(Instant::now() + CONFIG_RETRY_INTERVAL);
+            // What a pod ran a minute ago says more than the ConfigMap, which lacks its flags.
+            self.text = self.text.take().or(text);
+        }
+        self.unread = unread;
+    }
 }
 
 impl Cluster {
@@ -72,7 +96,7 @@ impl Cluster {
         let pods = RwLock::new(kubernetes::locate_pods(&client, &budget, &installation).await.pods);
         // `get` applies the time limit itself, because it decides what a timeout means.
         let relay = Relay::new(rules, MAX_CONCURRENT, timeout.saturating_mul(2));
-        let listing = Mutex::new(Listing { installation, latest: None, config: None });
+        let listing = Mutex::new(Listing { installation, latest: None, config: LastConfig::default() });
         let (has_reached_a_pod, observation_wanted, observation) = Default::default();
         let cluster = Self {
             client,
@@ -128,7 +152,7 @@ impl Cluster {
         Some(tokio::time::timeout(OBSERVATION_MAX_AGE, recent).await.ok()?.ok()?.clone()?.1)
     }
 
-    async fn discovery(&self) -> Result<Discovery, Failure> {
+    async fn discovery(&self) -> Result<ServedCluster, Failure> {
         let mut listing = self.listing.lock().await;
         if let Some((_, result)) = listing.latest.as_ref().filter(|(at, _)| at.elapsed() < PODS_MAX_AGE) {
             return result.clone();
@@ -138,16 +162,16 @@ impl Cluster {
         result
     }
 
-    async fn list_again(&self, listing: &mut Listing) -> Result<Discovery, Failure> {
+    async fn list_again(&self, listing: &mut Listing) -> Result<ServedCluster, Failure> {
         let budget = Budget::new(self.timeout.max(MIN_LIST_TIMEOUT));
         let (pods, mut located) =
             kubernetes::list_again(&self.client, &budget, &mut listing.installation).await?;
-        if listing.config.as_ref().is_none_or(|(at, _)| at.elapsed() > CONFIG_MAX_AGE) {
+        if listing.config.due_at.is_none_or(|at| at <= Instant::now()) {
             let budget = Budget::new(self.timeout);
             let config =
                 kubernetes::read_config(&self.client, &budget, &mut located, |pod: &LokiPod| pod.is_ready)
                     .await;
-            listing.config = config.map(|config| (Instant::now(), config.text));
+            listing.config.update(config.map(|config| config.text), located.unread_config_files());
         }
         let with_ring = located.pods.iter().filter(|pod| pod.is_running && pod.serves(Endpoint::RING));
         let mut rings: Vec<_> =
@@ -156,13 +180,8 @@ impl Cluster {
         rings.truncate(MAX_DISCOVERED_PODS);
         let access = Some(listing.installation.access(&self.client, &located.pods));
         *self.pods.write().unwrap_or_else(PoisonError::into_inner) = located.pods;
-        Ok(Discovery {
-            rings,
-            omitted,
-            pods,
-            access,
-            config: listing.config.as_ref().map(|(_, text)| text.clone()),
-        })
+        let discovery = Discovery { rings, omitted, pods, access, config: listing.config.text.clone() };
+        Ok(ServedCluster { discovery, observed: listing.config.unread.clone() })
     }
 
     /// Until some pod has responded, the way from the API server may be closed, so a ready pod isn't taken for down.
@@ -199,9 +218,9 @@ async fn discover(State(cluster): State<Arc<Cluster>>, head: Parts) -> Response 
         return error_response(StatusCode::METHOD_NOT_ALLOWED, "only GET is answered");
     }
     match cluster.discovery().await {
-        Ok(discovery) => {
-            let observed = cluster.observed_files().await.unwrap_or_default();
-            let body = serde_json::to_vec(&ServedCluster { discovery, observed }).unwrap_or_default();
+        Ok(mut served) => {
+            served.observed.extend(cluster.observed_files().await.unwrap_or_default());
+            let body = serde_json::to_vec(&served).unwrap_or_default();
             uncached_response(StatusCode::OK, Some(HeaderValue::from_static("application/json")), body.into())
         }
         Err(failure @ (Failure::Unauthorized | Failure::Login(_))) => error_response(

@@ -15,8 +15,9 @@ use tokio::time::Instant;
 use crate::relay::{RelayRules, error_response, uncached_response};
 use crate::remote::{Addresses, Budget};
 
-/// However many pages ask, the processes are read no more often than this.
-const MAX_AGE: Duration = Duration::from_secs(30);
+/// However many pages ask, the processes are read no more often than this. A page that lacks a configuration asks
+/// again as soon.
+const MAX_AGE: Duration = Duration::from_secs(10);
 
 struct Reader {
     addresses: Addresses,

@@ -7,6 +7,7 @@ use serde::de::IgnoredAny;
 
 use super::role;
 use crate::base::redact::redact;
+use crate::cluster::access::served_configs::UnreadConfig;
 use crate::cluster::command::Environment;
 use crate::cluster::endpoints::response::{self, KUBECTL_ERROR_PREFIX, SavedResponse};
 use crate::cluster::pasted;
@@ -60,6 +61,7 @@ pub(crate) struct PodCensus {
     pub(crate) reported_down: BTreeSet<String>,
     /// The files with a response that is cut off, or with an error of kubectl in place of a log.
     pub(crate) damaged_files: BTreeSet<String>,
+    pub(crate) unread_configs: BTreeSet<UnreadConfig>,
     /// The pods that the loop over all pods queried.
     pub(crate) queried: BTreeSet<String>,
     /// Where the pods run, according to pasted commands and to logs.
@@ -76,6 +78,7 @@ impl PodCensus {
         self.damaged_files.remove(name);
         self.traffic = TrafficSample::parse(text).or(self.traffic.take());
         let text = redact(text);
+        self.unread_configs.extend(UnreadConfig::parse(&text));
         let first_lines = text.trim_start().lines().take(MAX_PROMPT_LINES);
         let mut prompts = first_lines.take_while(|line| !line.starts_with('{'));
         if let Some(prompt) = prompts.find_map(Environment::from_prompt) {

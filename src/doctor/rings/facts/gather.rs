@@ -10,6 +10,7 @@ use crate::base::time::WallTime;
 use crate::cluster::access::address;
 use crate::cluster::access::failure::host_of;
 use crate::cluster::access::request_error::{KUBECTL_NO_SUCH_PATH, KUBECTL_TIMEOUT_PREFIX, RequestError};
+use crate::cluster::access::served_configs::UnreadConfig;
 use crate::cluster::endpoints::memberlist::MemberlistPage;
 use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use crate::cluster::endpoints::{ready, response};
@@ -31,8 +32,8 @@ const MAX_PAGES_PER_PASTE: usize = 500;
 /// Adds the saved responses in `text` to the processes that they came from. Returns whether `text` consisted
 /// of one or more responses.
 pub fn add_pages(processes: &mut Vec<ProcessEvidence>, file_name: &str, text: &str) -> bool {
-    // It is about no single process, so `PodCensus` keeps it.
-    if TrafficSample::parse(text).is_some() {
+    // These don't show the state of a process, so `PodCensus` keeps them.
+    if TrafficSample::parse(text).is_some() || UnreadConfig::parse(text).is_some() {
         return true;
     }
     let text = redact(text);

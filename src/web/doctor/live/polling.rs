@@ -10,7 +10,7 @@ use web_sys::AbortController;
 use crate::base::time::{DurationStyle, Instant, format_age};
 use crate::cluster::access::address;
 use crate::cluster::access::failure::{FailedRequest, FetchFailure};
-use crate::cluster::access::served_configs::CONFIGS_PATH;
+use crate::cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
 use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use crate::cluster::follow::FollowedCluster;
 use crate::cluster::poller::{PollAction, Poller, is_stale};
@@ -25,6 +25,8 @@ use crate::web::{browser, fetch};
 /// The path of the partition ring's endpoint, which only exists if Loki ingests through Kafka.
 const PARTITIONS_PATH: &str = "/partition-ring";
 const CONFIGS_INTERVAL: Duration = Duration::from_secs(60);
+/// While a configuration is missing, the cluster can't count as healthy.
+const CONFIGS_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClusterSession {
     /// Starts polling one of the user's own processes, which replaces any examples.
@@ -156,15 +158,24 @@ impl ClusterSession {
 
     async fn refresh_served_configs(self) {
         let now = monotonic_now();
-        if self.configs_asked_at.get_value().is_some_and(|at| now.since(at) < CONFIGS_INTERVAL) {
+        let has_unread = self.served_configs.with_untracked(|files| unread_configs(files).next().is_some());
+        let interval = if has_unread { CONFIGS_RETRY_INTERVAL } else { CONFIGS_INTERVAL };
+        if self.configs_asked_at.get_value().is_some_and(|at| now.since(at) < interval) {
             return;
         }
         self.configs_asked_at.set_value(Some(now));
-        let response = fetch::fetch_from_server(CONFIGS_PATH).await;
-        // One failed request must not make a finding disappear.
-        if let Some(configs) = response.and_then(|it| serde_json::from_str(&it.body).ok()) {
-            self.served_configs.set(configs);
-        }
+
+        let latest = match fetch::fetch_from_server(CONFIGS_PATH).await {
+            // Not every server that relays also reads configurations.
+            Some(response) if response.status < 500 => {
+                serde_json::from_str(&response.body).unwrap_or_default()
+            }
+            _ => {
+                let reason = "ringside serve didn’t send it".to_owned();
+                vec![UnreadConfig { process: "Loki".to_owned(), reason }.to_file()]
+            }
+        };
+        self.served_configs.update(|files| *files = keep_last_good(files, latest));
     }
 
     async fn fetch_page_or_demo(

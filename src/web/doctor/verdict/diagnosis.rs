@@ -6,6 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::base::go::duration;
+use crate::cluster::access::served_configs::unread_configs;
 use crate::cluster::follow::{Coverage, contemporaries};
 use crate::cluster::pasted::ProcessPages;
 use crate::cluster::rhythm;
@@ -84,6 +85,7 @@ impl ClusterSession {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
         self.add_followed_evidence(&mut evidence, &mut census);
+        census.unread_configs.extend(unread_configs(&self.watched_configs.read()));
         let at = self.cursor.get().or_else(|| Some(self.recorded_range()?.1));
         self.with_sources(|sources| {
             census.is_polled = sources.iter().any(|source| source.kind == SourceKind::Polled);
