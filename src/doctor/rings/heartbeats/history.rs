@@ -159,25 +159,23 @@ fn check_stuck_state<'a>(
     let shown_state = DisplayedState::Stated(state);
     let stuck =
         frame.roster.entries().iter().enumerate().filter(|(index, _)| frame.state(*index) == shown_state);
-    let stuck = stuck.filter_map(|(_, entry)| {
-        let since = in_state_since(history, frame, &entry.id);
-        // If the change wasn't observed, the instance has had its state since it registered, or for an
-        // unknown time.
-        let registered_at = (state != InstanceState::Leaving && entry.registered_timestamp > 0)
-            .then(|| WallTime::from_unix_secs(entry.registered_timestamp));
-        let elapsed = match since {
-            Some(since) => frame.at.since(since)?,
-            None => frame.now().since(registered_at?)?,
-        };
-        (elapsed > Duration::from_secs(max_secs)).then_some((elapsed, &*entry.id))
-    });
-    let mut stuck: Vec<_> = stuck.into_iter().collect();
-    stuck.sort_by(|a, b| b.0.cmp(&a.0).then_with(|| a.1.cmp(b.1)));
+    let mut stuck: Vec<_> = stuck
+        .filter_map(|(_, entry)| {
+            // An instance registers as it begins to join, but long before it leaves.
+            let registered_at = (state != InstanceState::Leaving && entry.registered_timestamp > 0)
+                .then(|| WallTime::from_unix_secs(entry.registered_timestamp));
+            Some((time_in_state(history, frame, &entry.id, registered_at)?, &*entry.id))
+        })
+        .filter(|(time, _)| time.elapsed > Duration::from_secs(max_secs))
+        .collect();
+    stuck.sort_by(|a, b| b.0.elapsed.cmp(&a.0.elapsed).then_with(|| a.1.cmp(b.1)));
     let (longest, _) = *stuck.first()?;
     let ids: Vec<_> = stuck.into_iter().map(|(_, id)| id).collect();
     Some(with_step(kind, Verdict::Act, &ids).describe(move |text| {
         let verb = agree(ids.len(), "has", "have");
-        text.state(format!("{} {verb} been {state} for {}.", format_names(ids), format_age(longest)));
+        let at_least = if longest.is_lower_bound { "at least " } else { "" };
+        let elapsed = format_age(longest.elapsed);
+        text.state(format!("{} {verb} been {state} for {at_least}{elapsed}.", format_names(ids)));
         text.explain(match state {
             InstanceState::Pending => {
                 "An ingester is PENDING for a second or two after its start. If it stays PENDING, it found \
@@ -195,20 +193,36 @@ fn check_stuck_state<'a>(
     }))
 }
 
-/// When an instance entered its current state, if the change was observed.
-fn in_state_since(history: &SourceHistory, frame: &RingFrame, id: &str) -> Option<WallTime> {
+#[derive(Clone, Copy)]
+struct TimeInState {
+    elapsed: Duration,
+    /// Whether the state began at an unknown time before the first frame.
+    is_lower_bound: bool,
+}
+
+/// For how long an instance has had its current state: since the observed change, or else since `registered_at`,
+/// or else since the first frame.
+fn time_in_state(
+    history: &SourceHistory,
+    frame: &RingFrame,
+    id: &str,
+    registered_at: Option<WallTime>,
+) -> Option<TimeInState> {
     let starts_state = |kind: &ChangeKind| matches!(kind, ChangeKind::State { .. } | ChangeKind::Joined(_));
     let mut changes = history.changes().rev().skip_while(|change| change.at > frame.at);
-    let change = changes.find(|change| *change.id == *id && starts_state(&change.what));
-    change.map(|change| change.at).or_else(|| {
-        // The instance already had the state in the first frame, so the duration is a lower bound.
-        let first_frame = history.frames().next()?;
-        let first_index = first_frame.roster.index_of(id)?;
-        let current_index = frame.roster.index_of(id)?;
-        (first_frame.state(first_index) == frame.state(current_index)
-            && first_frame.roster.entries()[first_index].registered_timestamp == 0)
-            .then_some(first_frame.at)
-    })
+    if let Some(change) = changes.find(|change| *change.id == *id && starts_state(&change.what)) {
+        return Some(TimeInState { elapsed: frame.at.since(change.at)?, is_lower_bound: false });
+    }
+    if let Some(registered_at) = registered_at {
+        return Some(TimeInState { elapsed: frame.now().since(registered_at)?, is_lower_bound: false });
+    }
+
+    let state_in = |frame: &RingFrame| Some(frame.state(frame.roster.index_of(id)?));
+    let first_frame = history.frames().next()?;
+    if state_in(first_frame) != state_in(frame) {
+        return None;
+    }
+    Some(TimeInState { elapsed: frame.at.since(first_frame.at)?, is_lower_bound: true })
 }
 
 fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Diagnostic<'a>> {
@@ -288,6 +302,17 @@ mod tests {
         );
         let leaving = history_of(&[(1000, 1000, "LEAVING", 100)]);
         assert_eq!(finding_keys(&leaving), [""; 0], "it registered long before it left");
+    }
+
+    #[test]
+    fn an_entry_that_is_leaving_from_the_first_frame_on_is_stuck_for_at_least_that_long() {
+        let watched_for = |secs: i64| {
+            history_of(&[(1000, 1000, "LEAVING", 100), (1000 + secs, 1000 + secs, "LEAVING", 100)])
+        };
+
+        assert_eq!(finding_keys(&watched_for(300)), [""; 0]);
+        assert_eq!(finding_keys(&watched_for(1200)), ["long-leaving"]);
+        assert!(headline_contains(&watched_for(1200), "LEAVING for at least 20m0s"));
     }
 
     #[test]
