@@ -10,10 +10,12 @@ use ringside_engine::internal::{Change, RunAction, RunStep, run_steps, schedule_
 use super::error::BlockError;
 use super::syntax::{numbered_lines, top_level};
 use crate::base::go::duration;
+use crate::base::text::plural;
 use crate::base::time::Instant;
 use crate::figure::Figure;
 use crate::sim::{Command, GoDuration, Pod, Simulation};
 use crate::simulator::SimulatorError;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::RunLink;
 
 const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, forget POD, lose zone ZONE, \
@@ -56,12 +58,23 @@ pub(super) fn schedule(text: &str, link: &mut RunLink) -> Result<Schedule, Block
         link.at = link.at + Duration::from_nanos(1);
         schedule.action_count += 1;
         for action in (Context { simulation: &simulation, at: link.at }).parse(text).map_err(error)? {
+            check_size(&action).map_err(error)?;
             let step = RunStep::new(GoDuration(link.at.since(Instant::START)), action);
             schedule_step(&mut simulation, step.clone()).map_err(|reason| error(reason.to_string()))?;
             link.scenario.steps.push(step);
         }
     }
     Ok(schedule)
+}
+
+/// The engine has limits too, but it words them in settings that a block doesn't have.
+fn check_size(action: &RunAction) -> Result<(), String> {
+    match action {
+        RunAction::Command(Command::Scale { count, .. }) if *count > ClusterShape::MAX_INGESTERS => {
+            Err(format!("expected at most {}", plural(ClusterShape::MAX_INGESTERS as u64, "ingester")))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Each action with the number of its line.

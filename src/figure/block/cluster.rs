@@ -25,14 +25,7 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLi
         return Err(attributes.error(key, "This has its own cluster. Give either it or “ingesters”."));
     }
     let zones = attributes.get("zones").unwrap_or_else(|| "1".to_owned());
-    let names: Vec<_> = zones
-        .split(|letter: char| letter.is_whitespace() || ",[]\"'".contains(letter))
-        .filter(|name| !name.is_empty())
-        .collect();
-    if names.iter().any(|name| name.contains('#') || name.starts_with(['(', '/'])) {
-        return Err(attributes
-            .error("zones", "Only list the zones’ names. In a block, a comment begins with a space and #."));
-    }
+    let names = zone_names(&zones).map_err(|reason| attributes.error("zones", reason))?;
     let is_count = zones.parse::<i64>().is_ok();
     let zone_count = if is_count { zones.clone() } else { names.len().to_string() };
     let shape =
@@ -64,6 +57,32 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLi
         group.names = (0..shape.ingesters).map(name).collect();
     }
     Ok(Some(RunLink { at: Instant::START + START, ..RunLink::new(scenario.into()) }))
+}
+
+/// Spaces only separate names in a list that has neither commas nor quotes.
+fn zone_names(list: &str) -> Result<Vec<&str>, &'static str> {
+    let list = list.trim_matches(|letter: char| letter.is_whitespace() || "[]".contains(letter));
+    let parts: Vec<_> = list.split([',', '[', ']', '"', '\'']).map(str::trim).collect();
+    let words: Vec<_> = parts.iter().flat_map(|part| part.split_whitespace()).collect();
+    if words.iter().any(|word| word.contains('#') || word.starts_with(['(', '/'])) {
+        return Err("Only list the zones’ names. In a block, a comment begins with a space and #.");
+    }
+
+    let is_no_name = |word: &str| {
+        matches!(&*word.to_ascii_lowercase(), "and" | "or" | "zone" | "zones")
+            || word.ends_with(';')
+            || !word.contains(char::is_alphanumeric)
+    };
+    let is_ambiguous = match parts[..] {
+        [_] => words.len() > 1 && words.iter().any(|word| is_no_name(word)),
+        _ => parts.iter().any(|part| part.contains(char::is_whitespace)),
+    };
+    if is_ambiguous {
+        return Err(
+            "Enter a number, or names with commas between them. A name can’t have spaces: old-hall, new-wing.",
+        );
+    }
+    Ok(words)
 }
 
 pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut RunSpec) -> Result<(), BlockError> {

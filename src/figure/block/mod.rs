@@ -6,6 +6,9 @@ mod actions;
 mod cluster;
 mod error;
 pub(crate) mod log;
+// In a browser, the page's generator has found the blocks.
+#[cfg(not(target_arch = "wasm32"))]
+mod markdown;
 pub(crate) mod quiz;
 mod syntax;
 #[cfg(test)]
@@ -42,8 +45,9 @@ impl FigureBlock {
     }
 
     /// The first `ringside` block of a Markdown page, or lines without a fence.
-    pub fn find_in(markdown: &str) -> Result<Self, BlockError> {
-        Self::from_lines(syntax::find_block(&syntax::numbered_lines(markdown))?, KEYS)
+    #[cfg(not(target_arch = "wasm32"))]
+    pub fn find_in(page: &str) -> Result<Self, BlockError> {
+        Self::from_lines(&markdown::find_block(page)?, KEYS)
     }
 
     fn from_lines(lines: &[Line<'_>], keys: &str) -> Result<Self, BlockError> {

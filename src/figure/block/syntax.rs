@@ -163,21 +163,3 @@ pub(super) fn unquote(text: &str) -> String {
     }
     serde_json::from_str(text).unwrap_or_else(|_| text.to_owned())
 }
-
-/// The lines of the first `ringside` block in Markdown, or all lines of a text that only has a block's lines.
-pub(super) fn find_block<'l, 't>(lines: &'l [Line<'t>]) -> Result<&'l [Line<'t>], BlockError> {
-    let is_fence = |line: &str| ["```", "~~~"].iter().any(|fence| line.trim_start().starts_with(fence));
-    let opens_block = |(_, line): &Line<'_>| {
-        let mut words = line.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '-');
-        // MyST names a directive before the language.
-        is_fence(line) && words.find(|word| !matches!(*word, "" | "code" | "code-block")) == Some("ringside")
-    };
-    if let Some(fence) = lines.iter().position(opens_block) {
-        let rest = &lines[fence + 1..];
-        return Ok(&rest[..rest.iter().position(|(_, line)| is_fence(line)).unwrap_or(rest.len())]);
-    }
-    let first_key = lines.iter().find(|(_, line)| !is_blank(line)).and_then(|(_, line)| line.split_once(':'));
-    let is_bare = first_key.is_some_and(|(key, _)| !key.trim().contains(' '))
-        && !lines.iter().any(|(_, line)| is_fence(line));
-    if is_bare { Ok(lines) } else { Err(BlockError::NoBlock) }
-}

@@ -45,6 +45,18 @@ fn a_mistake_gives_its_line_and_the_choices() {
         ("zones: 3", "zones: 3", "ingesters"),
         ("ingesters: 3\nzones: [a, b", "Line 2", "]"),
         ("ingesters: 6\nzones: a, b# ours", "Line 2", "comment"),
+        ("ingesters: 6\nzones: a, b and c", "Line 2", "commas"),
+        ("ingesters: 6\nzones: a and b", "Line 2", "commas"),
+        ("ingesters: 6\nzones: a & b", "Line 2", "commas"),
+        ("ingesters: 6\nzones: a; b; c", "Line 2", "commas"),
+        ("ingesters: 6\nzones: 3 zones", "Line 2", "a number"),
+        ("ingesters: 6\nzones: Old Hall, New Wing, Cellar", "Line 2", "spaces"),
+        ("ingesters: 6\nzones:\n- Old Hall\n- Cellar", "Line 2", "spaces"),
+        ("ingesters: 3\n\ndo: scale to 5000", "Line 3", "1,000"),
+        ("ingesters: 3\n\ndo: scale ingester to 50000", "Line 3", "1,000"),
+        ("ingesters: 3\ndo: {\"scale\": {\"group\": \"ingester\", \"count\": 5000}}", "Line 2", "1,000"),
+        ("<!--\n```ringside\ningesters: 3\n```\n-->", "no ringside block", "```ringside"),
+        ("> Ours:\n> ```ringside\n> ingesters: none\n> ```", "Line 3", "1,000"),
         ("ingesters: 3\nvolumes: some", "Line 2", "true or false"),
         ("ingesters: 3\n- kill ingester-1", "Line 2", "do:"),
         ("ingesters: 3\ndo: forget ingester-7", "Line 2", "ingester-0"),
@@ -111,6 +123,49 @@ fn a_block_means_the_same_however_its_yaml_and_its_fence_are_typed() {
         "  ~~~ {.ringside}\n  ingesters: 6\n  zones: a,b\n  volumes: false\n  do: kill ingester-1; wait 5s\n  ~~~\nt: 1h",
     ] {
         assert_eq!(spec_of(text), plain, "{text}");
+    }
+}
+
+const SHOWN: &str = "```ringside\ningesters: 4\n```\n";
+const OTHER: &str = "```ringside\ningesters: 9\n```\n";
+
+fn prefixed(prefix: &str, text: &str) -> String {
+    text.lines().map(|line| [prefix, line, "\n"].concat()).collect()
+}
+
+#[test]
+fn a_block_that_readers_do_not_see_as_a_figure_is_passed_over() {
+    for hidden in [
+        format!("<!-- Before the move:\n{OTHER}-->"),
+        format!("<!-- one --> <!--\n\n{OTHER}\n-->"),
+        format!("<div>\n<!--\n\n{OTHER}\n-->\n</div>"),
+        format!("{{/*\n{OTHER}*/}}"),
+        format!("<pre>\n{OTHER}</pre>"),
+        format!("````markdown\n{OTHER}````"),
+        format!("~~~\n{OTHER}~~~"),
+        format!("Write this:\n\n{}", prefixed("    ", OTHER)),
+        format!("---\nexample: |\n{}---", prefixed("  ", OTHER)),
+        "```ringside``` begins a block.".to_owned(),
+    ] {
+        let block = FigureBlock::find_in(&format!("{hidden}\n\n{SHOWN}")).unwrap();
+        assert_eq!(block.get("ingesters").as_deref(), Some("4"), "{hidden}");
+    }
+}
+
+#[test]
+fn a_block_in_a_quote_a_list_or_a_tab_is_found() {
+    let indented = prefixed("    ", SHOWN);
+    for shown in [
+        prefixed("> ", SHOWN),
+        format!("1. {}", prefixed("   ", SHOWN).trim_start()),
+        format!("!!! note\n\n{indented}"),
+        format!("=== \"Ours\"\n{indented}"),
+        format!("<Tabs>\n  <TabItem>\n\n{indented}\n  </TabItem>\n</Tabs>"),
+        format!("````{{note}}\n{SHOWN}````"),
+        format!("A comment begins with `<!--`.\n\n<!-- Ours -->\n{SHOWN}"),
+    ] {
+        let block = FigureBlock::find_in(&format!("{shown}\n\n{OTHER}")).unwrap();
+        assert_eq!(block.get("ingesters").as_deref(), Some("4"), "{shown}");
     }
 }
 
