@@ -43,9 +43,7 @@ pub enum RecordingError {
     #[error("this is not a recording: {0}")]
     Shape(String),
     /// The recording uses an unsupported version of the format.
-    #[error(
-        "the recording has version {0}, but this page reads version {VERSION}: update Ringside to open it"
-    )]
+    #[error("the recording has version {0}, but this Ringside reads version {VERSION}: update it")]
     Version(u64),
     /// A frame is invalid.
     #[error("sources[{source_place}].frames[{frame}]: {what}")]

@@ -5,7 +5,7 @@ use super::unsupported::{MAX_SNIFF_BYTES, UnsupportedInput};
 use super::{archive, unsupported};
 use crate::cluster::endpoints::response::SavedResponse;
 use crate::cluster::endpoints::{memberlist, metrics, ready, response};
-use crate::cluster::{pod_list, recording};
+use crate::cluster::{pasted, pod_list, recording};
 use crate::doctor::config;
 use crate::doctor::config::{ConfigError, MAX_BYTES};
 
@@ -140,12 +140,18 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
         Ok(InputKind::Page) if recording::looks_like_recording(sample) => {
             ("a recording of a cluster", "check")
         }
+        // A scenario or a question in a fence, or with a typo, may have a key such as `ingesters` too.
+        Ok(InputKind::Page) if expected.is_err() && !is_readable_page(text) => return None,
         Ok(InputKind::Page) if is_endpoint_response(sample) => ("a page of a process", "check"),
         Ok(InputKind::Log) if has_log_line(sample) => ("a log", "decode"),
         // A text that isn't recognised counts as a log.
         Ok(_) => return None,
     };
     Some(format!("this is {description}: open it in My cluster, or with `ringside {command}`"))
+}
+
+fn is_readable_page(text: &str) -> bool {
+    pasted::parse(text).is_ok() || pod_list::looks_like_pod_list(text)
 }
 
 /// Whether a text is JSON that contains no log lines.
@@ -298,6 +304,17 @@ mod tests {
         let prefix = "memberlist:\n  join_members: [a]\n";
         assert_eq!(detect(prefix.as_bytes(), false), InputKind::Config);
         assert_eq!(detect(b"level=info msg=x\n", false), InputKind::Log);
+    }
+
+    #[test]
+    fn a_scenario_in_a_fence_or_below_a_comment_is_not_called_a_page() {
+        let hint = |text: &str| wrong_input_hint(text, Err(UnsupportedInput::Simulation));
+        let scenario = r#"{"ringside": 2, "name": "x", "until": "1m", "expect": [{"ingesters": 3}]}"#;
+
+        for text in [format!("```json\n{scenario}\n```"), format!("// Ours\n{scenario}")] {
+            assert_eq!(hint(&text), None, "{text}");
+        }
+        assert!(hint(r#"{"shards":[],"now":"2026-11-22T10:11:36Z"}"#).unwrap().contains("ringside check"));
     }
 
     #[test]

@@ -71,10 +71,13 @@ impl RunLink {
         let value: Value =
             serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
         let version = value.get("ringside");
-        if let Some(version) = version
-            && !matches!(version.as_u64(), Some(1..=RunSpec::LATEST_VERSION))
-        {
-            return Err(LinkError::Version { version: version.to_string().chars().take(20).collect() });
+        match version.map(Value::as_u64) {
+            None | Some(Some(1..=RunSpec::LATEST_VERSION)) => {}
+            Some(None | Some(0)) => {
+                let reason = "the format’s version must be the number 1 or 2, without quotes";
+                return Err(shape_error("ringside", reason.into()));
+            }
+            Some(Some(newer)) => return Err(LinkError::Version { version: newer.to_string() }),
         }
         if version.is_none() || ["name", "until"].iter().any(|key| value.get(key).is_some()) {
             return Ok(Self::new(RunSpec::parse(text)?));

@@ -93,9 +93,8 @@ fn explain_version(version: &str) -> String {
     if version == "2" {
         return "the run has settings or commands of version 2, which only Simulate, figures and `ringside run` open".into();
     }
-    format!(
-        "the file has version {version}, but this page reads versions 1 and 2: reload the page to update it"
-    )
+    let advice = if cfg!(feature = "web") { "reload the page to update it" } else { "update Ringside" };
+    format!("the file has version {version}, but this Ringside reads versions 1 and 2: {advice}")
 }
 
 #[cfg(test)]

@@ -157,8 +157,12 @@ fn invalid_files_give_specific_errors() {
     assert!(error("{").starts_with("file: EOF while parsing"), "{}", error("{"));
     assert!(error("[]").starts_with("scenario: "));
     assert!(
-        error(r#"{"ringside": 3}"#).starts_with("the file has version 3, but this page reads versions 1")
+        error(r#"{"ringside": 3}"#).starts_with("the file has version 3, but this Ringside reads versions 1")
     );
+    for version in [r#""2""#, r#""v1""#, "2.0", "0", "null", "[1]"] {
+        let error = error(&format!(r#"{{"ringside": {version}, "name": "quiet", "until": "30s"}}"#));
+        assert!(error.starts_with("ringside: ") && error.contains("must be the number"), "{error}");
+    }
     assert!(error(r#"{"ringside": 1, "at": "1s"}"#).starts_with("file: missing field `scenario`"));
     assert!(error(r#"{"ringside": 1, "at": 1}"#).starts_with("at: "));
     assert!(error(r#"{"ringside": 1, "at": "now", "scenario": {}}"#).starts_with("at: \"now\""));
