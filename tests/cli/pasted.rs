@@ -45,6 +45,25 @@ fn each_form_is_read_for_what_it_holds() {
 }
 
 #[test]
+fn an_error_beside_pods_or_a_ring_is_read_however_it_is_written() {
+    let pods = "NAME     READY   STATUS    RESTARTS   AGE\nloki-0   1/1     Running   0          2d\n";
+    let error = "at least 2 live replicas required, could only find 1";
+    let log_line = format!("level=warn caller=logging.go:128 msg=\"{error}\"");
+
+    for page in [pods.to_owned(), read("pods.yaml"), read("table-cells.txt")] {
+        for line in [format!("# {log_line}"), format!("Grafana says: {error}")] {
+            let answer = check(&["-"], &format!("{page}\n{line}\n"));
+            assert!(answer.contains("1 log"), "{line}: {answer}");
+        }
+    }
+    for text in
+        [format!("{pods}    {log_line}\n"), format!("{error}\n{pods}"), format!("{pods}\n# {log_line}")]
+    {
+        assert!(check(&["-"], &text).starts_with("ACT NOW"), "{text}");
+    }
+}
+
+#[test]
 fn a_frame_changes_no_answer() {
     for text in ["rings.txt", "pods.txt", "pods.yaml", "table-blank-lines.txt"].map(read) {
         let fenced = format!("We see this:\n```text\n{text}```\nAny idea?\n");

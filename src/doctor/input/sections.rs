@@ -49,12 +49,16 @@ pub(crate) fn split(bytes: &[u8]) -> Option<Vec<String>> {
     }
     let (mut configs, mut pages, mut rest) = (Vec::new(), Vec::new(), String::new());
     let mut line_count = 0;
+    let mut has_stray_message = false;
     for section in sections {
         let content = if section[0].0 == LineKind::Log { String::new() } else { unindent(section) };
         let blank_lines = "\n".repeat(section.len());
         if let Some(page) = as_page(&content) {
-            pages.push(page);
-            rest += &blank_lines;
+            let is_stray = stray_message_test(&content);
+            let own_lines: Vec<_> = section.iter().copied().filter(|(_, line)| !is_stray(line)).collect();
+            has_stray_message |= own_lines.len() < section.len();
+            pages.push(as_page(&unindent(&own_lines)).unwrap_or(page));
+            rest.extend(section.iter().map(|(_, line)| if is_stray(line) { *line } else { "\n" }));
         } else if section.len() < lines.len()
             && has_config_section(&content)
             && config::examine(&content).is_ok()
@@ -66,10 +70,11 @@ pub(crate) fn split(bytes: &[u8]) -> Option<Vec<String>> {
         }
         line_count += section.len();
     }
-    if pages == [text] || pages.is_empty() && configs.is_empty() {
+    if pages == [text] && !has_stray_message || pages.is_empty() && configs.is_empty() {
         return None;
     }
-    let has_log = rest.lines().any(is_log_line)
+    let has_log = has_stray_message
+        || rest.lines().any(is_log_line)
         || Catalogue::embedded().matcher.find_from(rest.as_bytes(), 0).is_some();
     // A configuration's parser skips prose by itself, and so can write a diff for the user's own text.
     if !has_log && pages.is_empty() {
@@ -124,6 +129,24 @@ fn unindent(lines: &[(LineKind, &str)]) -> String {
         lines.iter().filter_map(|(_, line)| line.find(|c: char| c != '>' && !c.is_ascii_whitespace()));
     let indent = indents.min().unwrap_or(0);
     lines.iter().map(|(_, line)| line.get(indent..).filter(|rest| !rest.is_empty()).unwrap_or("\n")).collect()
+}
+
+/// Tells the lines that were pasted with a page, such as a client's error or a log line after a `#`, from its own.
+fn stray_message_test(page: &str) -> impl Fn(&str) -> bool + use<> {
+    // A pod's description quotes the last words of its container, and a failed request has an error as its body.
+    let quotes_messages = page.contains("Containers:") || page.contains("kind: Pod");
+    let has_failed_requests = page.contains("==> ") || page.contains("\nHTTP/") || page.starts_with("HTTP/");
+    move |line| {
+        let text = line.trim().trim_start_matches(['#', ' ']);
+        if quotes_messages && line.starts_with(' ') || text.starts_with(['"', '<', '|']) {
+            return false;
+        }
+        let is_own = has_failed_requests
+            || text.starts_with('{')
+            || text.starts_with(KUBECTL_ERROR_PREFIX)
+            || ["  ", "\t"].iter().any(|gap| text.contains(gap));
+        is_log_line(text) || !is_own && Catalogue::embedded().matcher.find_from(text.as_bytes(), 0).is_some()
+    }
 }
 
 fn as_page(text: &str) -> Option<String> {
