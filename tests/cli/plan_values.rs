@@ -101,6 +101,14 @@ fn no_change_of_values_is_wrongly_safe_or_wrongly_blocked() {
 }
 
 #[test]
+fn one_file_with_a_strategy_that_is_not_simulated_gets_no_verdict() {
+    for case in ["max-unavailable", "partition"] {
+        let (status, text) = run(&fixtures("changes").join(case), "plan old.yaml --json", "");
+        assert!(status == 3 && text.contains("Can’t tell: the ingesters restart"), "{case}: {text}");
+    }
+}
+
+#[test]
 fn a_change_to_1_ingester_gets_the_same_answer_in_every_form() {
     let headline = |files: &str| {
         let (status, text) = run_form(&format!("plan {files}"));

@@ -33,6 +33,12 @@ pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
     questions::apply_doubts(&mut concerns, &comparison.doubts, &comparison.gate);
+    // Only fatal concerns decide the verdict on a single file.
+    if comparison.old.is_none() {
+        for concern in concerns.iter_mut().filter(|concern| concern.key == questions::UNREAD_SETTING_KEY) {
+            concern.is_fatal = true;
+        }
+    }
     // What wasn't read stays a question, however little is known about the rest.
     if !concerns.iter().any(|concern| concern.key == "template") || comparison.gate.accepts("template") {
         concerns.extend(unanalyzed_difference(comparison));

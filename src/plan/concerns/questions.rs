@@ -11,6 +11,7 @@ use crate::plan::gate::{Gate, Scope};
 use crate::plan::step::Step;
 
 pub(in crate::plan) const OTHER_FILES_KEY: &str = "other-files";
+pub(in crate::plan) const UNREAD_SETTING_KEY: &str = "unread-setting";
 
 const WITH_HELM: Step = Step::run(
     "ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION",
@@ -113,7 +114,7 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
             WITH_HELM,
         ),
         Doubt::UnreadSetting(key) => (
-            "unread-setting",
+            UNREAD_SETTING_KEY,
             format!("the ingesters restart, and the plan doesn’t take {key} into account"),
             "It affects how many restart at once, or whether their recent logs survive.",
             WITH_HELM,

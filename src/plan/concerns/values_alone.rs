@@ -10,6 +10,9 @@ use crate::plan::deployment::{DeployedCluster, RolloutStrategy, is_excerpt};
 use crate::plan::values::facts::Effect;
 
 pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
+    if comparison.old.is_none() {
+        return Vec::from_iter(unread_strategy(comparison));
+    }
     let differs = !comparison.transition.changes.is_empty() || comparison.unanalyzed_change.is_some();
     let Some(old) = comparison.old_values().filter(|_| differs) else { return Vec::new() };
     let new = &comparison.new;
@@ -94,10 +97,20 @@ fn recreate_job(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Opt
     keys.into_iter().find(|key| values.is_truthy(key)).map(Doubt::RecreateJob)
 }
 
-/// A value that makes the ingesters restart in another way than the simulation has it.
-fn unread_setting(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Option<Doubt> {
-    let new = comparison.restarts_pods().then_some(&comparison.new)?;
-    let own = |key: &str| format!("{}.{key}", new.component);
+/// The doubt about a single file of values, which is about how its ingesters restart.
+fn unread_strategy(comparison: &ClusterComparison) -> Option<Doubt> {
+    let cluster = comparison.restarts_pods().then_some(&comparison.new)?;
+    if cluster.installation.is_some() || cluster.report.flavour != ConfigFlavour::Helm {
+        return None;
+    }
+    let values = ChartValues::parse(&cluster.text)?;
+    let differs = |(key, value): &(String, &str)| values.text_at(key).is_some_and(|actual| actual != *value);
+    simulated_strategy(comparison).into_iter().find(differs).map(|(key, _)| Doubt::UnreadSetting(key))
+}
+
+/// The keys that decide how the ingesters restart, with the values that the simulation assumes.
+fn simulated_strategy(comparison: &ClusterComparison) -> Vec<(String, &'static str)> {
+    let own = |key: &str| format!("{}.{key}", comparison.new.component);
     let mut simulated = vec![(own("kind"), "StatefulSet")];
     if comparison.strategy == RolloutStrategy::Rolling {
         for section in [own("strategy"), own("updateStrategy"), "defaults.strategy".to_owned()] {
@@ -106,6 +119,14 @@ fn unread_setting(comparison: &ClusterComparison, values: &ChartValues<'_>) -> O
             simulated.push((format!("{section}.rollingUpdate.maxUnavailable"), "1"));
         }
     }
+    simulated
+}
+
+/// A value that makes the ingesters restart in another way than the simulation has it.
+fn unread_setting(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Option<Doubt> {
+    let new = comparison.restarts_pods().then_some(&comparison.new)?;
+    let own = |key: &str| format!("{}.{key}", new.component);
+    let mut simulated = simulated_strategy(comparison);
     if !new.flushes_on_shutdown() && new.is_persistent {
         simulated.extend([(own("persistence.type"), "pvc"), (own("persistence.inMemory"), "false")]);
     }

@@ -9,6 +9,7 @@ use crate::base::time::DurationStyle;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
+use crate::plan::concerns::questions::UNREAD_SETTING_KEY;
 use crate::plan::concerns::{Concern, describe_removal};
 use crate::plan::context::MissingOld;
 use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
@@ -178,7 +179,8 @@ fn evaluate_single_file(
     let new = &comparison.new;
     let context = &comparison.context;
     let fatal: Vec<_> = concerns.iter().filter(|concern| concern.is_fatal).cloned().collect();
-    if (context.loki_error.is_some() || context.missing_old.is_some())
+    let is_restart_unknown = fatal.iter().any(|concern| concern.key == UNREAD_SETTING_KEY);
+    if (context.loki_error.is_some() || context.missing_old.is_some() || is_restart_unknown)
         && let Some(main) = main_concern(&fatal, &comparison.gate)
     {
         return judge_concerns(main, &fatal, &comparison.gate);
