@@ -144,7 +144,8 @@ fn investigating_first_beats_restarting_everything() {
     let (mut investigate_secs, mut restart_secs, mut do_nothing_secs, mut best_secs) = (0, 0, 0, 0);
     let mut unsolved = Vec::new();
     let tries_all_actions = seeds_from_env().is_some();
-    for seed in seeds_from_env().unwrap_or(1..sweep::size(7, 31)) {
+    let sample = sweep::numbers(6, 30);
+    for seed in seeds_from_env().unwrap_or(sample.start + 1..sample.end + 1) {
         let level = Difficulty::ALL[(seed % 3) as usize];
         let mut drill = Drill::generate(level, seed).unwrap();
         let action = choose_from_symptoms(&mut drill);

@@ -108,8 +108,7 @@ fn diagnoses_of_recorded_clusters_match_their_snapshots() {
 
 #[test]
 fn diagnoses_of_simulated_clusters_match_their_snapshots() {
-    let cases =
-        (0..sweep::size(5, 40)).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
+    let cases = sweep::numbers(5, 40).map(|seed| (format!("seed {seed:02}"), diagnose_random_cluster(seed)));
     assert_sampled_snapshots("doctor/simulated", cases);
 }
 
