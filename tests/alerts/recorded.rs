@@ -1,11 +1,11 @@
 //! The rules on the metrics of real Loki processes under Kubernetes. Each file in `tests/fixtures/metrics/` has the
 //! series that the rules use, scraped every 15 seconds.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 
-use crate::promtool::{self, INTERVAL, Series, with_labels};
+use crate::promtool::{self, Firing, INTERVAL, Series, with_labels};
 
 #[derive(Deserialize)]
 struct Recording {
@@ -19,8 +19,7 @@ struct Target {
     series: Series,
 }
 
-/// The first and the last second at which each alert fires.
-fn firing_spans(name: &str) -> BTreeMap<String, (u64, u64)> {
+fn firings(name: &str) -> BTreeSet<Firing> {
     let path = format!("{}/tests/fixtures/metrics/{name}.json", env!("CARGO_MANIFEST_DIR"));
     let recording: Recording = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
     let mut all_series = Series::new();
@@ -29,8 +28,13 @@ fn firing_spans(name: &str) -> BTreeMap<String, (u64, u64)> {
         let labels = labels.join(",");
         all_series.extend(series.into_iter().map(|(series, values)| (with_labels(&series, &labels), values)));
     }
+    promtool::firings(name, &all_series, (recording.samples - 1) * INTERVAL)
+}
+
+/// The first and the last second at which each alert fires.
+fn firing_spans(name: &str) -> BTreeMap<String, (u64, u64)> {
     let mut spans = BTreeMap::new();
-    for firing in promtool::firings(name, &all_series, (recording.samples - 1) * INTERVAL) {
+    for firing in firings(name) {
         spans.entry(firing.alert).or_insert((firing.at, 0)).1 = firing.at;
     }
     spans
@@ -53,9 +57,15 @@ fn real_rollouts_with_short_gaps_or_none_are_silent() {
     }
 }
 
-/// From 654 s to the end, two of three processes were dead, and each query hung until its client gave up.
+/// From 330 s to 600 s, every request to loki-3 failed. From 654 s to the end, two of three processes were dead, and
+/// each query hung until its client gave up. An alert takes up to 30 s to resolve.
 #[test]
-fn queries_that_hang_page_too() {
-    let spans = firing_spans("hanging-queries");
-    assert!(spans["LokiRingQueriesFailing"].1 > 950, "{spans:?}");
+fn two_outages_in_a_row_are_all_that_pages_and_queries_that_hang_page_too() {
+    let outages = [330..=630, 654..=990];
+    let pages: Vec<_> = firings("hanging-queries").into_iter().filter(|firing| firing.pages).collect();
+    let causes: BTreeSet<_> =
+        pages.iter().map(|page| outages.iter().position(|outage| outage.contains(&page.at))).collect();
+
+    assert_eq!(causes, BTreeSet::from([Some(0), Some(1)]));
+    assert!(pages.iter().any(|page| page.alert == "LokiRingQueriesFailing" && page.at > 950), "{pages:?}");
 }

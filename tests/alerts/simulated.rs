@@ -87,7 +87,9 @@ fn the_published_table_is_what_promtool_says() {
 fn every_outage_that_the_ring_causes_pages_within_5_minutes() {
     let outages =
         REHEARSED.iter().filter(|outage| outage.is_caused_by_ring && outage.result.first_error.is_some());
-    assert!(outages.clone().count() >= 10);
+    let page = include_str!("../../docs/accuracy.md");
+    assert!(page.contains(&format!("against {} simulated faults", REHEARSED.len())));
+    assert!(page.contains(&format!("for all {} simulated outages", outages.clone().count())));
     for outage in outages {
         assert!(outage.result.page.as_ref().is_some_and(|(_, at)| *at <= MAX_SECONDS_TO_PAGE), "{outage:?}");
     }

@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its program has failed")]
 
+mod accuracy;
 #[cfg(unix)]
 mod action;
 #[cfg(unix)]

@@ -15,6 +15,7 @@ use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
 use crate::simulator::setup::shape::Strategy;
 
 const ACCURACY_PAGE: &str = include_str!("../../../docs/accuracy.md");
+const README: &str = include_str!("../../../README.md");
 /// The streams in each push of the real runs.
 const STREAMS_PER_PUSH: usize = 20;
 
@@ -87,7 +88,7 @@ fn count_requests(outcome: &RolloutOutcome, slow: Duration, gaps: &[service_gaps
 
 fn is_close(predicted: &Counts, measured: &Counts) -> bool {
     let pairs = [(predicted.pushes, measured.pushes), (predicted.queries, measured.queries)];
-    pairs.into_iter().all(|(a, b)| a.abs_diff(b) <= 10.max(a.max(b) / 4))
+    pairs.into_iter().all(|(predicted, measured)| predicted.abs_diff(measured) <= 10.max(measured / 4))
 }
 
 fn table_row(name: &str, predicted: &Counts, measured: &Counts) -> String {
@@ -98,14 +99,24 @@ fn table_row(name: &str, predicted: &Counts, measured: &Counts) -> String {
 
 #[test]
 fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
+    let runs = real_runs();
     let mut rows = Vec::new();
-    for run in real_runs() {
+    let mut miss_count = 0;
+    for run in &runs {
         let predicted = run.predict();
         let name = format!("{}{}", run.name, if run.overloaded { " (overloaded)" } else { "" });
         let row = table_row(&name, &predicted, &run.measured);
         assert!(run.overloaded || is_close(&predicted, &run.measured), "{row}");
+        miss_count += usize::from(!is_close(&predicted, &run.measured));
         rows.push(row);
     }
+    let overloaded_count = runs.iter().filter(|run| run.overloaded).count();
+    // The next test has one more run.
+    let calm_count = runs.len() - overloaded_count + 1;
+    assert!(ACCURACY_PAGE.contains(&format!("In the {calm_count} runs during which")));
+    assert!(ACCURACY_PAGE.contains(&format!("In {miss_count} of the {overloaded_count} overloaded runs")));
+    assert!(README.contains(&format!("[{calm_count} real rollouts]")));
+
     let table = rows.join("\n");
     assert!(ACCURACY_PAGE.contains(&table), "docs/accuracy.md needs these rows:\n{table}");
 }

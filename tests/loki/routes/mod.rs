@@ -12,8 +12,10 @@ use ringside::whatif::WhatIfQuery;
 use ringside_engine::internal::RunAction;
 use workloads::Workloads;
 
-/// The real ring has other tokens, and the client only has some streams.
-const SHARE_TOLERANCE: f64 = 0.1;
+/// Where the model predicts no hidden line, the worst that was seen is one line in two answers, which took 8 s. A
+/// third answer would make that 12 s.
+const MAX_UNPREDICTED_LINES: usize = 1;
+const UNPREDICTED_TIME_LIMIT: Duration = Duration::from_secs(12);
 
 #[allow(clippy::print_stdout, reason = "the manual quotes these results")]
 fn assert_route_is_safe(name: &str, settings: &str) {
@@ -34,12 +36,11 @@ fn assert_route_is_safe(name: &str, settings: &str) {
     assert!(words.is_safe());
     assert!(seen.failures.is_empty() && seen.lost_lines == 0 && seen.answers_without_earlier_lines == 0);
     match words.hidden {
-        Some(hidden) => {
-            assert!(seen.worst_share <= hidden.share + SHARE_TOLERANCE && seen.incomplete_for <= hidden.lasts)
-        }
-        // The page warns of lines that arrive just as a pod stops.
+        Some(hidden) => assert!(seen.worst_share <= hidden.share && seen.incomplete_for <= hidden.lasts),
+        // The model misses a line that arrives just as a pod stops.
         None if script.stages.iter().flat_map(|stage| &stage.actions).any(restarts_ingesters) => {
-            assert!(seen.worst_share <= SHARE_TOLERANCE);
+            assert!(seen.most_missing_lines <= MAX_UNPREDICTED_LINES);
+            assert!(seen.incomplete_for < UNPREDICTED_TIME_LIMIT);
         }
         None => assert_eq!(seen.most_missing_lines, 0),
     }
@@ -87,5 +88,7 @@ fn without_the_waits_earlier_lines_are_hidden() {
     let seen = client.finish();
     println!("no-waits\n  seen {seen:?}");
 
-    assert!(seen.answers_without_earlier_lines > 0 && seen.lost_lines == 0);
+    // It was 66 of 69 answers.
+    assert!(seen.answers_without_earlier_lines * 10 >= seen.answers * 9);
+    assert_eq!(seen.lost_lines, 0);
 }

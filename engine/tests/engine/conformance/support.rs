@@ -6,10 +6,27 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use ringside_engine::base::text::plural;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, Operation, RingConfig};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
+
+/// How many cases of each file must run.
+const CASE_COUNTS: [(&str, usize); 12] = [
+    ("memberlist_formulas", 1662),
+    ("merge", 379),
+    ("ownership", 630),
+    ("quorum", 1233),
+    ("replication_set_for_op", 1488),
+    ("ring_get", 3600),
+    ("rings", 52),
+    ("shuffle_raw", 138),
+    ("shuffle_shard", 2710),
+    ("spread_min_tokens", 108),
+    ("token_for", 293),
+    ("wire", 12),
+];
 
 /// Counts the cases of one test vector file, and collects their failures.
 pub(super) struct VectorChecker {
@@ -59,6 +76,18 @@ impl VectorChecker {
             first_failures.join("\n")
         );
         assert!(case_count > 0, "{name}.json has no cases");
+        let has_other_vectors = std::env::var_os("RINGSIDE_VECTORS").is_some();
+        assert!(has_other_vectors || CASE_COUNTS.contains(&(name, case_count)), "{name}.json: {case_count}");
+    }
+}
+
+#[test]
+fn as_many_cases_run_as_the_docs_say() {
+    let total: u64 = CASE_COUNTS.iter().map(|(_, count)| *count as u64).sum();
+    let claim = format!("all {}", plural(total, "test case"));
+
+    for page in [include_str!("../../../../README.md"), include_str!("../../../../docs/accuracy.md")] {
+        assert!(page.contains(&claim), "the docs must say: {claim}");
     }
 }
 

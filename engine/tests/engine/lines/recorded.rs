@@ -9,6 +9,8 @@ use ringside_engine::internal::{CopyPlace, Fate, LineAccount, LineState, Outcome
 
 use super::recording::{Recording, stream_keys};
 
+const ACCURACY_PAGE: &str = include_str!("../../../../docs/accuracy.md");
+
 /// The runs in which answers differ from ours: how many, and why.
 const KNOWN_DIFFERENCES: &[(&str, usize, &str)] = &[
     (
@@ -129,16 +131,22 @@ fn is_missing(fate: &Fate, used_pods: &[u32]) -> bool {
     }
 }
 
+#[track_caller]
+fn assert_published(text: &str) {
+    assert!(ACCURACY_PAGE.contains(text), "docs/accuracy.md must say: {text}");
+}
+
 #[test]
 fn exactly_the_streams_that_loki_lost_are_lost() {
     for Replay { name, lost: [ours, lokis], .. } in &*REPLAYS {
         assert_eq!(ours, lokis, "{name}");
     }
     assert!(REPLAYS.iter().filter(|replay| !replay.lost[1].is_empty()).count() >= 5);
+    assert_published(&format!("replay {} runs", REPLAYS.len()));
 }
 
 #[test]
-fn in_98_percent_of_incomplete_answers_exactly_our_streams_are_missing() {
+fn as_many_answers_differ_from_ours_as_the_docs_say() {
     for Replay { name, incomplete_count, differences, gap_end, .. } in &*REPLAYS {
         println!(
             "{name}: {incomplete_count} incomplete answers, differences at {differences:?}, gap end {gap_end:?}"
@@ -150,8 +158,12 @@ fn in_98_percent_of_incomplete_answers_exactly_our_streams_are_missing() {
     }
     let total: usize = REPLAYS.iter().map(|replay| replay.incomplete_count).sum();
     let differing: usize = REPLAYS.iter().map(|replay| replay.incomplete_difference_count).sum();
-    println!("{differing} of {total} differ");
-    assert!(total > 700 && differing * 50 <= total);
+    let all_differing: usize = REPLAYS.iter().map(|replay| replay.differences.len()).sum();
+    assert_published(&format!("Of Loki's {total} incomplete results, {} matched", total - differing));
+    assert_published(&format!(
+        "The other {differing} matched none, and neither did {} complete results. All {all_differing} came",
+        all_differing - differing
+    ));
 }
 
 #[test]
@@ -163,10 +175,10 @@ fn lines_that_no_answer_lacked_are_safe_throughout() {
 }
 
 #[test]
-fn the_end_of_each_gap_that_the_index_closes_is_predicted_within_a_minute() {
+fn the_end_of_each_gap_that_the_index_closes_is_predicted_within_10_seconds() {
     let ends: Vec<_> = REPLAYS.iter().filter_map(|replay| Some((&replay.name, replay.gap_end?))).collect();
-    assert!(ends.len() >= 7, "{ends:?}");
-    assert!(ends.iter().all(|(_, [predicted, measured])| (predicted - measured).abs() <= 60.0), "{ends:?}");
+    assert_published(&format!("In {} cases, lines were hidden", ends.len()));
+    assert!(ends.iter().all(|(_, [predicted, measured])| (predicted - measured).abs() <= 10.0), "{ends:?}");
 }
 
 #[test]

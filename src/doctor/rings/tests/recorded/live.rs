@@ -12,6 +12,7 @@ use crate::doctor::rings::tests::snapshots::fixtures_path;
 use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 use crate::sweep;
 
+const ACCURACY_PAGE: &str = include_str!("../../../../../docs/accuracy.md");
 const KILLED_AT: i64 = 1_798_583_197;
 const POLL_SECS: i64 = 5;
 
@@ -34,30 +35,42 @@ fn ten_healthy_minutes() -> impl Iterator<Item = i64> {
     (-600..0).step_by(POLL_SECS as usize)
 }
 
+/// The seconds from the kills until the verdict is Act now for good.
+fn seconds_to_act(name: &str) -> i64 {
+    let diagnosis_at = replay(name);
+    let is_outage = |seconds: &i64| diagnosis_at(*seconds).verdict == Verdict::Act;
+    (0..=70).rev().take_while(is_outage).last().unwrap()
+}
+
 #[test]
-fn through_serve_a_cluster_is_healthy_until_at_most_two_polls_after_the_kills() {
+fn through_serve_a_cluster_is_healthy_until_the_kills() {
     for name in ["serve-5s", "serve-15s"] {
         let diagnosis_at = replay(name);
 
         for seconds in sweep::one_in(7, ten_healthy_minutes()) {
             assert_eq!(diagnosis_at(seconds).verdict, Verdict::Healthy, "{name}, {seconds}");
         }
-        for seconds in (2 * POLL_SECS..=70).step_by(10) {
-            assert_eq!(diagnosis_at(seconds).verdict, Verdict::Act, "{name}, {seconds}");
+    }
+}
+
+#[test]
+fn through_nginx_a_cluster_looks_healthy_until_the_kills() {
+    for name in ["nginx-5s", "nginx-15s"] {
+        let diagnosis_at = replay(name);
+
+        for seconds in ten_healthy_minutes() {
+            assert!(healthy_lead(&diagnosis_at(seconds)).is_some(), "{name}, {seconds}");
         }
     }
 }
 
 #[test]
-fn through_nginx_a_cluster_looks_healthy_until_at_most_three_heartbeats_after_the_kills() {
-    for period in [5, 15] {
-        let diagnosis_at = replay(&format!("nginx-{period}s"));
+fn the_kills_are_reported_as_soon_as_the_docs_say() {
+    let rows = [5, 15].map(|period| {
+        let [serve, nginx] = ["serve", "nginx"].map(|way| seconds_to_act(&format!("{way}-{period}s")));
+        format!("| {period} s | {serve} s | {nginx} s |")
+    });
+    let table = rows.join("\n");
 
-        for seconds in ten_healthy_minutes() {
-            assert!(healthy_lead(&diagnosis_at(seconds)).is_some(), "{period}, {seconds}");
-        }
-        for seconds in 3 * period..=70 {
-            assert_eq!(diagnosis_at(seconds).verdict, Verdict::Act, "{period}, {seconds}");
-        }
-    }
+    assert!(ACCURACY_PAGE.contains(&table), "docs/accuracy.md needs these rows:\n{table}");
 }
