@@ -7,6 +7,7 @@
 
 #![allow(dead_code, reason = "no test program needs all of it")]
 
+use std::collections::BTreeSet;
 use std::env;
 use std::ops::Range;
 
@@ -37,11 +38,25 @@ fn window(length: u64, full: u64, offset: u64) -> Range<u64> {
 }
 
 /// `RINGSIDE_SEEDS` overrides both counts with another, or with a range such as `95..96`.
-pub(crate) fn seeds(sample: u64, full: u64) -> Range<u64> {
-    let Ok(setting) = env::var("RINGSIDE_SEEDS") else { return numbers(sample, full) };
+fn chosen_seeds() -> Option<Range<u64>> {
+    let setting = env::var("RINGSIDE_SEEDS").ok()?;
     let (from, to) = setting.split_once("..").unwrap_or(("0", &setting));
-    let parse = |number: &str| number.parse().expect("RINGSIDE_SEEDS is a count or a range");
-    parse(from)..parse(to)
+    let parse = |number: &str| number.parse::<u64>().expect("RINGSIDE_SEEDS is a count or a range");
+    Some(parse(from)..parse(to))
+}
+
+pub(crate) fn seeds(sample: u64, full: u64) -> Range<u64> {
+    chosen_seeds().unwrap_or_else(|| numbers(sample, full))
+}
+
+/// The same at every offset, for a check of all cases together, such as a share. Not every sample would pass that.
+pub(crate) fn fixed_seeds(sample: u64, full: u64) -> Range<u64> {
+    chosen_seeds().unwrap_or(0..size(sample, full))
+}
+
+/// For a test that checks each case, and also the fixed ones together.
+pub(crate) fn fixed_and_other_seeds(sample: u64, full: u64) -> BTreeSet<u64> {
+    fixed_seeds(sample, full).chain(seeds(sample, full)).collect()
 }
 
 /// Every `n`th case in a sample.
