@@ -77,7 +77,8 @@ impl Renderer<'_> {
             Action::Ready => Some(self.fetch_readiness()),
             Action::Memberlist => Some(self.fetch("memberlist", "")),
             Action::MemberNames => {
-                Some(self.fetch("memberlist", ACCEPT_JSON) + " | jq -r '.SortedMembers[] | .Name, .Addr'")
+                let filter = "{SortedMembers: [.SortedMembers[] | {Name, Addr}]}";
+                Some(format!("{} | jq '{filter}'", self.fetch("memberlist", ACCEPT_JSON)))
             }
             Action::Config => Some(self.fetch("config", "")),
             Action::ClusterLabel => config("grep cluster_label"),
@@ -264,7 +265,11 @@ impl Renderer<'_> {
     /// Loki gives the reason with status 503, and kubectl only shows the body of an error in its debug output.
     fn fetch_readiness(&self) -> String {
         let fetch = self.fetch("ready", "");
-        if self.uses_proxy() { format!("{fetch} -v=8 2>&1 | grep -A 4 'Response Body'") } else { fetch }
+        if self.uses_proxy() {
+            format!("{fetch} -v=8 2>&1 | grep -A 4 -E '^ready|Response Body'")
+        } else {
+            fetch
+        }
     }
 
     fn forget(&self) -> String {

@@ -6,6 +6,7 @@ use serde::de::IgnoredAny;
 use serde_json::Deserializer;
 
 use crate::base::time::WallTime;
+use crate::cluster::platform::is_valid_pod_name;
 
 /// Splits a text into the responses that were saved or pasted one after the other: `curl -i` output, JSON
 /// documents, metrics, and sections under a heading such as `==> loki-1 <==`.
@@ -130,6 +131,15 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
     let is_heading =
         line.starts_with("==> ") || below.starts_with('{') || below.starts_with(KUBECTL_ERROR_PREFIX);
     (is_name && is_heading).then_some((name, rest))
+}
+
+/// The pod in `kubectl get --raw …/pods/POD:3100/proxy/…`, if that command was copied above its output.
+pub(crate) fn pod_in_command(text: &str) -> Option<&str> {
+    const MAX_COMMAND_LINES: usize = 3;
+
+    let line = text.trim_start().lines().take(MAX_COMMAND_LINES).find(|line| line.contains("/proxy/"))?;
+    let (_, path) = line.split_once("/pods/")?;
+    path.split([':', '/']).next().filter(|pod| is_valid_pod_name(pod) && *pod != "POD")
 }
 
 /// The prefix of kubectl's message when the Kubernetes API server returns an error.

@@ -192,8 +192,8 @@ fn check_token_count(Pair { config, name, page, .. }: Pair<'_>) -> Option<Config
 
 /// Reports ring errors in the log as resolved if the ring is healthy.
 fn check_past_errors(ring: RingObservation<'_>, log: &LogFacts) -> Option<ConfigFinding> {
-    const RING_ERRORS: [&str; 4] =
-        ["empty ring", "too many unhealthy instances in the ring", "live replicas required", "fast-join"];
+    const RING_ERRORS: [&str; 3] =
+        ["empty ring", "too many unhealthy instances in the ring", "live replicas required"];
     let is_logged = |error: &&&str| log.words.iter().any(|line| line.contains(**error));
     let error = RING_ERRORS.iter().find(is_logged)?;
     ring.is_calm.then(|| build_finding("LOG-PAST", None, &[("error", &format!("{error:?}"))]))
@@ -405,12 +405,12 @@ mod tests {
             triggered_rules(config, Some(HEALTHY_PAGE), Some(&log_with_line("err=\"empty ring\""))),
             expected
         );
-        let fast_join_log = log_with_line("msg=\"fast-joining node failed\"");
-        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&fast_join_log)), expected);
-        assert_eq!(triggered_rules(config, None, Some(&fast_join_log)), []);
+        let empty_ring_log = log_with_line("msg=x err=\"empty ring\"");
+        assert_eq!(triggered_rules(config, Some(HEALTHY_PAGE), Some(&empty_ring_log)), expected);
+        assert_eq!(triggered_rules(config, None, Some(&empty_ring_log)), []);
         let page = ring::parse(HEALTHY_PAGE).unwrap();
         let unhealthy = RingObservation { page: &page, now: page.now.unwrap(), is_calm: false };
-        assert_eq!(compare(None, Some(unhealthy), Some(&fast_join_log)), []);
+        assert_eq!(compare(None, Some(unhealthy), Some(&empty_ring_log)), []);
     }
 
     #[test]

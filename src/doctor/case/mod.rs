@@ -18,9 +18,10 @@ pub use diagnosis::CheckResult;
 
 use super::config::setup::{SetupFile, examine_setup};
 use super::config::{ConfigReport, NamedConfigReport};
+use super::input::excerpt::Excerpt;
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
-use super::input::kind::InputKind;
+use super::input::kind::{InputKind, as_excerpt};
 use super::input::unsupported::UnsupportedInput;
 use super::input::{archive, file};
 use super::logs::{LineVerdicts, LogAnalyzer, LogReport, ObservedLine};
@@ -143,6 +144,8 @@ impl ClusterInputs<'static> {
         if recording::looks_like_recording(text) {
             let period = gather::add_recorded_sources(&mut self.witnesses, text)?;
             self.census.heartbeat_period = self.census.heartbeat_period.max(period);
+        } else if let Some(excerpt) = as_excerpt(text) {
+            self.add_excerpt(excerpt);
         } else if !gather::add_pages(&mut self.witnesses, name, text) {
             // Nothing could be added. Parsing the text again yields the error to report.
             pasted::parse(text)?;
@@ -175,6 +178,12 @@ impl<'a> ClusterInputs<'a> {
         Self { census, ..self }
     }
 
+    pub(crate) fn add_excerpt(&mut self, excerpt: Excerpt) {
+        if !self.census.excerpts.contains(&excerpt) {
+            self.census.excerpts.push(excerpt);
+        }
+    }
+
     pub fn is_empty(&self) -> bool {
         self.configs.is_empty() && self.has_only_configs()
     }
@@ -182,7 +191,8 @@ impl<'a> ClusterInputs<'a> {
     /// Whether there are no responses and no logs. Otherwise only the findings about configs that need action
     /// are part of the diagnosis.
     pub fn has_only_configs(&self) -> bool {
-        self.witnesses.is_empty() && self.log_analyzer.is_none() && self.log_report.is_none()
+        let has_log = self.log_analyzer.is_some() || self.log_report.is_some();
+        self.witnesses.is_empty() && self.census.excerpts.is_empty() && !has_log
     }
 
     pub fn configs(&self) -> &[NamedConfigReport] {

@@ -153,6 +153,8 @@ finding_kinds! {
         /// Something on the way to the processes, such as a login, kept their rings from being read. Or a file
         /// couldn't be read.
         Unread = "unread",
+        /// The output of a suggested command, with too little in it for a verdict.
+        Excerpt = "excerpt",
     }
 }
 

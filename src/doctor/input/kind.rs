@@ -1,6 +1,7 @@
 //! Detects the kind of a pasted or dropped input: a log, a config or a "page", which is the response of one
 //! of Loki's HTTP endpoints. The user can correct the result.
 
+use super::excerpt::Excerpt;
 use super::unsupported::{MAX_SNIFF_BYTES, UnsupportedInput};
 use super::{archive, unsupported};
 use crate::cluster::endpoints::response::SavedResponse;
@@ -106,11 +107,15 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     if has_log_line(sample) {
         return Ok(InputKind::Log);
     }
+    let whole_text = std::str::from_utf8(bytes).ok().filter(|_| is_whole);
+    let excerpt = whole_text.and_then(as_excerpt);
+    if excerpt == Some(Excerpt::Settings) {
+        return Ok(InputKind::Page);
+    }
     // A config with a syntax error still counts as a config, so that the error can be reported with its line.
     if has_config_section(sample) {
         return Ok(InputKind::Config);
     }
-    let whole_text = std::str::from_utf8(bytes).ok().filter(|_| is_whole);
     let is_config = whole_text.is_some_and(|text| match config::examine(text) {
         Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
@@ -118,13 +123,20 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     });
     Ok(if is_config {
         InputKind::Config
-    } else if is_non_log_json(sample) {
-        // Treat it as an endpoint response, because that parser gives the best error message for malformed
-        // JSON.
+    } else if excerpt.is_some() || is_non_log_json(sample) {
+        // Other JSON counts as an endpoint response, because that parser gives the best error message.
         InputKind::Page
     } else {
         InputKind::Log
     })
+}
+
+/// What a whole text is an excerpt of, unless it can be read as a response or a log.
+pub(crate) fn as_excerpt(text: &str) -> Option<Excerpt> {
+    if text.len() > MAX_SNIFF_BYTES || is_endpoint_response(text.trim_start()) || has_log_line(text) {
+        return None;
+    }
+    Excerpt::parse(text)
 }
 
 /// Returns a hint on where to open a text that was passed to a command that only accepts `expected`. Returns

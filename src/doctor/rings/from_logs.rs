@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 use std::time::Duration;
 
 use super::installation;
+use super::membership::join;
 use crate::base::time::format_age;
 use crate::cluster::command::Action;
 use crate::doctor::finding::{
@@ -45,10 +46,11 @@ pub(super) fn add_log_findings<'a>(
     evidence: &'a ClusterEvidence<'a>,
     findings: &mut Vec<Diagnostic<'a>>,
 ) {
-    let (mut past, mut current): (Vec<_>, Vec<_>) =
-        report.incidents.iter().cloned().partition(|incident| {
-            incident.verdict().needs_attention() && is_over(incident, evidence, findings)
-        });
+    let is_join_settled = join::settle(report, evidence, findings);
+    let unsettled = report.incidents.iter().filter(|incident| !(is_join_settled && join::is_open(incident)));
+    let (mut past, mut current): (Vec<_>, Vec<_>) = unsettled
+        .cloned()
+        .partition(|incident| incident.verdict().needs_attention() && is_over(incident, evidence, findings));
     // A live check knows better than a log what requests meet now.
     if evidence.census.traffic.is_some() && !evidence.log_failures.do_requests_fail() {
         current.iter_mut().for_each(|incident| incident.consequence.clear());
@@ -56,7 +58,10 @@ pub(super) fn add_log_findings<'a>(
     if current == report.incidents {
         return add_current(Cow::Borrowed(report), evidence, findings);
     }
-    add_current(Cow::Owned(report.with_incidents(current)), evidence, findings);
+    let remaining = report.with_incidents(current);
+    if !(is_join_settled && remaining.has_no_problem()) {
+        add_current(Cow::Owned(remaining), evidence, findings);
+    }
     // During an outage, the past only distracts.
     if findings.iter().any(|finding| finding.verdict == Verdict::Act) {
         return;

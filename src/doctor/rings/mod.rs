@@ -13,6 +13,7 @@
 
 mod checks;
 pub(crate) mod conclusion;
+mod excerpts;
 pub mod facts;
 mod from_logs;
 mod heartbeats;

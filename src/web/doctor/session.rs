@@ -30,8 +30,8 @@ use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use crate::doctor::case::config_causes::render_with_configs;
 use crate::doctor::case::report::NamedConfigReport;
 use crate::doctor::config::setup::{SetupFile, examine_setup};
-use crate::doctor::input::file::is_named_like_dump;
-use crate::doctor::input::file::{UnusableInput, is_named_like_log};
+use crate::doctor::input::excerpt::Excerpt;
+use crate::doctor::input::file::{UnusableInput, is_named_like_dump, is_named_like_log};
 use crate::doctor::input::kind::InputKind;
 use crate::doctor::input::unsupported::UnsupportedInput;
 use crate::doctor::logs::LogReport;
@@ -108,6 +108,7 @@ pub(super) enum FileContent {
     /// A log. It has no content here, because all logs are read together in the background.
     Log,
     Config(Box<SetupFile>),
+    Excerpt(Excerpt),
     Unreadable(ReadFailure),
 }
 

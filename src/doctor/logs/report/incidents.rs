@@ -252,12 +252,18 @@ fn candidate(
         "" => "2 minutes have passed. Then read the log again, with its new lines",
         until => until,
     };
+    // The entry's own scenario recovers, which a pod that has run out of attempts doesn't.
+    let has_given_up = verdict == Verdict::Act
+        && definition.verdict == Rating::Wait
+        && Catalogue::embedded().has_role(&definition.id, EntryRole::UntilJoined);
+    let scenario =
+        if has_given_up { Some("wrong-join-list".to_owned()) } else { definition.scenario.clone() };
     let mut incident = Incident {
         id: definition.id.clone(),
         verdict: verdict.into(),
         routine: verdict == Verdict::Harmless && definition.is_informational(),
         links: definition.links.clone(),
-        scenario: definition.scenario.clone(),
+        scenario,
         versions: definition.versions.clone(),
         until: (verdict == Verdict::Wait).then(|| until.to_owned()),
         waits_for_rings: verdict == Verdict::Wait && definition.waits_for_rings,

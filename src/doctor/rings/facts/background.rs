@@ -16,6 +16,7 @@ use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::services::PodSelection;
 use crate::cluster::traffic::{RequestCounts, TrafficSample};
 use crate::doctor::config::{ConfigReport, ConfigValue};
+use crate::doctor::input::excerpt::Excerpt;
 use crate::doctor::input::file::is_named_like_log;
 
 /// The command that printed a paste is looked for in this many lines at its top.
@@ -64,6 +65,9 @@ pub(crate) struct PodCensus {
     pub(crate) unread_configs: BTreeSet<UnreadConfig>,
     /// The pods that the loop over all pods queried.
     pub(crate) queried: BTreeSet<String>,
+    /// For each file that begins with the command for one pod's endpoint, that pod.
+    pub(crate) asked_in_prompt: BTreeMap<String, String>,
+    pub(crate) excerpts: Vec<Excerpt>,
     /// Where the pods run, according to pasted commands and to logs.
     pub(crate) environment: Environment,
     /// The replicas of the StatefulSets that were listed with the pods.
@@ -83,6 +87,9 @@ impl PodCensus {
         let mut prompts = first_lines.take_while(|line| !line.starts_with('{'));
         if let Some(prompt) = prompts.find_map(Environment::from_prompt) {
             self.add_environment(&prompt);
+        }
+        if let Some(pod) = response::pod_in_command(&text) {
+            self.asked_in_prompt.insert(name.to_owned(), pod.to_owned());
         }
         for response in response::split_responses(&neutralize_commands(&text)) {
             let saved = SavedResponse::parse(response);

@@ -301,7 +301,7 @@ fn precedence(result: &Result<ProcessPages, String>) -> u8 {
 
 /// Derives a process's name from the path of a saved response. If the file is named only after the endpoint,
 /// as in `loki-1/ring.json`, the folder gives the name. An IP address is kept whole.
-fn process_name(path: &str) -> &str {
+pub(crate) fn process_name(path: &str) -> &str {
     let parts = path.rsplit('/').filter(|part| !matches!(*part, "" | "-" | "." | ".."));
     let name = parts.clone().find(|part| !is_named_after_endpoint(part)).or_else(|| parts.clone().next());
     let Some(name) = name else { return "this process" };

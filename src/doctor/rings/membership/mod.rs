@@ -3,6 +3,7 @@
 pub(super) mod absent;
 pub(super) mod counts;
 pub(super) mod duplicates;
+pub(super) mod join;
 pub(super) mod split;
 pub(super) mod structure;
 pub(super) mod transient;

@@ -2,6 +2,7 @@
 //! ones.
 
 mod ask_all;
+mod failed_join;
 mod fault_mixes;
 mod inputs;
 mod lookalikes;
@@ -12,6 +13,7 @@ mod simulated;
 mod situations;
 mod snapshots;
 mod sources;
+mod suggested_commands;
 mod warnings;
 mod whole_cases;
 mod with_configs_and_logs;

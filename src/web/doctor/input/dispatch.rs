@@ -140,7 +140,13 @@ impl ClusterSession {
                 Ok(FileContent::Config(file.decoded_from(&bytes).into()))
             }),
             InputKind::Page => match read_whole(&blob).await {
-                Ok(bytes) => Err(self.add_page_text(&name, &decode(&bytes), is_example).err()?),
+                Ok(bytes) => {
+                    let text = decode(&bytes);
+                    match kind::as_excerpt(&text) {
+                        Some(excerpt) => Ok(FileContent::Excerpt(excerpt)),
+                        None => Err(self.add_page_text(&name, &text, is_example).err()?),
+                    }
+                }
                 Err(failure) => Err(failure),
             },
         };

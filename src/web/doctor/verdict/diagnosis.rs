@@ -95,6 +95,11 @@ impl ClusterSession {
         self.raw_log_report
             .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
         let mut inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
+        for file in &*self.files.read() {
+            if let FileContent::Excerpt(excerpt) = &file.content {
+                inputs.add_excerpt(excerpt.clone());
+            }
+        }
         if inputs.is_empty() {
             return None;
         }
@@ -127,7 +132,7 @@ impl ClusterSession {
             FileContent::Log => {
                 have_logs_stopped || logs.contains(&file.name) && !may_be_unrelated(&file.name)
             }
-            FileContent::Config(_) => false,
+            FileContent::Config(_) | FileContent::Excerpt(_) => false,
             FileContent::Unreadable(failure) => failure.may_matter,
         };
         self.files.with(|files| files.iter().filter(is_unread).map(|file| file.name.clone()).collect())

@@ -1,6 +1,7 @@
 //! Tests My cluster with logs and configs: from a paste to a verdict, and on to a ticket or to the simulator.
 
 mod configs;
+mod failed_join;
 mod large;
 mod reports;
 mod screenshots;

@@ -5,7 +5,8 @@ use std::time::Duration;
 use super::{assumptions_for, query_pods};
 use crate::base::time::Instant;
 use crate::doctor::finding::scenarios::FINDING_SCENARIOS;
-use crate::doctor::rings::diagnose;
+use crate::doctor::rings::tests::situations::diagnose_with_log;
+use crate::doctor::rings::{Verdict, diagnose};
 use crate::sim::Simulation;
 use crate::sim::experiment::catalog;
 
@@ -44,4 +45,28 @@ fn each_linked_scenario_produces_its_finding() {
     for scenario_name in ["single-replica-rf3", "two-of-three-killed", "wal-replay-blackout"] {
         assert!(produces_finding("service", scenario_name), "{scenario_name}");
     }
+}
+
+/// The verdict at the end of the scenario to which the finding about a log links.
+fn verdict_after_scenario_of(log: &str) -> Verdict {
+    let name = diagnose_with_log(&[], "log", log).findings[0].scenario.clone().unwrap();
+    let scenario = catalog::find(&name).unwrap();
+    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    simulation.run_until(Instant::START + scenario.until.0);
+    diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).verdict
+}
+
+#[test]
+fn the_scenario_of_a_failed_attempt_to_join_recovers_unless_the_log_shows_that_the_pod_never_joined() {
+    let error = "failed to fast-join the memberlist cluster at startup";
+    for log in [
+        error,
+        "fast-joining node failed",
+        "memberlist fast-join failed to reach minimum required seed nodes",
+    ] {
+        assert_eq!(verdict_after_scenario_of(log), Verdict::Healthy, "{log}");
+    }
+    let never_joined = include_str!("../../../../../public/samples/doctor/dead-join-list.log");
+    let without_end: Vec<_> = never_joined.lines().filter(|line| !line.contains("cluster failed")).collect();
+    assert_eq!(verdict_after_scenario_of(&without_end.join("\n")), Verdict::Act);
 }
