@@ -7,7 +7,7 @@ use crate::base::text::{capitalize, format_short_list, plural_without_separators
 use crate::cluster::command::Action;
 use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
 use crate::doctor::input::excerpt::{Excerpt, RingStates};
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole};
+use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::doctor::logs::{Incident, LogReport};
 use crate::doctor::rings::facts::overview::ClusterEvidence;
 use crate::doctor::rings::facts::recent_logs::unix_secs;
@@ -16,10 +16,14 @@ use crate::doctor::rings::facts::{gather, role};
 use crate::doctor::rings::wording::agree;
 use crate::dskit::ring::InstanceState;
 
-/// Whether the incident is a failed attempt to join, and the log doesn't show how that ended.
+/// Whether the incident is a failed attempt to join, or a join that may have reached only the pod itself, and the
+/// log doesn't show how that ended.
 pub(crate) fn is_open(incident: &Incident) -> bool {
-    matches!(incident.verdict(), Verdict::Wait | Verdict::CantTell)
-        && Catalogue::embedded().has_role(&incident.id, EntryRole::UntilJoined)
+    let catalogue = Catalogue::embedded();
+    let mark = catalogue.index_of(&incident.id).and_then(|entry| catalogue.entries[entry].mark);
+    let is_about_joining =
+        catalogue.has_role(&incident.id, EntryRole::UntilJoined) || mark == Some(LifecycleMark::Joined);
+    is_about_joining && matches!(incident.verdict(), Verdict::Wait | Verdict::CantTell)
 }
 
 /// A ring that the user fetched.
@@ -94,7 +98,12 @@ pub(crate) fn settle<'a>(
     }
     let answers = collect_answers(evidence);
     let open: Vec<_> = report.incidents.iter().filter(|incident| is_open(incident)).collect();
-    let Some(first) = open.first().filter(|_| !answers.is_empty()) else { return false };
+    let catalogue = Catalogue::embedded();
+    let failure = open.iter().find(|incident| catalogue.has_role(&incident.id, EntryRole::UntilJoined));
+    let Some(failure) = failure else { return false };
+    if answers.is_empty() {
+        return false;
+    }
 
     let logged_at = open.iter().filter_map(|incident| incident.last).max().map(unix_secs);
     let names: BTreeSet<_> = open.iter().flat_map(|incident| &incident.pods).collect();
@@ -111,7 +120,7 @@ pub(crate) fn settle<'a>(
     }
     let is_alike = |other: &Outcome| std::mem::discriminant(other) == std::mem::discriminant(&outcome);
     let pods = outcomes.iter().filter(|(other, _)| is_alike(other)).map(|(_, pod)| *pod).collect();
-    add_finding(outcome, pods, first.scenario.as_deref(), findings);
+    add_finding(outcome, pods, failure.scenario.as_deref(), findings);
     true
 }
 

@@ -34,10 +34,13 @@ fn check(texts: &[&str]) -> ClusterDiagnosis {
 #[test]
 fn a_healthy_ring_shows_that_the_pod_has_joined_and_says_what_it_assumes() {
     let dated_line = line("loki-2", "10:11:00");
+    let doubtful_success = "joining memberlist cluster succeeded\" reached_nodes=1 phase=\"startup";
+    let whole_log = dated_line.clone() + &line("loki-2", "10:11:10").replace(BARE_LINE, doubtful_success);
     for (log, answer, subject, is_assumed) in [
         (BARE_LINE, RING, "The pod", true),
         (BARE_LINE, STATES, "The pod", true),
         (&dated_line, RING, "loki-2", true),
+        (&whole_log, RING, "loki-2", true),
         (&dated_line, &asked("loki-2", STATES), "loki-2", true),
         (&dated_line, &asked("loki-2", RING), "loki-2", false),
         (&line("loki-read-0", "09:00:00"), &asked("loki-read-0", RING), "loki-read-0", false),
