@@ -6,8 +6,6 @@ mod actions;
 mod cluster;
 mod error;
 pub(crate) mod log;
-// In a browser, the page's generator has found the blocks.
-#[cfg(not(target_arch = "wasm32"))]
 mod markdown;
 pub(crate) mod quiz;
 mod syntax;
@@ -45,7 +43,6 @@ impl FigureBlock {
     }
 
     /// The first `ringside` block of a Markdown page, or lines without a fence.
-    #[cfg(not(target_arch = "wasm32"))]
     pub fn find_in(page: &str) -> Result<Self, BlockError> {
         Self::from_lines(&markdown::find_block(page)?, KEYS)
     }
