@@ -172,14 +172,14 @@ test-traefik: toolchain .tools/traefik-$(TRAEFIK) ## The example for Traefik, wi
 test-package: package chromium node ## Figures installed with npm, in pages built by three bundlers, MkDocs, VitePress and Docusaurus; needs Node
 	node tests/package/run.mjs target/release/ringside-figure.tgz
 
-# Runs the tests, but not the compiler, in a network namespace.
-OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --net"'
+# Runs the tests, but not the compiler, in a network namespace, and with mounts of their own.
+OWN_NETWORK := --config 'target."cfg(unix)".runner="unshare --map-root-user --net --mount"'
 
 test-cluster: toolchain kubernetes ## Tests of `check -n` and `serve -n` against a real Kubernetes API server; needs Linux
 	cargo test --locked $(OWN_NETWORK) --test cluster -- $(ARGS)
 
 # These tests mostly wait for timeouts, so several run at once.
-test-loki: toolchain ## Holds `check` and What if's routes to real Loki processes, plain and as pods: LOKI=PATH names your binary of Loki 3.7; needs Linux
+test-loki: toolchain ## Holds `check`, What if's routes and the recorded faults to real Loki processes, plain and as pods: LOKI=PATH names your binary of Loki 3.7; needs Linux
 	@test -x '$(LOKI)' || { echo 'This needs a binary of Loki: make test-loki LOKI=PATH' >&2; exit 1; }
 	@$(MAKE) --no-print-directory kubernetes
 	@scripts/install.sh system curl curl curl

@@ -1,9 +1,11 @@
 //! Holds `check` to real Loki processes: it must not say "act now" while all requests work, nor exit with 0 while
-//! they fail. It also carries out the routes of What if. `make test-loki LOKI=PATH` runs it.
+//! they fail. It also carries out the routes of What if, and records the faults of small clusters.
+//! `make test-loki LOKI=PATH` runs it.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its programs has failed")]
 
 mod client;
+mod faults;
 #[allow(dead_code, reason = "the tests with simulated pods need more of it")]
 #[path = "../cluster/harness/mod.rs"]
 mod harness;

@@ -45,7 +45,7 @@ pub(crate) struct AuditedRequest {
     pub(crate) uri: String,
 }
 
-pub(super) fn start() {
+pub(super) fn prepare_network() {
     let _ = fs::remove_dir_all(file(""));
     fs::create_dir_all(file("")).unwrap();
     assert!(
@@ -55,7 +55,9 @@ pub(super) fn start() {
     run("ip link set lo up");
     // On the loopback interface, this makes every address of the range local.
     run(&format!("ip address add {NODE_IP}/16 dev lo"));
+}
 
+pub(super) fn start() {
     run("openssl ecparam -name prime256v1 -genkey -noout -out accounts.key");
     run(
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=operator -keyout operator.key -out operator.crt",

@@ -50,10 +50,18 @@ impl Cluster {
     }
 }
 
+/// The first call empties the folder and sets up the addresses. It refuses to go on outside a network namespace.
+pub(crate) fn prepare() {
+    static PREPARE: Once = Once::new();
+
+    PREPARE.call_once(api::prepare_network);
+}
+
 /// The first call starts the servers, which end with this process.
 pub(crate) fn start() {
     static START: Once = Once::new();
 
+    prepare();
     START.call_once(|| {
         api::start();
         kubelet::start();

@@ -1,6 +1,7 @@
 //! Plain processes, checked by their addresses.
 
 mod cluster;
+pub(crate) mod processes;
 
 use cluster::Cluster;
 
@@ -36,11 +37,11 @@ fn processes_are_killed_one_after_the_other() {
 #[test]
 fn a_process_hangs_and_then_has_another_cluster_label() {
     let mut cluster = Cluster::start("plain-hung", &["all"; 3], 3, false);
-    cluster.signal(2, "STOP");
+    cluster.processes.signal(2, "STOP");
     cluster.check("just hung");
     wait(UNTIL_UNHEALTHY);
     cluster.check("hung and unhealthy");
-    cluster.signal(2, "CONT");
+    cluster.processes.signal(2, "CONT");
     cluster.recover(&[], "resumed");
     cluster.stop(2, "TERM");
     cluster.spawn(2, &["-memberlist.cluster-label=other"]);
@@ -86,9 +87,12 @@ fn forgetting_ingesters_that_are_gone_for_good_ends_the_outage() {
     assert!(!report.works && report.text.contains("Forget the entries"));
     // This is what the button on /ring sends.
     for index in [7, 8] {
-        client::agent().post(cluster.url(3) + "/ring").send_form([("forget", cluster.name(index))]).unwrap();
+        client::agent()
+            .post(cluster.processes.url(3) + "/ring")
+            .send_form([("forget", cluster.processes.name(index))])
+            .unwrap();
     }
-    cluster.targets.truncate(7);
+    cluster.processes.targets.truncate(7);
     cluster.recover(&[], "forgotten");
 }
 
@@ -100,11 +104,14 @@ fn the_steps_of_what_if_remove_ingesters_without_a_failure() {
     for (index, path) in
         [(8, "prepare_shutdown"), (7, "shutdown?flush=true&delete_ring_tokens=true&terminate=false")]
     {
-        client::agent().post(format!("{}/ingester/{path}", cluster.url(index))).send_empty().unwrap();
-        cluster.signal(index, "TERM");
+        client::agent()
+            .post(format!("{}/ingester/{path}", cluster.processes.url(index)))
+            .send_empty()
+            .unwrap();
+        cluster.processes.signal(index, "TERM");
         assert!(cluster.check(&format!("ingester {index} leaves")).works);
-        cluster.processes.remove(&index).unwrap().wait().unwrap();
-        cluster.targets.pop();
+        cluster.processes.children.remove(&index).unwrap().wait().unwrap();
+        cluster.processes.targets.pop();
     }
     cluster.recover(&[], "scaled down");
 }
@@ -113,7 +120,7 @@ fn the_steps_of_what_if_remove_ingesters_without_a_failure() {
 fn a_process_with_a_wrong_join_list_fails_the_requests_that_reach_it() {
     let mut cluster = Cluster::start("plain-wrong-join", &["all"; 3], 3, false);
     cluster.stop(2, "TERM");
-    cluster.join_port = 7947;
+    cluster.processes.join_port = 7947;
     // At its usual port, the others would find it when they rejoin.
     cluster.spawn(2, &["-memberlist.bind-port=7948", "-memberlist.advertise-port=7948"]);
     wait(40);
@@ -121,6 +128,6 @@ fn a_process_with_a_wrong_join_list_fails_the_requests_that_reach_it() {
     assert!(!report.works);
     cluster.referee.follow(&report);
     cluster.stop(2, "KILL");
-    cluster.join_port = 7946;
+    cluster.processes.join_port = 7946;
     cluster.recover(&[2], "join list corrected");
 }

@@ -1,6 +1,6 @@
 //! Carries out the routes of What if, and holds their words against what a client meets.
 
-mod numbered_lines;
+pub(crate) mod numbered_lines;
 mod workloads;
 
 use std::time::Duration;

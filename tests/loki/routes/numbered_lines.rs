@@ -10,12 +10,12 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use ringside::sim::Target;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::client::agent;
 use crate::wait;
 
-const STREAM_COUNT: usize = 100;
+pub(crate) const STREAM_COUNT: usize = 100;
 /// These lines are pushed before the route begins.
 const EARLIER_LINES: Range<usize> = 0..3 * STREAM_COUNT;
 const LINES_PER_SECOND: usize = 4;
@@ -123,8 +123,7 @@ impl Shared {
             let parameters = [("query", r#"{job="route"}"#), ("since", "2h"), ("limit", "100000")];
             request.query_pairs(parameters).call()?.body_mut().read_to_string()
         })?;
-        let numbers: Vec<usize> =
-            body.split('#').skip(1).step_by(2).map(|number| number.parse().unwrap()).collect();
+        let numbers: Vec<_> = numbers_in(&body).collect();
         let mut is_found = vec![false; numbers.iter().chain(&missing).max().unwrap() + 1];
         numbers.into_iter().for_each(|number| is_found[number] = true);
         missing.retain(|number| !is_found[*number]);
@@ -144,11 +143,20 @@ impl Shared {
 }
 
 pub(super) fn push_lines(url: &str, job: &str, numbers: Range<usize>) -> Result<(), ureq::Error> {
-    let now = UNIX_EPOCH.elapsed().unwrap().as_nanos();
+    let body = push_body(job, numbers, UNIX_EPOCH.elapsed().unwrap());
+    agent().post(format!("{url}/loki/api/v1/push")).send_json(body).map(drop)
+}
+
+pub(crate) fn push_body(job: &str, numbers: Range<usize>, unix_time: Duration) -> Value {
+    let time = unix_time.as_nanos();
     let to_stream = |number: usize| {
         let labels = json!({ "job": job, "app": (number % STREAM_COUNT).to_string() });
-        json!({ "stream": labels, "values": [[(now + number as u128).to_string(), format!("#{number}#")]] })
+        json!({ "stream": labels, "values": [[(time + number as u128).to_string(), format!("#{number}#")]] })
     };
     let streams: Vec<_> = numbers.map(to_stream).collect();
-    agent().post(format!("{url}/loki/api/v1/push")).send_json(json!({ "streams": streams })).map(drop)
+    json!({ "streams": streams })
+}
+
+pub(crate) fn numbers_in(answer: &str) -> impl Iterator<Item = usize> {
+    answer.split('#').skip(1).step_by(2).map(|number| number.parse().unwrap())
 }
