@@ -5,6 +5,7 @@
 
 mod disk;
 mod evidence;
+mod further;
 mod object_store;
 mod proxy;
 mod recording;
@@ -37,6 +38,7 @@ enum Disks {
 fn store_fails_and_recovers(name: &str, setup: Setup) {
     let mut run = Run::start(name, setup);
     run.fail_store(Outage::All);
+    run.wait_until_index_download_fails();
     run.observe("store fails");
     run.flush();
     (0..setup.pods).for_each(|pod| run.wait_until_flush_fails(pod));
@@ -55,6 +57,23 @@ fn the_object_store_of_one_pod_fails_and_recovers() {
 #[test]
 fn the_object_store_of_three_pods_fails_and_recovers() {
     store_fails_and_recovers("store_outage_three", THREE);
+}
+
+/// The restart leaves the first batch in no memory, WAL or cache.
+#[test]
+fn the_object_store_fails_while_it_has_the_only_copy() {
+    let mut run = Run::start("store_outage_stored_lines", Setup { flush_on_shutdown: true, ..ONE });
+    run.terminate(0);
+    run.wait_until_stopped(0);
+    run.delete_disk(0);
+    run.start_pod(0);
+    run.wait_until_requests_work();
+    run.fail_store(Outage::All);
+    run.observe("store fails");
+    run.repair_store();
+    run.wait_until_requests_work();
+    run.observe("recovered");
+    run.finish();
 }
 
 fn rollout_cannot_flush(name: &str, setup: Setup, disks: Disks) {

@@ -12,6 +12,7 @@ use crate::client::agent;
 use crate::routes::numbered_lines::{STREAM_COUNT, numbers_in, push_body};
 
 const JOB: &str = "faults";
+const PROBE_JOB: &str = "probe";
 /// So many that each of three ingesters owns some, whatever its tokens are.
 const BATCH_SIZE: usize = 30;
 /// As in Alloy.
@@ -67,15 +68,19 @@ impl Client {
         Observation { pushes, queries, answers }
     }
 
-    /// Tries a query, and a push to streams that no query asks for.
+    /// Tries a push and a query with streams of their own, so that no numbered line gets into a cache.
     pub(super) fn is_served_by(&self, url: &str) -> bool {
-        self.push(url, "probe", lines_of(0)).body.is_ok() && self.query(url).body.is_ok()
+        self.push(url, PROBE_JOB, lines_of(0)).body.is_ok() && self.query_job(url, PROBE_JOB).body.is_ok()
     }
 
     pub(super) fn query(&self, url: &str) -> Reply {
+        self.query_job(url, JOB)
+    }
+
+    fn query_job(&self, url: &str, job: &str) -> Reply {
         let request = agent()
             .get(format!("{url}/loki/api/v1/query_range"))
-            .query("query", format!(r#"{{job="{JOB}"}}"#))
+            .query("query", format!(r#"{{job="{job}"}}"#))
             .query("end", self.unix_time().as_nanos().to_string())
             .query("since", "30m")
             .query("limit", "1000");

@@ -233,6 +233,13 @@ impl Run {
         self.wait_for_metric(pod, CHECKPOINTS, |count| count >= before + 2.0);
     }
 
+    pub(super) fn wait_until_index_download_fails(&self) {
+        const FAILED_LISTS: &str =
+            r#"loki_s3_request_duration_seconds_count{operation="S3.List",status_code="500"}"#;
+
+        (0..self.setup.pods).for_each(|pod| self.wait_for_metric(pod, FAILED_LISTS, |count| count > 0.0));
+    }
+
     pub(super) fn wait_until_flush_fails(&self, pod: usize) {
         self.wait_for_metric(pod, "loki_ingester_chunks_flush_failures_total", |count| count > 0.0);
     }
