@@ -1,6 +1,8 @@
 //! What the crate `ringside` needs of the engine besides its released items. Nothing here is released, so it
 //! may change at any time.
 
+use std::time::Duration;
+
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 use crate::base::time::{Instant, WallTime};
@@ -10,6 +12,8 @@ use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 use crate::loki::trace::{self, StreamTrace};
+pub use crate::sim::clients::requests::QUERY_TIMEOUT;
+pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
 pub use crate::sim::experiment::request_meter::{FailedRequests, RequestMeter};
 pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
@@ -22,14 +26,14 @@ pub use crate::sim::lines::shares::{LineGap, LineShares};
 pub use crate::sim::lines::watcher::LineWatcher;
 pub use crate::sim::network::dns::DnsAnswer;
 pub use crate::sim::spec::RunSpec;
-pub use crate::sim::spec::change::{Change, PodSettings};
+pub use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
 pub use crate::sim::spec::condition::{LineCondition, RunCondition, RunExpectation};
-pub use crate::sim::spec::settings::{IndexIntervals, RunSettings};
+pub use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, RunSettings};
 pub use crate::sim::spec::step::{RunAction, RunStep};
 pub use crate::sim::trace::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
-use crate::sim::{CommandError, PodGroup, Process, Simulation, SimulationError, Timeline};
+use crate::sim::{CommandError, Pod, PodGroup, Process, Simulation, SimulationError, Timeline};
 
 pub mod sort {
     pub use crate::base::sort::{by, by_key};
@@ -149,4 +153,39 @@ pub fn schedule_step(simulation: &mut Simulation, step: RunStep) -> Result<(), C
 /// See [`Simulation::age_lines`].
 pub fn age_lines(simulation: &mut Simulation, seconds: u64) {
     simulation.age_lines(seconds);
+}
+
+/// See [`Simulation::gets_requests`].
+pub fn gets_requests(simulation: &Simulation, pod: &Pod) -> bool {
+    simulation.gets_requests(pod)
+}
+
+/// See [`Simulation::lacks_scheduler`].
+pub fn lacks_scheduler(simulation: &Simulation) -> bool {
+    simulation.lacks_scheduler()
+}
+
+/// `None` if the cluster has no object store.
+pub fn object_store_fault(simulation: &Simulation) -> Option<ObjectStoreFault> {
+    simulation.world.settings.chunks.is_shared().then_some(simulation.world.faults.object_store)
+}
+
+/// Whether queries fail because they need chunks from the object store.
+pub fn do_chunk_reads_fail(simulation: &Simulation) -> bool {
+    simulation.world.faults.do_chunk_reads_fail()
+}
+
+/// How late a pod's ingester responds.
+pub fn response_delay(simulation: &Simulation, pod: u32) -> Duration {
+    simulation.world.faults.delay(pod)
+}
+
+/// Whether an ingester refuses pushes because its disk is full.
+pub fn is_throttled(process: &Process) -> bool {
+    process.is_throttled
+}
+
+/// Whether an ingester is in the flush of its shutdown.
+pub fn is_in_final_flush(process: &Process) -> bool {
+    process.final_flush.is_some()
 }

@@ -147,7 +147,11 @@ impl Figure {
     fn probed_availability(&self, request: ClientRequest) -> Availability {
         let by_side = <[Availability; 2]>::from(self.worst_push_and_query())[request as usize];
         let health = self.diagram.service_status().of(request);
-        if health.cause == Some(Cause::Unheard) { by_side.min(health.level.availability()) } else { by_side }
+        if matches!(health.cause, Some(Cause::Unheard | Cause::HungPod(_))) {
+            by_side.min(health.level.availability())
+        } else {
+            by_side
+        }
     }
 
     /// A pod's log lines, each with the time since the start; `None` if the pod doesn't exist.

@@ -6,32 +6,37 @@ use std::sync::Arc;
 
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::lines::storage::StorageEvent;
-use super::spec::change::{Change, PodSettings};
+use super::spec::change::{Change, ObjectStoreFault, PodSettings};
 use super::{
-    CommandError, ExitReason, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation, World,
+    CommandError, ExitReason, GoDuration, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation,
+    World,
 };
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
 use crate::dskit::ring::RingConfig;
 
 impl Simulation {
     pub(super) fn check_change(&self, change: &Change) -> Result<(), CommandError> {
-        if let Change::Skip { time } = change {
-            if (1..=24 * 3600).contains(&time.0.as_secs()) {
-                return Ok(());
+        let reject =
+            |what, value, allowed: &str| Err(CommandError::Value { what, value, allowed: allowed.into() });
+        if !matches!(change, Change::Skip { .. } | Change::ObjectStore { .. }) {
+            self.check_selector(change.selector())?;
+        }
+        match change {
+            Change::Skip { time } if !(1..=24 * 3600).contains(&time.0.as_secs()) => {
+                reject("time", time.to_string(), "1s to 24h")
             }
-            return Err(CommandError::Value {
-                what: "time",
-                value: time.to_string(),
-                allowed: "1s to 24h".into(),
-            });
+            Change::Slow { delay, .. } if *delay > GoDuration::secs(3600) => {
+                reject("delay", delay.to_string(), "0s to 1h")
+            }
+            Change::ObjectStore { .. } if !self.world.settings.chunks.is_shared() => {
+                reject("settings.chunks", "filesystem".into(), "object_store, or there is none that can fail")
+            }
+            Change::Configure { pod, set } if set.tokens.is_some() && is_multi_pod_selector(pod) => {
+                reject("pod", pod.clone(), "the name of one pod, because pods can't share tokens")
+            }
+            Change::Configure { set, .. } => set.check(),
+            _ => Ok(()),
         }
-        self.check_selector(change.selector())?;
-        let Change::Configure { pod, set } = change else { return Ok(()) };
-        if set.tokens.is_some() && is_multi_pod_selector(pod) {
-            let allowed = "the name of one pod, because pods can't share tokens".into();
-            return Err(CommandError::Value { what: "pod", value: pod.clone(), allowed });
-        }
-        set.check()
     }
 
     /// Records a change in the journal and executes it immediately.
@@ -46,7 +51,7 @@ impl Simulation {
                 Ok(())
             }
             Change::Flush { pod } => self.call_ingesters(pod, &|process, _, world| {
-                process.flush(StorageEvent::Flushed, world);
+                world.record_storage(process.pod, StorageEvent::FlushRequested);
             }),
             Change::PrepareShutdown { pod } => self.call_ingesters(pod, &|process, pod, _| {
                 pod.has_shutdown_marker = true;
@@ -63,7 +68,37 @@ impl Simulation {
                 self.age_lines(time.0.as_secs());
                 Ok(())
             }
+            Change::ObjectStore { fails } => {
+                self.set_object_store_fault(*fails);
+                Ok(())
+            }
+            Change::Slow { pod, delay } => {
+                for index in self.select_pods(pod)? {
+                    self.world.faults.delays.insert(index, delay.0);
+                }
+                Ok(())
+            }
         }
+    }
+
+    fn set_object_store_fault(&mut self, fault: ObjectStoreFault) {
+        let world = &mut self.world;
+        let was_failing = world.faults.do_flushes_fail();
+        world.faults.object_store = fault;
+        if world.faults.do_flushes_fail() == was_failing {
+            return;
+        }
+        let event = if was_failing {
+            world.faults.object_store_recovered_at = Some(world.now);
+            StorageEvent::ObjectStoreRecovered
+        } else {
+            let mut ingesters = self.pods.iter().filter(|pod| pod.is_ingester());
+            world.faults.has_stored_chunks =
+                ingesters.any(|pod| world.ledger.has_flushed(pod.index, world.now));
+            world.schedule_fault_check();
+            StorageEvent::ObjectStoreFailed
+        };
+        self.pods.iter().for_each(|pod| world.record_storage(pod.index, event));
     }
 
     fn configure(&mut self, selector: &str, settings: &PodSettings) -> Result<(), CommandError> {
@@ -109,7 +144,7 @@ impl Simulation {
         for index in self.select_pods(selector)? {
             let pod = &mut self.pods[index as usize];
             if !pod.paused
-                && let Some(mut process) = pod.process.take_if(|process| process.takes_lines())
+                && let Some(mut process) = pod.process.take_if(|process| process.runs_ingester())
             {
                 handler(&mut process, pod, &mut self.world);
                 pod.process = Some(process);

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::clients::service::Request;
 use super::clients::workload::PushStream;
 use super::events::event::{EventKind, WORLD_POD_INDEX};
 use super::events::journal::{ExitReason, JournalEvent};
@@ -237,10 +238,12 @@ impl Simulation {
             }
             Command::Push { via, labels, lines } => {
                 let lines = u32::try_from(*lines).unwrap_or(u32::MAX);
-                let streams = [PushStream { labels: parse_labels(labels)?, line_count: lines }];
-                self.with_process(via, |process, _, world| process.push(&streams, world))?;
+                let stream = PushStream { labels: parse_labels(labels)?, line_count: lines };
+                self.send_to(self.find_responsive_pod(via)?, Request::Push(vec![stream]));
             }
-            Command::Query { via } => self.with_process(via, |process, _, world| process.query(0, world))?,
+            Command::Query { via } => {
+                self.send_to(self.find_responsive_pod(via)?, Request::Query { failed_tries: 0 })
+            }
             Command::Ready { pod } => self.with_process(pod, |process, pod, world| {
                 let (status, body) = process.handle_ready_request(world);
                 world.record(Some(pod.index), JournalEvent::Readiness { ready: status == 200, body });
@@ -303,6 +306,9 @@ impl Simulation {
             Command::Disk { pod, full } => {
                 for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].disk_full = *full;
+                    if *full && self.pods[pod as usize].target.has_ingester() {
+                        self.world.schedule_fault_check();
+                    }
                 }
             }
             Command::WalReplay { pod, takes: duration } => {
@@ -425,7 +431,9 @@ impl Simulation {
         if let Some(name) = new_name {
             self.rename_pod(index, name);
             // Saved scenarios of version 1 expect totals in which a flushed line outlives a renamed pod.
-            self.world.ledger.count_flushed_as_stored(index, self.world.now);
+            if self.world.settings.chunks.is_shared() {
+                self.world.ledger.count_flushed_as_stored(index, self.world.now);
+            }
             self.pods[index as usize].lose_disk(&mut self.world);
         }
         self.pods[index as usize].start(&mut self.world);
@@ -464,21 +472,28 @@ impl Simulation {
         }
     }
 
+    fn find_responsive_pod(&self, name: &str) -> Result<u32, CommandError> {
+        let pod = &self.pods[self.find_pod(name)? as usize];
+        if pod.paused {
+            Err(CommandError::Paused { pod: name.into() })
+        } else if pod.is_up() {
+            Ok(pod.index)
+        } else {
+            Err(CommandError::Down { pod: name.into() })
+        }
+    }
+
     fn with_process(
         &mut self,
         name: &str,
         action: impl FnOnce(&mut super::process::Process, &mut super::kubernetes::pod::Pod, &mut super::World),
     ) -> Result<(), CommandError> {
-        let index = self.find_pod(name)?;
+        let index = self.find_responsive_pod(name)?;
         let pod = &mut self.pods[index as usize];
-        if pod.paused {
-            return Err(CommandError::Paused { pod: name.into() });
+        if let Some(mut process) = pod.process.take() {
+            action(&mut process, pod, &mut self.world);
+            pod.process = Some(process);
         }
-        let Some(mut process) = pod.process.take() else {
-            return Err(CommandError::Down { pod: name.into() });
-        };
-        action(&mut process, pod, &mut self.world);
-        pod.process = Some(process);
         Ok(())
     }
 

@@ -12,7 +12,7 @@
 
 mod central_store;
 mod changes;
-mod clients;
+pub(crate) mod clients;
 mod commands;
 mod endpoints;
 mod events;

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::clients::service::{Request, WaitingRequest};
 use super::clients::workload::StreamSampler;
 use super::events::event::{Event, EventKind, WORLD_POD_INDEX};
 use super::events::journal::JournalEvent;
 use super::events::prefetch;
+use super::events::scheduler::DueEvent;
 use super::kubernetes::pod::Pod;
 use super::lines::timing::Timing;
 use super::process::config::enabled_rings;
@@ -20,7 +22,7 @@ use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, Tim
 use crate::base::bit_set::BitSet;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-use crate::dskit::lifecycle::{Lifecycler, RingKind};
+use crate::dskit::lifecycle::RingKind;
 
 /// A whole cluster in virtual time. A clone is a checkpoint and continues exactly like the original.
 #[derive(Debug, Clone)]
@@ -38,7 +40,8 @@ pub struct Simulation {
     pub(super) groups: Vec<GroupState>,
     pub(super) executed_command_count: usize,
     stream_sampler: StreamSampler,
-    client_prng: Prng,
+    pub(super) client_prng: Prng,
+    pub(super) waiting_requests: Vec<WaitingRequest>,
     /// Whether the workload's next push is scheduled.
     is_push_scheduled: bool,
     /// Whether the workload's next query is scheduled.
@@ -138,6 +141,7 @@ impl Simulation {
             groups: vec![GroupState::default(); options.groups.len()],
             stream_sampler: StreamSampler::new(&options),
             client_prng: Prng::stream(seed, "clients", 0),
+            waiting_requests: Vec::new(),
             executed_command_count: 0,
             is_push_scheduled: false,
             is_query_scheduled: false,
@@ -146,7 +150,7 @@ impl Simulation {
             world: World::new(Arc::clone(&options), seed, rings),
         };
         simulation.world.settings = settings;
-        simulation.world.ledger.timing = Timing::new(&options, settings.index);
+        simulation.world.ledger.timing = Timing::new(&options, settings);
         for group in 0..options.groups.len() {
             simulation.create_group(group);
         }
@@ -375,6 +379,12 @@ impl Simulation {
             prefetch::prefetch_batch(&self.pods, &self.world.scheduler);
         }
         let due = self.world.scheduler.pop_until(until)?;
+        Some(self.run_event(due))
+    }
+
+    /// Returns the event's pod.
+    #[inline]
+    pub(super) fn run_event(&mut self, due: DueEvent<Event>) -> u32 {
         if due.at >= self.world.ledger.routes.next_sample_at {
             self.update_ledger(due.at);
         }
@@ -384,7 +394,7 @@ impl Simulation {
         self.world.add_to_fingerprint(due.at.nanos() ^ u64::from(due.event.pod));
         let pod = due.event.pod;
         self.handle_event(due.event);
-        Some(pod)
+        pod
     }
 
     /// Runs all events up to and including `until`, but stops after the event that uses up `work_budget`,
@@ -466,57 +476,38 @@ impl Simulation {
                 }
                 self.schedule_client_requests();
                 let streams = self.stream_sampler.draw_streams(&options, &mut self.client_prng);
-                self.with_random_process(super::process::Process::accepts_pushes, |process, world| {
-                    process.push(&streams, world)
-                });
+                self.send_to_any_pod(Request::Push(streams));
             }
-            EventKind::Query if failed_tries > 0 => self.try_query(failed_tries),
+            EventKind::Query if failed_tries > 0 => self.send_to_any_pod(Request::Query { failed_tries }),
             EventKind::Query => {
                 self.is_query_scheduled = false;
                 if options.workload.queries_per_second == 0 {
                     return;
                 }
                 self.schedule_client_requests();
-                self.try_query(0);
+                self.send_to_any_pod(Request::Query { failed_tries: 0 });
             }
             EventKind::Rollout(index) => self.advance_rollout(index as usize),
+            EventKind::Probe => self.check_faults(),
             _ => {}
         }
     }
 
-    fn try_query(&mut self, failed_tries: u32) {
-        let has_querier = self
-            .with_random_process(super::process::Process::accepts_queries, |process, world| {
-                process.query(failed_tries, world)
-            });
-        // Without retries, no frontend is simulated that could answer in a querier's place.
-        if !has_querier && self.world.settings.query_tries > 1 {
-            self.world.end_query_try(failed_tries, Some("no querier is running"));
+    fn check_faults(&mut self) {
+        self.world.faults.is_check_scheduled = false;
+        self.check_waiting_requests();
+        let mut has_storage_fault = self.world.faults.do_flushes_fail();
+        for pod in self.pods.iter_mut().filter(|pod| pod.target.has_ingester()) {
+            has_storage_fault |= pod.disk_full;
+            let Some(process) = &mut pod.process else { continue };
+            if !pod.paused {
+                process.check_storage(pod.disk_full, &mut self.world);
+            }
+            has_storage_fault |= process.is_throttled;
         }
-    }
-
-    /// Runs `action` on a random process that `can_serve` the request, as a load balancer would. Returns whether
-    /// there is one.
-    fn with_random_process(
-        &mut self,
-        can_serve: impl Fn(&super::process::Process) -> bool,
-        action: impl FnOnce(&mut super::process::Process, &mut World),
-    ) -> bool {
-        let is_eligible = |pod: &&mut Pod| {
-            !pod.foreign && !pod.paused && pod.process.as_ref().is_some_and(|process| can_serve(process))
-        };
-        let random = self.client_prng.next_u64();
-        let eligible_count = self.pods.iter_mut().filter(is_eligible).count() as u64;
-        if eligible_count == 0 {
-            return false;
+        if has_storage_fault {
+            self.world.schedule_fault_check();
         }
-        let chosen_index = ((u128::from(random) * u128::from(eligible_count)) >> 64) as usize;
-        if let Some(pod) = self.pods.iter_mut().filter(is_eligible).nth(chosen_index)
-            && let Some(process) = &mut pod.process
-        {
-            action(process, &mut self.world);
-        }
-        true
     }
 
     /// With `OrderedReady`, starts the next pod of the group.
@@ -587,10 +578,7 @@ impl super::process::Process {
                     self.with_joiner(pod, world, |joiner, ctx| joiner.rejoin(ctx));
                 }
             }
-            EventKind::Flushed { ring } => {
-                let kind = self.rings[ring as usize].kind;
-                self.with_lifecycler(kind, pod, world, Lifecycler::on_flushed);
-            }
+            EventKind::Flushed { ring } => self.on_final_flush_due(ring, pod, world),
             EventKind::LeaderPoll => self.poll_leader(world),
             EventKind::ModuleStopped { module } => self.on_module_stopped(module as usize, pod, world),
             EventKind::LeavePoll => self.on_leave_poll(pod, world),

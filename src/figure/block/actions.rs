@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Change, RunAction, RunStep, run_steps, schedule_step};
+use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_steps, schedule_step};
 
 use super::error::BlockError;
 use super::syntax::{numbered_lines, top_level};
@@ -15,11 +15,13 @@ use crate::base::time::Instant;
 use crate::figure::Figure;
 use crate::sim::{Command, GoDuration, Pod, Simulation};
 use crate::simulator::SimulatorError;
+use crate::simulator::actions::menu::SLOW_DELAY;
 use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::RunLink;
 
 const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, forget POD, lose zone ZONE, \
-lose the disk of POD, cut POD, cut POD from POD, heal, roll out, scale to NUMBER, stop the store, start the store, or a \
+lose the disk of POD, fill the disk of POD, free the disk of POD, slow down POD, speed up POD, cut POD, cut POD from POD, \
+heal, roll out, scale to NUMBER, stop the store, start the store, stop the object store, start the object store, or a \
 command as JSON; in place of a POD, “zone ZONE” and “group GROUP” also work";
 const MAX_WAIT: Duration = Duration::from_secs(3600);
 
@@ -109,6 +111,7 @@ impl Context<'_> {
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         let text = text.replace(" zone ", " zone:").replace(" group ", " group:");
         let cut = |from: &str, to: &str| Command::Cut { from: from.into(), to: to.into() }.into();
+        let change = |change: Change| Ok(vec![change.into()]);
         let command = match text.split(' ').collect::<Vec<_>>()[..] {
             [verb @ ("kill" | "lose"), pod] => Command::Kill { pod: pod.into(), dark: verb == "lose" },
             ["stop", pod] => Command::Terminate { pod: pod.into() },
@@ -118,8 +121,17 @@ impl Context<'_> {
             ["forget", pod] => return self.forget(pod),
             ["lose", "the", "disk" | "disks", "of", pod]
             | ["lose", "disk", "of", pod]
-            | ["lose", "disk", pod] => {
-                return Ok(vec![Change::LoseDisk { pod: pod.into() }.into()]);
+            | ["lose", "disk", pod] => return change(Change::LoseDisk { pod: pod.into() }),
+            [verb @ ("fill" | "free"), "the", "disk" | "disks", "of", pod] => {
+                Command::Disk { pod: pod.into(), full: verb == "fill" }
+            }
+            ["slow", "down", pod] => return change(Change::Slow { pod: pod.into(), delay: SLOW_DELAY }),
+            ["speed", "up", pod] => return change(Change::Slow { pod: pod.into(), delay: GoDuration::ZERO }),
+            ["stop", "the", "object", "store"] => {
+                return change(Change::ObjectStore { fails: ObjectStoreFault::Everything });
+            }
+            ["start", "the", "object", "store"] => {
+                return change(Change::ObjectStore { fails: ObjectStoreFault::Nothing });
             }
             ["cut", pod] => Command::Partition { parts: [self.partition(), vec![vec![pod.into()]]].concat() },
             ["cut", one, "from" | "and", other] | ["cut", one, other] => {

@@ -1,10 +1,12 @@
 //! The faults that take one click, and the one click that ends them. Each chooses its own target, unless the
 //! user has selected a pod.
 
+use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, object_store_fault, response_delay};
+
 use super::menu::zone::{ZoneAction, zone_commands};
 use super::partition::partition_command;
 use crate::draw::ring::RingView;
-use crate::sim::{Command, Pod, Simulation, TimedCommand};
+use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use crate::simulator::story::main_events;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -18,7 +20,7 @@ pub(crate) enum QuickAction {
 /// What a click does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Effect {
-    Commands(Vec<Command>),
+    Commands(Vec<RunAction>),
     /// The cluster has no zones.
     NeedsZones,
     /// There is nothing for the action to do.
@@ -46,7 +48,11 @@ impl QuickAction {
             Self::LoseZone => situation.lose_zone(),
             Self::Heal => situation.heal(),
         };
-        if commands.is_empty() { Effect::Nothing } else { Effect::Commands(commands) }
+        let mut actions: Vec<_> = commands.into_iter().map(RunAction::from).collect();
+        if self == Self::Heal {
+            actions.extend(situation.healing_changes().into_iter().map(RunAction::from));
+        }
+        if actions.is_empty() { Effect::Nothing } else { Effect::Commands(actions) }
     }
 }
 
@@ -125,6 +131,18 @@ impl<'a> Situation<'a> {
         commands
     }
 
+    fn healing_changes(self) -> Vec<Change> {
+        let simulation = self.simulation;
+        let slow_pods = simulation.pods.iter().filter(|pod| !response_delay(simulation, pod.index).is_zero());
+        let mut changes: Vec<_> = slow_pods
+            .map(|pod| Change::Slow { pod: pod.name.to_string(), delay: GoDuration::ZERO })
+            .collect();
+        if object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
+            changes.push(Change::ObjectStore { fails: ObjectStoreFault::Nothing });
+        }
+        changes
+    }
+
     /// Starts the pods that should be running. A whole zone takes one command, and so is one event.
     fn starts(self) -> Vec<Command> {
         let simulation = self.simulation;
@@ -196,8 +214,8 @@ mod tests {
         action.effect(Situation { simulation, steps, view: diagram.view(), selected_pod })
     }
 
-    fn apply(simulator: &mut Simulator, commands: Vec<Command>) {
-        simulator.apply_commands(commands).unwrap();
+    fn apply(simulator: &mut Simulator, actions: Vec<impl Into<RunAction>>) {
+        simulator.apply_actions(actions.into_iter().map(Into::into).collect()).unwrap();
         run_to(simulator, simulator.now() + Duration::from_secs(1));
     }
 
@@ -213,7 +231,7 @@ mod tests {
     #[test]
     fn kill_takes_the_selected_pod_or_else_an_owner_of_the_stream() {
         let simulator = after_a_minute(catalog::find("six-ingesters").unwrap());
-        let kill = |pod: &str| Effect::Commands(vec![Command::Kill { pod: pod.into(), dark: false }]);
+        let kill = |pod: &str| Effect::Commands(vec![Command::Kill { pod: pod.into(), dark: false }.into()]);
         assert_eq!(effect(QuickAction::Kill, &simulator, None), kill("ingester-4"));
         assert_eq!(effect(QuickAction::Kill, &simulator, Some(0)), kill("ingester-0"));
     }
@@ -233,10 +251,14 @@ mod tests {
             Command::Dns { down: true },
         ];
         apply(&mut simulator, others);
+        let slow = Change::Slow { pod: "ingester-3".into(), delay: GoDuration::secs(8) };
+        apply(&mut simulator, vec![slow, Change::ObjectStore { fails: ObjectStoreFault::Writes }]);
         let later = simulator.now() + Duration::from_secs(90);
         run_to(&mut simulator, later);
         click(QuickAction::Heal, &mut simulator);
         assert!(simulator.simulation().pods.iter().all(Pod::is_responsive));
+        assert_eq!(response_delay(simulator.simulation(), 3), Duration::ZERO);
+        assert_eq!(object_store_fault(simulator.simulation()), Some(ObjectStoreFault::Nothing));
         assert_eq!(effect(QuickAction::Heal, &simulator, None), Effect::Nothing);
     }
 

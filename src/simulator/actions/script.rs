@@ -1,8 +1,9 @@
 //! A run's commands as an editable list: parsing, JSON fields, and a template for each kind of command.
 
-use ringside_engine::internal::{Change, PodSettings, RunAction, RunStep};
+use ringside_engine::internal::{Change, ObjectStoreFault, PodSettings, RunAction, RunStep};
 use serde_json::Value;
 
+use super::menu::SLOW_DELAY;
 use crate::base::go::duration;
 use crate::base::time::Instant;
 use crate::sim::{Command, GoDuration, ScenarioError, Simulation, TimedCommand, WorkloadChange};
@@ -98,6 +99,8 @@ pub(crate) fn action_templates(simulation: &Simulation) -> Vec<(&'static str, Ru
             Change::Shutdown { pod: pod(), flush: true, delete_ring_tokens: false },
         ),
         ("Settings from the next start on", Change::Configure { pod: pod(), set }),
+        ("Slow ingester", Change::Slow { pod: pod(), delay: SLOW_DELAY }),
+        ("Object store down or up", Change::ObjectStore { fails: ObjectStoreFault::Everything }),
     ];
     let commands = templates(simulation).into_iter().map(|(label, command)| (label, command.into()));
     commands.chain(changes.map(|(label, change)| (label, change.into()))).collect()

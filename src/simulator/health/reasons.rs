@@ -2,14 +2,17 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::{capitalize_ascii, ring_config};
+use ringside_engine::internal::{
+    ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay, ring_config,
+};
 
+use super::faults::{QueryObstacle, refuses_for_full_disk};
 use super::reachability::pod_name;
 use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
 use super::verdicts::AffectedStreams;
 use crate::base::text::{common_prefix, format_list, is_or_are, plural};
 use crate::draw::snapshot::Phase;
-use crate::sim::Simulation;
+use crate::sim::{Pod, Simulation};
 use crate::simulator::story::ingester_names::{MAX_NAMES, format_ingester_count, list_ingesters};
 use crate::simulator::story::phrases::{format_duration, store_name};
 use crate::simulator::story::sentences::Sentences;
@@ -53,6 +56,14 @@ pub(crate) fn cause_sentences(
         Cause::SeparateRings => "The pods form separate rings: they haven’t found each other.".to_owned(),
         Cause::StoreDown => describe_store_down(simulation),
         Cause::CutLinks(process) => format!("{}, which the ring doesn’t show.", process.describe(simulation)),
+        Cause::HungPod(pod) => format!("{} still gets its share of {requests}, which time out.", name(pod)),
+        Cause::QueriesBlocked(QueryObstacle::NoScheduler) => {
+            "No pod with a query scheduler runs, so queries wait until they time out.".to_owned()
+        }
+        Cause::QueriesBlocked(QueryObstacle::ObjectStoreDown) => {
+            "The object store is down, so no query can read flushed lines.".to_owned()
+        }
+        Cause::IngestersImpaired => return describe_impaired_ingesters(simulation),
         Cause::OwnCopy { pod, unhealthy } => {
             format!("{} counts {} as UNHEALTHY in its own copy of the ring.", name(pod), list(unhealthy))
         }
@@ -73,6 +84,54 @@ pub(crate) fn cause_sentences(
     let needs_zone_awareness =
         matches!(cause, Cause::IngestersUnavailable { needs_zone_awareness: true, .. });
     Some(Sentences::new(sentence).then(if needs_zone_awareness { ZONE_AWARENESS_NOTE } else { "" }))
+}
+
+/// Names the running ingesters that match, with the verb for their number.
+fn name_ingesters(
+    simulation: &Simulation,
+    matches: &dyn Fn(&Pod) -> bool,
+    [singular, plural]: [&str; 2],
+) -> Option<String> {
+    let pods = simulation.pods.iter().filter(|pod| pod.is_ingester() && pod.is_responsive() && matches(pod));
+    let names: Vec<_> = pods.map(|pod| &*pod.name).collect();
+    let verb = match names.len() {
+        0 => return None,
+        1 => singular,
+        _ => plural,
+    };
+    Some(format!("{} {verb}", list_ingesters(&names, simulation).at_start()))
+}
+
+/// `None` if no ingester is slow, or refuses pushes for a full disk.
+pub(crate) fn describe_impaired_ingesters(simulation: &Simulation) -> Option<Sentences> {
+    let is_slow = |pod: &Pod| !response_delay(simulation, pod.index).is_zero();
+    let full = name_ingesters(simulation, &refuses_for_full_disk, ["has a full disk", "have full disks"]);
+    let slow = name_ingesters(simulation, &is_slow, ["is slow", "are slow"]);
+    let text =
+        match (full, slow) {
+            (Some(full), Some(slow)) => Sentences::new(format!("{full}.")).then(format!("{slow}.")),
+            (Some(full), None) => Sentences::new(format!("{full}."))
+                .then("Loki refuses pushes there, which the ring doesn’t show."),
+            (None, Some(slow)) => Sentences::new(format!("{slow}."))
+                .then("Heartbeats are on time, so the ring doesn’t show it."),
+            (None, None) => return None,
+        };
+    Some(text)
+}
+
+/// `None` while the object store works.
+pub(crate) fn describe_object_store(simulation: &Simulation) -> Option<Sentences> {
+    let fault = match object_store_fault(simulation)? {
+        ObjectStoreFault::Nothing => return None,
+        ObjectStoreFault::Writes => "The object store refuses writes.",
+        ObjectStoreFault::Everything => "The object store is down.",
+    };
+    let is_flushing = |pod: &Pod| pod.process.as_deref().is_some_and(is_in_final_flush);
+    let effect = match name_ingesters(simulation, &is_flushing, ["stays", "stay"]) {
+        Some(stuck) => format!("{stuck} LEAVING, because the last flush can’t end."),
+        None => "Ingesters can’t flush, so they keep all their lines.".to_owned(),
+    };
+    Some(Sentences::new(fault).then(effect))
 }
 
 pub(crate) fn describe_store_down(simulation: &Simulation) -> String {

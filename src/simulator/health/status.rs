@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+pub(crate) use super::faults::ClientRequest;
+use super::faults::{QueryObstacle, serving_instances};
 use super::reachability::{CutOffFinder, CutOffProcess};
 use super::verdicts::{AffectedStreams, PushOutcomeCache, push_level};
 use crate::base::time::{Instant, WallTime};
@@ -11,23 +13,6 @@ use crate::dskit::ring::Ring;
 use crate::loki::service::{self, Availability, RequestPrediction, ServiceLevel};
 use crate::loki::tally::WriteStats;
 use crate::sim::Simulation;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ClientRequest {
-    Push,
-    Query,
-}
-
-impl ClientRequest {
-    pub(crate) const ALL: [Self; 2] = [Self::Push, Self::Query];
-
-    pub(crate) const fn plural(self) -> &'static str {
-        match self {
-            Self::Push => "pushes",
-            Self::Query => "queries",
-        }
-    }
-}
 
 /// What the clients of a cluster meet at one instant.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -62,6 +47,11 @@ pub(crate) enum Cause {
     /// Heartbeats have timed out because the central store is down.
     StoreDown,
     CutLinks(CutOffProcess),
+    /// Clients still send requests to this paused pod.
+    HungPod(u32),
+    QueriesBlocked(QueryObstacle),
+    /// Ingesters that look healthy in the ring are too slow, or have a full disk.
+    IngestersImpaired,
     /// One process counts entries as UNHEALTHY that the others don't.
     OwnCopy {
         pod: u32,
@@ -196,6 +186,8 @@ pub(crate) struct RingOutcome {
     pub(crate) cut_off: Vec<CutOffProcess>,
     /// For each instance, whether it responds.
     pub(crate) responding: Vec<bool>,
+    /// By `ClientRequest` and instance, whether it also responds in time and without an error.
+    pub(crate) serving: [Vec<bool>; 2],
 }
 
 impl RingOutcome {
@@ -231,11 +223,16 @@ impl RingEvaluator {
         let mut cut_off = self.cut_off_finder.find(simulation, ring, now, responds);
         let network = &simulation.world.network;
         cut_off.retain(|process| observer.is_none_or(|pod| network.in_same_partition(pod, process.pod)));
+        let serving =
+            ClientRequest::ALL.map(|request| serving_instances(simulation, ring, &responding, request));
+        let [takes_pushes, takes_queries] =
+            serving.each_ref().map(|serving| |instance: u32| serving[instance as usize]);
         RingOutcome {
-            pushes: self.push_cache.write_stats(ring, now, responds).clone(),
-            query: service::predict_query(ring, now, responds),
+            pushes: self.push_cache.write_stats(ring, now, takes_pushes).clone(),
+            query: service::predict_query(ring, now, takes_queries),
             cut_off,
             responding,
+            serving,
         }
     }
 }

@@ -39,7 +39,7 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
             (None, ClientRequest::Query) => verdicts_without_ring().read,
             (Some((observer, (ring, outcome), key)), _) => {
                 let now = observer_time(simulation, observer);
-                let responds = |instance: u32| outcome.responding[instance as usize];
+                let responds = |instance: u32| outcome.serving[request as usize][instance as usize];
                 match request {
                     ClientRequest::Push => push_verdict(ring, now, key, &outcome.pushes, &responds),
                     ClientRequest::Query => query_verdict(ring, now, &outcome.query, &responds),

@@ -105,6 +105,11 @@ impl Event {
             EventKind::Change(Change::Flush { .. }) => "flushed",
             EventKind::Change(Change::Shutdown { .. }) => "shut down",
             EventKind::Change(Change::Skip { .. }) => "wait",
+            EventKind::Change(change @ Change::ObjectStore { .. }) if change.is_harmful() => {
+                "object store fails"
+            }
+            EventKind::Change(change @ Change::Slow { .. }) if change.is_harmful() => "slow",
+            EventKind::Change(Change::ObjectStore { .. } | Change::Slow { .. }) => "back",
             EventKind::Change(_) => "",
             EventKind::Requests(..)
             | EventKind::Lines(_)

@@ -91,8 +91,10 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
         Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
         Cause::TooFewCopies => "Some lines have so few copies that a query can skip them all.".to_owned(),
         Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),
+        Cause::OwnDirectory => format!("Old lines are on the {disks} of {who}, where other pods don’t look."),
+        Cause::ChunksLost => format!("Flushed lines were lost with the {disks} of {who}."),
         Cause::DiskLost => format!("Lines that weren’t flushed were lost with the {disks} of {who}."),
-        Cause::NoWal => format!("Lines were only in the memory of {who}, without a working WAL."),
+        Cause::NoWal => format!("Lines were only in the memory of {who}, without a WAL."),
     };
     let outlook = match (gap.cause, gap.safe_at) {
         (Cause::IngesterStopped, _) => format!("They return when {run} again."),
@@ -102,7 +104,10 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
             format!("They return by {}.", sampled_at.format_stopwatch(0))
         }
         (Cause::IndexPending | Cause::TooFewCopies, None) => String::new(),
-        (Cause::IndexLost | Cause::DiskLost | Cause::NoWal, _) => "Nothing brings them back.".to_owned(),
+        (Cause::OwnDirectory, _) => "Only storage that all pods share prevents that.".to_owned(),
+        (Cause::IndexLost | Cause::ChunksLost | Cause::DiskLost | Cause::NoWal, _) => {
+            "Nothing brings them back.".to_owned()
+        }
     };
     Sentences::new(reason).then(outlook)
 }

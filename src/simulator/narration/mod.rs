@@ -17,7 +17,10 @@ use std::time::Duration;
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
 use ringside_engine::internal::{capitalize_ascii, ring_config};
 
-use super::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, describe_store_down, describe_unheard};
+use super::health::reasons::{
+    ZONE_AWARENESS_NOTE, cause_sentences, describe_impaired_ingesters, describe_object_store,
+    describe_store_down, describe_unheard,
+};
 use super::health::status::{Cause, ClientRequest, ServiceStatus};
 use super::run::branch::Branch;
 use super::story::ingester_names::format_ingester_count;
@@ -194,6 +197,7 @@ impl<'r> Narrator<'r> {
             None => self
                 .describe_recovery()
                 .or_else(|| self.describe_ingesters())
+                .or_else(|| Some(self.with_impact(describe_impaired_ingesters(self.simulation())?)))
                 .or_else(|| self.describe_cut_link())
                 .or_else(|| self.describe_recent_command()),
         };
@@ -306,6 +310,7 @@ impl<'r> Narrator<'r> {
                 let partial_recovery = self.describe_recovery().filter(|_| !self.lost_ingesters().is_empty());
                 partial_recovery.or_else(|| self.describe_ingesters())
             }
+            Cause::HungPod(_) => self.describe_losses().map(|text| text.chain(self.describe_causes())),
             _ if has_no_ingester() => self.describe_ingesters(),
             Cause::NoRing { pod: None } => self.describe_ingesters(),
             _ => None,
@@ -332,6 +337,7 @@ impl<'r> Narrator<'r> {
             .or_else(|| self.describe_stale_entries())
             .or_else(|| self.describe_store_outage())
             .or_else(|| self.describe_false_unhealthy())
+            .or_else(|| Some(self.with_impact(describe_object_store(self.simulation())?)))
             .or_else(|| self.describe_transitions())
     }
 

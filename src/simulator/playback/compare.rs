@@ -95,13 +95,16 @@ fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<(String, String)> {
     options.chain(others.filter(|(a, b)| a != b)).collect()
 }
 
-fn list_run_settings(RunSettings { volumes, index, query_tries }: RunSettings) -> [String; 5] {
+fn list_run_settings(settings: RunSettings) -> [String; 7] {
+    let RunSettings { volumes, chunks, index, query_tries, unready_pods_get_requests } = settings;
     [
         format!("Volumes {}", if volumes { "on" } else { "off" }),
         format!("Index cut period {}", index.cut_period),
         format!("Index upload interval {}", index.upload_interval),
         format!("Index resync interval {}", index.resync_interval),
         format!("Query tries {query_tries}"),
+        format!("Chunks {}", if chunks.is_shared() { "in an object store" } else { "on each pod’s disk" }),
+        format!("Requests to {} pods", if unready_pods_get_requests { "all" } else { "ready" }),
     ]
 }
 

@@ -19,6 +19,7 @@ use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::trace::trace_key;
 use crate::loki::{Labels, token_for, with_service_name};
 use crate::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
+use crate::simulator::health::faults::{ClientRequest, QueryObstacle};
 pub use crate::simulator::health::reachability::responding_instances;
 use crate::simulator::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
 use crate::simulator::health::status::{RingEvaluator, RingOutcome};
@@ -84,7 +85,7 @@ impl RequestStatus {
         if no_distributor {
             (push.service, failing) = (Availability::Fails, AffectedStreams::All);
         }
-        if no_querier {
+        if no_querier || QueryObstacle::find(simulation).is_some() {
             query.service = Availability::Fails;
         }
         Self { push, failing, query, cut_off: outcome.cut_off.clone() }
@@ -156,8 +157,10 @@ impl RingViewBuilder {
         self.walk = None;
         let (stream, status) = match &self.ring {
             Some(ring) => {
+                let responds = self.positions.iter().map(|position| responding[*position as usize]);
+                let outcome = self.evaluator.evaluate(simulation, observer, ring, now, responds.collect());
                 let instance_responds =
-                    |instance: u32| responding[self.positions[instance as usize] as usize];
+                    |instance: u32| outcome.serving[ClientRequest::Push as usize][instance as usize];
                 let (labels, key) = traced.labels_and_key(self.position);
                 let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
                 self.walk = Some(Walk::new(
@@ -176,8 +179,6 @@ impl RingViewBuilder {
                     key,
                     copies: replicas.collect(),
                 });
-                let responds = self.positions.iter().map(|position| responding[*position as usize]);
-                let outcome = self.evaluator.evaluate(simulation, observer, ring, now, responds.collect());
                 (stream, Some(RequestStatus::new(push, self.outcome.insert(outcome), simulation)))
             }
             None => (None, None),

@@ -13,6 +13,7 @@ use super::snapshot::{RingCopy, observe_ring, observer_time, sample_copies};
 use crate::dskit::ring::{Operation, Ring};
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Pod, Simulation};
+use crate::simulator::health::faults::{QueryObstacle, hung_pod};
 use crate::simulator::health::reachability::{missing_entry_points, responding_instances, responds_to};
 use crate::simulator::health::status::{
     Cause, ClientRequest, RequestHealth, RingEvaluator, RingOutcome, ServiceStatus,
@@ -100,6 +101,14 @@ impl StatusProbe {
             if lacks_entry_point[request as usize] {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoEntryPoint) };
             }
+            if request == ClientRequest::Query
+                && let Some(obstacle) = QueryObstacle::find(simulation)
+            {
+                return RequestHealth {
+                    level: ServiceLevel::Fails,
+                    cause: Some(Cause::QueriesBlocked(obstacle)),
+                };
+            }
             let mut met = std::mem::take(&mut met[request as usize]);
             // No process takes these requests yet, or a single observer's view was asked for.
             if met.is_empty() {
@@ -107,7 +116,13 @@ impl StatusProbe {
                     circumstances.health(request, island.observer, *evaluated, None)
                 }));
             }
-            let health = combine(met);
+            let mut health = combine(met);
+            if !health.level.has_failures()
+                && let Some(pod) = hung_pod(simulation, request)
+            {
+                health =
+                    RequestHealth { level: ServiceLevel::SomeFail, cause: Some(Cause::HungPod(pod.index)) };
+            }
             let outcomes = islands.iter().filter_map(|(_, evaluated)| Some((*evaluated)?.1));
             let mut cut_off = outcomes.flat_map(|outcome| &outcome.cut_off);
             match cut_off.find(|process| process.failing_requests()[request as usize]) {
@@ -174,10 +189,7 @@ impl StatusProbe {
 
 fn accepts(pod: &Pod, request: ClientRequest) -> bool {
     let process = pod.process.as_deref().filter(|_| !pod.foreign && !pod.paused);
-    process.is_some_and(|process| match request {
-        ClientRequest::Push => process.accepts_pushes(),
-        ClientRequest::Query => process.accepts_queries(),
-    })
+    process.is_some_and(|process| request.is_accepted_by(process))
 }
 
 /// The health of requests that are spread over several processes: all fail only if they fail at each.
@@ -280,6 +292,7 @@ impl Circumstances<'_> {
             .collect();
         match (observer, deviation) {
             _ if world.network.is_partitioned() => Cause::NetworkCut,
+            _ if outcome.serving[request as usize] != outcome.responding => Cause::IngestersImpaired,
             _ if world.is_store_down() && has_missed_heartbeats => Cause::StoreDown,
             _ if self.is_healing && (has_missed_heartbeats || unavailable.is_empty()) => Cause::Unheard,
             _ if self.is_split && (has_missed_heartbeats || unavailable.is_empty()) => Cause::SeparateRings,

@@ -335,11 +335,10 @@ impl RestartPlan {
     fn script(&self) -> ChangeScript {
         let mut spec = self.cluster.to_spec();
         spec.until = GoDuration(FIRST_STEP_AT);
-        let stages = match self.interval_secs {
-            Some(interval) => self.paced_stages(interval),
-            None => Upgrade::restart(self.cluster.clone()).script().stages,
-        };
-        ChangeScript::new(spec, stages)
+        let rollout = Upgrade::restart(self.cluster.clone()).script();
+        let stages = self.interval_secs.map_or(rollout.stages, |interval| self.paced_stages(interval));
+        let script = ChangeScript::new(spec, stages);
+        ChangeScript { patience: script.patience.max(rollout.patience), ..script }
     }
 
     fn paced_stages(&self, interval_secs: u64) -> Vec<Stage> {
@@ -498,6 +497,15 @@ fn describe_safe_interval(points: &[DataPoint], samples: &[Samples]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_rollout_of_over_an_hour_gets_the_time_that_it_needs() {
+        let query = WhatIfQuery::from_link("restart.html?ingesters=12&wal_replay=300").unwrap();
+
+        let outcome = RestartPlan::from_query(&query, "ready").script().run().unwrap().outcome;
+
+        assert!(outcome.finished && outcome.lasts > Duration::from_secs(3_600), "{outcome:?}");
+    }
 
     #[test]
     fn at_a_fixed_pace_a_pod_that_flushes_comes_back() {

@@ -175,6 +175,20 @@ impl Ledger {
         self.holders[pod as usize].copies.len() - self.count_oldest(pod, now, |copy| !copy.is_unflushed())
     }
 
+    /// Whether a pod has flushed any line that a query can find.
+    pub(crate) fn has_flushed(&self, pod: u32, now: Instant) -> bool {
+        let now = nanos_at(now);
+        let first_second = self.routes.first_second().unwrap_or(i64::MAX);
+        let spans = self.storage(pod).spans(first_second..now / SECOND + 1, now, &self.timing);
+        spans.iter().any(|(_, copy)| !copy.is_unflushed() && !copy.is_lost())
+    }
+
+    /// Whether an ingester has tried to flush since the object store began to fail.
+    pub(crate) fn is_flush_overdue(&self, pod: u32, now: Instant) -> bool {
+        let is_due = |second: i64| second * SECOND + self.timing.flush_after <= nanos_at(now);
+        self.routes.first_second().is_some_and(is_due) || self.storage(pod).has_failed_flush_request()
+    }
+
     /// How many of a pod's copies have come this far. They are flushed and uploaded in the order of their arrival.
     fn count_oldest(&self, pod: u32, now: Instant, has_reached: fn(CopyState) -> bool) -> usize {
         let Holder { storage, copies } = &self.holders[pod as usize];

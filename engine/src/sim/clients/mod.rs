@@ -1,5 +1,7 @@
 //! Simulates Loki's clients: their pushes and queries, and the accounting of lost log lines.
 
 pub(super) mod ledger;
-pub(super) mod requests;
+pub(crate) mod requests;
+pub(super) mod service;
+pub(crate) mod traced;
 pub(super) mod workload;

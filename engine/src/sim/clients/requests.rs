@@ -1,10 +1,14 @@
 //! The per-process state of the write and read paths: pushes and queries in flight.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::dskit::ring::LookupBuffer;
 use crate::loki::{PushTracker, ShardTracker};
+
+/// How long a client waits for a query: the default of Grafana, and of Loki's `http_server_write_timeout`.
+pub const QUERY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A process's requests to ingesters, and the records it holds as an ingester.
 #[derive(Debug, Clone, Default)]
@@ -60,8 +64,8 @@ pub(crate) struct PendingQuery {
     /// The quorum group of each queried ingester, and whether its request succeeded (`None` while pending).
     /// The group is the zone with zone awareness, and otherwise the ingester itself.
     pub(crate) responses: Vec<(usize, Option<bool>)>,
-    /// The address of each queried ingester.
-    pub(crate) addresses: Vec<Arc<str>>,
+    /// The ID and address of each queried ingester.
+    pub(crate) ingesters: Vec<(Arc<str>, Arc<str>)>,
     /// How often the query frontend has tried this query before.
     pub(crate) failed_tries: u32,
     pub(crate) deadline: Instant,

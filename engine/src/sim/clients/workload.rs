@@ -2,13 +2,13 @@
 //! ingesters.
 //!
 //! Models loki pkg/distributor/distributor.go:968-1079,1497-1563 and pkg/querier/ingester_querier.go:196-218:
-//! each process uses its own copy of the ring. Differences from Loki: a running ingester accepts every push,
+//! each process uses its own copy of the ring. Differences from Loki: an ingester has no limits,
 //! log lines are counted but have no content, and gRPC connections are already open.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::requests::{PendingPush, PendingQuery, PushTarget};
+use super::requests::{PendingPush, PendingQuery, PushTarget, QUERY_TIMEOUT};
 use crate::base::go::duration;
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::time::Instant;
@@ -33,9 +33,10 @@ pub(crate) struct PushStream {
 }
 
 const SHUTTING_DOWN_ERROR: &str = "rpc error: code = Unavailable desc = Ingester is shutting down";
+const FULL_DISK_ERROR: &str = "rpc error: code = Unknown desc = Ingester is shutting down";
 
 impl Process {
-    fn is_module_running(&self, module: &str) -> bool {
+    pub(super) fn is_module_running(&self, module: &str) -> bool {
         self.modules.iter().any(|module_instance| {
             module_instance.module.name == module && module_instance.state == ServiceState::Running
         })
@@ -46,9 +47,13 @@ impl Process {
         !self.stop_received && self.is_module_running("distributor")
     }
 
+    pub(crate) fn runs_ingester(&self) -> bool {
+        !self.stop_received && self.is_module_running("ingester")
+    }
+
     /// Whether the process accepts pushes as an ingester.
     pub(crate) fn takes_lines(&self) -> bool {
-        !self.stop_received && self.is_module_running("ingester")
+        self.runs_ingester() && !self.is_throttled
     }
 
     /// Whether the process responds to queries as an ingester. It still responds while it flushes before
@@ -82,6 +87,10 @@ impl Process {
         let (delay, error) = match route {
             Some((host, latency)) if world.hosts[host as usize].serves => {
                 let epoch = world.hosts[host as usize].epoch;
+                // Only the client limits how long a query waits for a slow ingester.
+                let is_slow_query =
+                    matches!(request, EventKind::QueryIn { .. }) && !world.faults.delay(host).is_zero();
+                let timeout = if is_slow_query { QUERY_TIMEOUT } else { timeout };
                 world.schedule(world.now + latency, host, epoch, request);
                 // If the receiver dies or is paused before it responds, the request times out.
                 (timeout, DEADLINE_ERROR.into())
@@ -209,8 +218,10 @@ impl Process {
 
     /// Handles a push that arrives at this ingester.
     pub(crate) fn on_ingester_push(&mut self, push: &IngesterPush, world: &mut World) {
-        let error = if !self.takes_lines() {
+        let error = if !self.runs_ingester() {
             Some(Arc::from(SHUTTING_DOWN_ERROR))
+        } else if self.is_throttled {
+            Some(Arc::from(FULL_DISK_ERROR))
         } else {
             for record in push.records.iter() {
                 world.ledger.add_copy(self.pod, *record, world.now);
@@ -220,7 +231,8 @@ impl Process {
         };
         if let Some(latency) = world.network.one_way_latency(self.pod, push.from) {
             let response = EventKind::PushBack { push: push.push, instance: push.instance, error };
-            world.schedule(world.now + latency, push.from, push.from_epoch, response);
+            let arrives_at = world.now + latency + world.faults.delay(self.pod);
+            world.schedule(arrives_at, push.from, push.from_epoch, response);
         }
     }
 
@@ -291,7 +303,7 @@ impl Process {
                     let is_zone_aware = set.zone_awareness_enabled;
                     let to_target = |(index, instance): (usize, &u32)| {
                         let group = if is_zone_aware { ring.topology().zone_of(*instance) } else { index };
-                        (group, Arc::clone(&ring.instance(*instance).addr))
+                        (group, (Arc::clone(ring.id(*instance)), Arc::clone(&ring.instance(*instance).addr)))
                     };
                     let ingesters: Vec<_> = set.instances.iter().enumerate().map(to_target).collect();
                     (ingesters, if is_zone_aware { set.max_unavailable_zones } else { set.max_errors })
@@ -306,7 +318,7 @@ impl Process {
         let id = self.requests.next_id;
         self.requests.next_id += 1;
         let timeout = world.options.workload.push_timeout.0;
-        for (index, (_, addr)) in targets.iter().enumerate() {
+        for (index, (_, (_, addr))) in targets.iter().enumerate() {
             let target_index = index as u32;
             let request = EventKind::QueryIn {
                 query: id,
@@ -319,14 +331,12 @@ impl Process {
         }
         let responses: Vec<_> = targets.iter().map(|(group, _)| (*group, None)).collect();
         let group_count = PendingQuery::count_groups(&responses, |_| true);
-        let (addresses, deadline) =
-            (targets.into_iter().map(|(_, addr)| addr).collect(), world.now + timeout);
         self.requests.queries.push(PendingQuery {
             id,
             responses,
-            addresses,
+            ingesters: targets.into_iter().map(|(_, ingester)| ingester).collect(),
             failed_tries,
-            deadline,
+            deadline: world.now + timeout,
             group_count,
             max_errors,
         });
@@ -344,7 +354,7 @@ impl Process {
         let is_success = self.serves_ingester_queries();
         if let Some(latency) = world.network.one_way_latency(self.pod, querier_pod) {
             world.schedule(
-                world.now + latency,
+                world.now + latency + world.faults.delay(self.pod),
                 querier_pod,
                 querier_epoch,
                 EventKind::QueryBack { query: query_id, instance: target_index, ok: is_success },
@@ -366,13 +376,13 @@ impl Process {
         let queried_count = query.responses.len();
         let query = self.requests.queries.swap_remove(index);
         // Loki returns the error that cost the query its quorum.
-        let error = (!has_quorum).then(|| {
-            if world.now >= query.deadline {
-                DEADLINE_ERROR.to_owned()
-            } else {
-                connection_refused(&query.addresses[target_index as usize])
-            }
-        });
+        let error = if has_quorum {
+            world.faults.do_chunk_reads_fail().then(|| CHUNK_READ_ERROR.to_owned())
+        } else if world.now >= query.deadline {
+            Some(DEADLINE_ERROR.to_owned())
+        } else {
+            Some(connection_refused(&query.ingesters[target_index as usize].1))
+        };
         self.finish_query(error, queried_count, query.failed_tries, world);
     }
 
@@ -406,6 +416,8 @@ impl World {
     }
 }
 
+const CHUNK_READ_ERROR: &str = "failed to load chunk: failed to get s3 object: operation error S3: GetObject, \
+                                https response error StatusCode: 503";
 const DEADLINE_ERROR: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
 
 fn connection_refused(addr: &str) -> String {

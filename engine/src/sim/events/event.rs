@@ -125,7 +125,7 @@ pub enum EventKind {
     },
     /// The pod's container starts.
     Start,
-    /// The orchestrator probes the pod's readiness.
+    /// The orchestrator probes the pod's readiness. Without a pod, the simulation checks on its lasting faults.
     Probe,
     /// The pod's termination grace period ends.
     GraceOver,

@@ -21,6 +21,8 @@ pub struct LineAccount<'a> {
     pub(super) now: Nanos,
     pub(super) plans: Vec<QueryPlan>,
     pub(super) do_queries_fail: bool,
+    /// The pods that take queries.
+    pub(super) queriers: Vec<u32>,
     /// When each process that downloads the index started.
     pub(super) reader_starts: Vec<Nanos>,
     /// Every reader has what was uploaded by then.
@@ -52,12 +54,13 @@ impl<'a> LineAccount<'a> {
         let routes = simulation.routes(&READ_PATH, simulation.now());
         let mut plans: Vec<_> =
             routes.iter().filter_map(|route| QueryPlan::new(route, simulation.pods.len())).collect();
-        let do_queries_fail = plans.is_empty();
+        let do_queries_fail =
+            plans.is_empty() || simulation.lacks_scheduler() || simulation.world.faults.do_chunk_reads_fail();
         if do_queries_fail {
             // No answer is incomplete, so all that is left to say is which lines no running ingester has.
             let group_of =
                 |pod: &Pod| (!pod.paused && has_running_ingester(pod)).then_some(pod.index as usize);
-            plans.push(QueryPlan { groups: simulation.pods.iter().map(group_of).collect(), spare: 0 });
+            plans = vec![QueryPlan { groups: simulation.pods.iter().map(group_of).collect(), spare: 0 }];
         }
         let start_of = |reader: &Process| now - nanos(reader.uptime(simulation.now()));
         let reader_starts: Vec<_> = index_readers(simulation).into_iter().map(start_of).collect();
@@ -71,6 +74,7 @@ impl<'a> LineAccount<'a> {
             now,
             plans,
             do_queries_fail,
+            queriers: simulation.senders(&READ_PATH).iter().map(|process| process.pod).collect(),
             reader_starts,
             oldest_download,
             newest_download,
@@ -198,11 +202,17 @@ impl<'a> LineAccount<'a> {
             plan.always_uses_one_of(pods_where(|copy| copy.chunk == Chunk::Memory))
                 || plan.always_uses_one_of(pods_where(CopyState::has_index_on_disk))
         };
+        let owners = pods_where(|copy| copy.index == Index::OwnQuerierOnly);
+        let owning_queriers = owners.filter(|pod| self.queriers.contains(pod)).count();
         if copies.iter().all(|(_, copy)| copy.is_lost()) {
             LineState::Lost
-        } else if is_uploaded_by(self.oldest_download) || self.plans.iter().all(always_finds) {
+        } else if is_uploaded_by(self.oldest_download)
+            || self.plans.iter().all(always_finds)
+            || owning_queriers >= self.queriers.len().max(1)
+        {
             LineState::Safe
         } else if is_uploaded_by(self.newest_download)
+            || owning_queriers > 0
             || copies.iter().any(|(pod, copy)| self.is_served(*pod, *copy))
         {
             LineState::SometimesHidden
@@ -218,7 +228,9 @@ impl<'a> LineAccount<'a> {
     /// What this copy has to do with a line that isn't safe.
     pub(super) fn cause_of_copy(&self, pod: u32, copy: CopyState) -> Cause {
         match (copy.chunk, copy.index) {
-            (_, Index::LostWithDisk) => Cause::IndexLost,
+            (_, Index::LostWithDisk) if self.ledger.timing.is_storage_shared => Cause::IndexLost,
+            (_, Index::LostWithDisk) => Cause::ChunksLost,
+            (_, Index::OwnQuerierOnly) if self.queriers.contains(&pod) => Cause::OwnDirectory,
             (Chunk::LostWithDisk, Index::Unflushed) => Cause::DiskLost,
             (Chunk::Dropped, Index::Unflushed) => Cause::NoWal,
             _ if self.is_served(pod, copy) && self.plans.iter().all(|plan| plan.may_use(pod)) => {

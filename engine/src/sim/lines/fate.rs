@@ -35,11 +35,15 @@ pub enum Cause {
     IngesterUnreached,
     /// Queries can reach all copies, but may leave out that many ingesters. Nothing repairs a missed copy.
     TooFewCopies,
+    /// A copy is in one pod's own directory, and too old for the other pods' queriers to ask for it.
+    OwnDirectory,
     /// Its chunk is in the object store, but the index was destroyed before its upload.
     IndexLost,
+    /// It was flushed to the pod's own disk, and destroyed with that.
+    ChunksLost,
     /// It was destroyed with a WAL.
     DiskLost,
-    /// It was only in memory, because the WAL was off or its disk was full.
+    /// It was only in memory, because the WAL was off.
     NoWal,
 }
 
@@ -66,7 +70,7 @@ pub struct LineCopy {
 pub enum CopyPlace {
     Memory,
     Wal,
-    /// The chunk is in the object store, but not every reader has its index.
+    /// The chunk is flushed, but not every reader has its index.
     Flushed,
     /// Every reader finds it in the object store.
     Stored,

@@ -1,4 +1,4 @@
-//! Keeps the ledger's histories up to date while a simulation runs. Nothing here affects the run.
+//! Keeps the ledger's histories up to date while a simulation runs.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,8 +9,9 @@ use super::timing::{SECOND, nanos, nanos_at};
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, Operation};
+use crate::sim::clients::requests::QUERY_TIMEOUT;
 use crate::sim::network::dns::{HostPort, address_with_port};
-use crate::sim::{Pod, Process, Simulation, Target, World};
+use crate::sim::{Options, Pod, Process, Simulation, Target, World};
 
 /// Reading the ring of every process each second would take longer than simulating a large cluster.
 const MAX_VIEWPOINTS: usize = 8;
@@ -24,6 +25,8 @@ pub(super) struct RequestPath {
     sends: fn(&Process) -> bool,
     serves: fn(&Process) -> bool,
     operation: Operation,
+    /// How long a sender waits for a slow ingester.
+    timeout: fn(&Options) -> Duration,
 }
 
 const WRITE_PATH: RequestPath = RequestPath {
@@ -31,6 +34,7 @@ const WRITE_PATH: RequestPath = RequestPath {
     sends: Process::accepts_pushes,
     serves: Process::takes_lines,
     operation: Operation::WRITE_NO_EXTEND,
+    timeout: |options| options.workload.push_timeout.0,
 };
 
 pub(super) const READ_PATH: RequestPath = RequestPath {
@@ -38,6 +42,7 @@ pub(super) const READ_PATH: RequestPath = RequestPath {
     sends: Process::accepts_queries,
     serves: Process::serves_ingester_queries,
     operation: Operation::READ,
+    timeout: |_| QUERY_TIMEOUT,
 };
 
 impl Simulation {
@@ -100,8 +105,7 @@ impl Simulation {
 
     /// The processes that send this kind of request. If the cluster has no pods for that, its ingesters stand in.
     pub(super) fn senders(&self, path: &RequestPath) -> Vec<&Process> {
-        let groups = &self.world.options.groups;
-        let has_senders = groups.iter().any(|group| !group.foreign && (path.has_sender)(group.target));
+        let has_senders = self.has_group(path.has_sender);
         let pods = self.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
         let pods = pods.filter(|pod| !has_senders || (path.has_sender)(pod.target));
         let sends = if has_senders { path.sends } else { path.serves };
@@ -110,7 +114,11 @@ impl Simulation {
 
     /// The distinct routes of the senders.
     pub(super) fn routes(&self, path: &RequestPath, at: Instant) -> Vec<Route> {
-        let is_serving = |pod: &Pod| !pod.paused && pod.process.as_deref().is_some_and(path.serves);
+        let timeout = (path.timeout)(&self.world.options);
+        let is_serving = |pod: &Pod| {
+            let is_in_time = !pod.paused && self.world.faults.delay(pod.index) < timeout;
+            is_in_time && pod.process.as_deref().is_some_and(path.serves)
+        };
         let serving: Vec<_> = self.pods.iter().map(is_serving).collect();
         let network = &self.world.network;
         let has_faults = !network.is_healthy();
@@ -172,18 +180,13 @@ impl Simulation {
 }
 
 impl Process {
-    pub(crate) fn flush(&mut self, event: StorageEvent, world: &mut World) {
-        world.record_storage(self.pod, event);
-        self.requests.in_memory_count = 0;
-    }
-
     pub(crate) fn replay_wal(&mut self, pod: &mut Pod, world: &mut World) {
         world.record_storage(self.pod, StorageEvent::Replayed);
         self.requests.in_memory_count = std::mem::take(&mut pod.wal_count);
     }
 
     pub(crate) fn drop_memory(&mut self, pod: &mut Pod, world: &mut World) {
-        let keeps_wal = world.options.ingester.wal && !pod.disk_full;
+        let keeps_wal = world.options.ingester.wal;
         world.record_storage(self.pod, StorageEvent::MemoryDropped { keeps_wal });
         self.requests.in_memory_count = 0;
         pod.wal_count = world.ledger.unflushed_count(self.pod, world.now);

@@ -43,12 +43,12 @@ impl LineAccount<'_> {
         let Some(process) = pod.process.as_deref() else {
             return if is_removed { self.phase_after_leaving(pod) } else { IngesterPhase::Down };
         };
-        let has_flushed = self.ledger.storage(pod.index).final_flush().is_some();
+        let flushes = process.final_flush.is_some() || self.ledger.storage(pod.index).final_flush().is_some();
         match ingester_state(process).unwrap_or(ServiceState::Waiting) {
             ServiceState::Starting | ServiceState::Running => {
                 IngesterPhase::before_ready(pod, self.simulation).unwrap_or(IngesterPhase::Active)
             }
-            ServiceState::Stopping if has_flushed => IngesterPhase::Flushing,
+            ServiceState::Stopping if flushes => IngesterPhase::Flushing,
             ServiceState::Terminated if is_removed || !process.stop_received => self.phase_after_leaving(pod),
             _ => IngesterPhase::Down,
         }

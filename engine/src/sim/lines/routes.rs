@@ -45,7 +45,7 @@ pub(crate) struct RouteHistory {
 }
 
 impl RouteHistory {
-    pub(super) fn first_second(&self) -> Option<i64> {
+    pub(crate) fn first_second(&self) -> Option<i64> {
         self.periods.first().map(|(second, _)| *second)
     }
 

@@ -1,18 +1,22 @@
 //! Where one ingester's copy of a line is: in memory, in the WAL, flushed, or gone.
 //!
 //! Models loki pkg/ingester/flush.go and wal.go. Differences from Loki: every line is flushed at the same age, and
-//! a flush counts from its start.
+//! a flush only counts once all of it has ended.
 
 use std::ops::Range;
 
 use super::timing::{Nanos, SECOND, Timing, next_tick};
 
+/// For how long a single binary's ingester also answers from its own directory. This is what Loki derives from its
+/// defaults for `query_store_max_look_back_period`.
+const INGESTER_LOOKBACK: Nanos = (2 * 60 + 41) * 60 * SECOND;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum StorageEvent {
     Started,
     Replayed,
-    Flushed,
-    /// The WAL is closed before this flush, so the next process still replays the lines.
+    FlushRequested,
+    /// The end of the flush. The WAL is closed before it, so the next process still replays the lines.
     FlushedOnShutdown,
     MemoryDropped {
         keeps_wal: bool,
@@ -23,6 +27,8 @@ pub(crate) enum StorageEvent {
     Paused,
     Resumed,
     DiskLost,
+    ObjectStoreFailed,
+    ObjectStoreRecovered,
 }
 
 /// All that has happened to one pod's memory and disk.
@@ -37,6 +43,7 @@ struct Entry {
     started: Nanos,
     /// Whether those timers run after the event.
     is_running: bool,
+    do_writes_fail: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,7 +65,7 @@ pub(super) enum Chunk {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Index {
     Unflushed,
-    /// No upload is due while the process doesn't run.
+    /// No upload is due while the process doesn't run, or without shared storage.
     Local {
         upload_at: Option<Nanos>,
     },
@@ -68,6 +75,8 @@ pub(super) enum Index {
     },
     /// It was uploaded so long ago that every reader has it.
     Everywhere,
+    /// It is in the pod's own directory, and so old that only that pod's querier looks for it.
+    OwnQuerierOnly,
     LostWithDisk,
 }
 
@@ -83,7 +92,21 @@ impl StorageLog {
             StorageEvent::Exited | StorageEvent::Killed | StorageEvent::Paused => false,
             _ => previous.is_some_and(|previous| previous.is_running),
         };
-        self.0.push(Entry { at, event, started, is_running });
+        let do_writes_fail = match event {
+            StorageEvent::ObjectStoreFailed => true,
+            StorageEvent::ObjectStoreRecovered => false,
+            _ => self.do_writes_fail(),
+        };
+        self.0.push(Entry { at, event, started, is_running, do_writes_fail });
+    }
+
+    pub(super) fn do_writes_fail(&self) -> bool {
+        self.0.last().is_some_and(|entry| entry.do_writes_fail)
+    }
+
+    pub(crate) fn has_failed_flush_request(&self) -> bool {
+        let mut entries = self.0.iter().rev().take_while(|entry| entry.do_writes_fail && entry.is_running);
+        entries.any(|entry| entry.event == StorageEvent::FlushRequested)
     }
 
     pub(crate) fn age(&mut self, time: Nanos) {
@@ -93,7 +116,7 @@ impl StorageLog {
         }
     }
 
-    /// When the pod's latest process began the flush of its shutdown.
+    /// When the pod's latest process ended the flush of its shutdown.
     pub(super) fn final_flush(&self) -> Option<Nanos> {
         let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
         entries.find(|entry| entry.event == StorageEvent::FlushedOnShutdown).map(|entry| entry.at)
@@ -104,37 +127,45 @@ impl StorageLog {
     pub(crate) fn locate(&self, arrived: Nanos, now: Nanos, timing: &Timing) -> CopyState {
         let mut copy = CopyState { chunk: Chunk::Memory, index: Index::Unflushed };
         let first = self.0.partition_point(|entry| entry.at < arrived).saturating_sub(1);
+        let mut requested_flush_end = None;
         for (index, entry) in self.0.iter().enumerate().skip(first) {
             let next = self.0.get(index + 1);
             let until = next.map_or(now, |next| next.at);
-            let flush_at = entry.at.max(arrived + timing.flush_after);
-            if flush_at <= until {
+            let due = requested_flush_end.unwrap_or(Nanos::MAX).min(arrived + timing.flush_after);
+            let flush_at = entry.at.max(due);
+            if flush_at <= until && entry.is_running && !entry.do_writes_fail {
                 copy.flush(flush_at, entry, timing);
             }
             if let Index::Local { upload_at: Some(at) } = copy.index
                 && at <= until
+                && !entry.do_writes_fail
             {
                 copy.index = Index::Uploaded { at, is_on_disk: true };
             }
             if matches!(copy.index, Index::Uploaded { at, .. } if at + timing.resync_interval <= now) {
                 return CopyState { chunk: Chunk::Dropped, index: Index::Everywhere };
             }
-            match next {
-                Some(next) if !copy.is_lost() => copy.apply(next, timing),
-                _ => break,
+            let Some(next) = next else { break };
+            if copy.is_lost() {
+                break;
             }
+            copy.apply(next, timing);
+            requested_flush_end = next.requested_flush_end(requested_flush_end, timing);
+        }
+        if !timing.is_storage_shared && copy.has_index_on_disk() && arrived + INGESTER_LOOKBACK <= now {
+            copy.index = Index::OwnQuerierOnly;
         }
         copy
     }
 
-    /// When the index of a copy is or will be uploaded, unless that waits for the pod or is long past.
+    /// When the index of a copy is or will be uploaded, unless that waits for a repair or is long past.
     pub(super) fn upload_time(&self, arrived: Nanos, now: Nanos, timing: &Timing) -> Option<Nanos> {
         let mut copy = self.locate(arrived, now, timing);
         if copy.is_unflushed() {
             copy = self.locate(arrived, now.max(arrived + timing.flush_after), timing);
         }
         match copy.index {
-            Index::Local { upload_at } => upload_at,
+            Index::Local { upload_at } if !self.do_writes_fail() => upload_at,
             Index::Uploaded { at, .. } => Some(at),
             _ => None,
         }
@@ -145,7 +176,7 @@ impl StorageLog {
     }
 
     /// Splits `seconds` into spans whose copies are in the same state.
-    pub(super) fn spans(
+    pub(crate) fn spans(
         &self,
         seconds: Range<i64>,
         now: Nanos,
@@ -178,6 +209,19 @@ impl StorageLog {
     }
 }
 
+impl Entry {
+    /// When a flush that `/flush` has asked for ends, after this event.
+    fn requested_flush_end(&self, before: Option<Nanos>, timing: &Timing) -> Option<Nanos> {
+        let from_now = self.at + timing.flush_duration;
+        match self.event {
+            StorageEvent::FlushRequested => before.or(Some(from_now)),
+            StorageEvent::ObjectStoreRecovered | StorageEvent::Resumed => before.and(Some(from_now)),
+            StorageEvent::MemoryDropped { .. } => None,
+            _ => before,
+        }
+    }
+}
+
 impl CopyState {
     pub(crate) fn is_lost(self) -> bool {
         let has_chunk = matches!(self.chunk, Chunk::Memory | Chunk::Wal);
@@ -202,14 +246,13 @@ impl CopyState {
         }
         self.chunk = Chunk::Dropped;
         if self.is_unflushed() {
-            let upload_at = process.is_running.then(|| timing.upload_time(at, process.started));
+            let upload_at = timing.is_storage_shared.then(|| timing.upload_time(at, process.started));
             self.index = Index::Local { upload_at };
         }
     }
 
     fn apply(&mut self, entry: &Entry, timing: &Timing) {
         match (entry.event, self.chunk) {
-            (StorageEvent::Flushed, _) => self.flush(entry.at, entry, timing),
             (StorageEvent::FlushedOnShutdown, Chunk::Memory) => {
                 self.flush(entry.at, entry, timing);
                 self.chunk = Chunk::Memory;
@@ -222,6 +265,8 @@ impl CopyState {
         }
         let upload_at = |upload_at| Index::Local { upload_at };
         self.index = match (entry.event, self.index) {
+            (StorageEvent::DiskLost, Index::Local { .. }) => Index::LostWithDisk,
+            (_, unchanged) if !timing.is_storage_shared => unchanged,
             // A new process builds an index file from what the last one left on the disk.
             (StorageEvent::Started, Index::Local { .. }) => {
                 upload_at(Some(entry.at + timing.upload_interval))
@@ -229,9 +274,12 @@ impl CopyState {
             (StorageEvent::Resumed, Index::Local { .. }) => {
                 upload_at(Some(timing.upload_time(entry.at, entry.started)))
             }
+            (StorageEvent::ObjectStoreRecovered, Index::Local { upload_at: Some(at) }) => {
+                upload_at(Some(at.max(next_tick(entry.at, entry.started, timing.upload_interval))))
+            }
+            (StorageEvent::Exited, Index::Local { .. }) if entry.do_writes_fail => upload_at(None),
             (StorageEvent::Exited, Index::Local { .. }) => upload_at(Some(entry.at)),
             (StorageEvent::Killed | StorageEvent::Paused, Index::Local { .. }) => upload_at(None),
-            (StorageEvent::DiskLost, Index::Local { .. }) => Index::LostWithDisk,
             (StorageEvent::DiskLost, Index::Uploaded { at, .. }) => Index::Uploaded { at, is_on_disk: false },
             (_, unchanged) => unchanged,
         };

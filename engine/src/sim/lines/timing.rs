@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::base::time::Instant;
 use crate::sim::Options;
-use crate::sim::spec::settings::IndexIntervals;
+use crate::sim::spec::settings::RunSettings;
 
 /// Nanoseconds since the start of the run. Unlike an `Instant`, it can be in a settled cluster's past.
 pub(crate) type Nanos = i64;
@@ -27,7 +27,10 @@ pub(crate) fn nanos_at(instant: Instant) -> Nanos {
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Timing {
-    pub(super) flush_after: Nanos,
+    pub(crate) flush_after: Nanos,
+    pub(super) flush_duration: Nanos,
+    /// Otherwise each pod has its chunks and its index on its own disk.
+    pub(super) is_storage_shared: bool,
     cut_period: Nanos,
     /// A time at which the wall clock is a multiple of `cut_period`.
     cut_origin: Nanos,
@@ -38,16 +41,19 @@ pub(crate) struct Timing {
 
 impl Default for Timing {
     fn default() -> Self {
-        Self::new(&Options::default(), IndexIntervals::default())
+        Self::new(&Options::default(), RunSettings::default())
     }
 }
 
 impl Timing {
-    pub(crate) fn new(options: &Options, index: IndexIntervals) -> Self {
+    pub(crate) fn new(options: &Options, settings: RunSettings) -> Self {
+        let index = settings.index;
         let cut_period = nanos(index.cut_period.0);
         let epoch = i128::from(options.epoch) * i128::from(SECOND);
         Self {
             flush_after: nanos(options.ingester.flush_after.0),
+            flush_duration: nanos(options.ingester.flush_duration.0),
+            is_storage_shared: settings.chunks.is_shared(),
             cut_period,
             cut_origin: -(epoch.rem_euclid(cut_period.into()) as Nanos),
             upload_interval: nanos(index.upload_interval.0),

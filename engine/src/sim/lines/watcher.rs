@@ -21,6 +21,7 @@ pub struct LineWatcher {
 struct Inputs {
     plans: Vec<QueryPlan>,
     do_queries_fail: bool,
+    do_flushes_fail: bool,
     reader_starts: Vec<Nanos>,
     downloads: [Nanos; 2],
     period_starts: Vec<i64>,
@@ -106,6 +107,7 @@ impl Inputs {
         Self {
             plans: account.plans.clone(),
             do_queries_fail: account.do_queries_fail,
+            do_flushes_fail: account.simulation.world.faults.do_flushes_fail(),
             reader_starts: account.reader_starts.clone(),
             downloads: [account.oldest_download, account.newest_download].map(|at| at / precision),
             old_period_count: period_starts.partition_point(|start| *start < oldest_kept),

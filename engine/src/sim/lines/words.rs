@@ -34,8 +34,10 @@ impl LineGap {
             Cause::IngesterUnreached => format!("they return when all queriers use {pods} again."),
             Cause::TooFewCopies => "they have so few copies that a query can skip them all.".into(),
             Cause::IndexLost => format!("they were flushed, but {pods} lost the index before its upload."),
+            Cause::OwnDirectory => format!("only queries that run on {pods} look at the disk that has them."),
+            Cause::ChunksLost => format!("{pods} flushed them to a disk that was lost."),
             Cause::DiskLost => format!("{pods} lost the WAL before a flush."),
-            Cause::NoWal => format!("{pods} stopped without a flush or a working WAL."),
+            Cause::NoWal => format!("{pods} had no WAL, and stopped before a flush had ended."),
         };
         match self.safe_at {
             Some(at) => format!("{reason} If nothing else happens, they are safe at {}.", round_up(at)),

@@ -9,6 +9,7 @@ pub(super) mod ring_slot;
 mod rings;
 mod services;
 pub(super) mod startup;
+mod storage;
 pub(super) mod token_claims;
 
 use std::sync::Arc;
@@ -22,6 +23,7 @@ use super::{Joiner, MemberlistOptions, RequestState, World, WriterPool};
 use crate::base::logfmt::{Level, LogLine};
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
+use crate::dskit::backoff::Backoff;
 use crate::dskit::kv::MemberlistKv;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::{Address, Memberlist};
@@ -84,6 +86,10 @@ pub struct Process {
     pub(super) is_built: bool,
     /// The first error that ends the process.
     pub(super) failure: Option<String>,
+    /// Whether the ingester has noticed that its disk is full, and refuses pushes.
+    pub(crate) is_throttled: bool,
+    /// While the ingester flushes for its shutdown, the waits after each failure.
+    pub(crate) final_flush: Option<Backoff>,
 }
 
 /// The memberlist client's progress in leaving the cluster.

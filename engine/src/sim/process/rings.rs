@@ -20,7 +20,6 @@ use crate::dskit::ring::{Desc, Ring, RingConfig};
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::kubernetes::pod::Pod;
-use crate::sim::lines::storage::StorageEvent;
 use crate::sim::world::recorder::Step;
 use crate::sim::{StoreKind, World};
 
@@ -187,16 +186,7 @@ impl Process {
                 Effect::Stopped => self.on_lifecycler_ended(kind, None, pod, world),
                 Effect::Failed(error) => self.on_lifecycler_ended(kind, Some(error), pod, world),
                 Effect::SaveTokens(tokens) => pod.save_tokens(kind, tokens),
-                Effect::Flush => {
-                    let duration = world.options.ingester.flush_duration.0;
-                    self.flush(StorageEvent::FlushedOnShutdown, world);
-                    world.schedule(
-                        world.now + duration,
-                        self.pod,
-                        self.epoch,
-                        EventKind::Flushed { ring: ring_index as u8 },
-                    );
-                }
+                Effect::Flush => self.begin_final_flush(ring_index as u8, world),
             }
         }
     }

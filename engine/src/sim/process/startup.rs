@@ -78,6 +78,8 @@ impl Process {
             has_started: false,
             is_built: false,
             failure: None,
+            is_throttled: false,
+            final_flush: None,
         }
     }
 

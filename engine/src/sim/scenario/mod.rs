@@ -159,7 +159,7 @@ pub enum Command {
     Dns { down: bool },
     /// Takes the central store down, or brings it back.
     Store { down: bool },
-    /// Fills a pod's disk, or frees it.
+    /// Fills a pod's disk, or frees it. Within 10 seconds, an ingester with a WAL refuses pushes, or takes them again.
     Disk { pod: String, full: bool },
     /// Sets how long the replay of the write-ahead log takes at the pod's next start. `takes` is that
     /// duration.

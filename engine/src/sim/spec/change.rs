@@ -13,10 +13,10 @@ use crate::sim::{CommandError, GoDuration};
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Change {
-    /// Destroys a pod's disk, with its WAL, its tokens file and the index that it hasn't uploaded. A running
-    /// process is killed with it.
+    /// Destroys a pod's disk, with its WAL, its tokens file, the index that it hasn't uploaded, and any chunks that
+    /// it keeps there. A running process is killed with it.
     LoseDisk { pod: String },
-    /// Flushes an ingester's chunks, but not their index (`POST /flush`).
+    /// Flushes an ingester's chunks, but not their index (`POST /flush`). That takes `ingester.flush_duration`.
     Flush { pod: String },
     /// Makes an ingester flush and leave the ring at its next SIGTERM (`POST /ingester/prepare_shutdown`).
     PrepareShutdown { pod: String },
@@ -35,10 +35,27 @@ pub enum Change {
     /// Skips a wait in a cluster in which nothing happens. Log lines arrive, are flushed and get their index as in
     /// that time, but the run's clock and gossip don't advance.
     Skip { time: GoDuration },
+    /// Makes the object store fail, or lets it recover.
+    ObjectStore { fails: ObjectStoreFault },
+    /// Makes an ingester respond to pushes and queries this much later, while its heartbeats stay on time. A delay
+    /// of `0s` ends that.
+    Slow { pod: String, delay: GoDuration },
+}
+
+/// The requests that the object store fails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ObjectStoreFault {
+    #[default]
+    Nothing,
+    Writes,
+    Everything,
 }
 
 impl Extension for Change {
-    const NAMES: &[&str] = &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure", "skip"];
+    const NAMES: &[&str] =
+        &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure", "skip", "object_store", "slow"];
 }
 
 /// Settings in which a pod differs from `options`. Omitted fields stay unchanged.
@@ -74,13 +91,19 @@ impl Change {
             | Self::Flush { pod }
             | Self::PrepareShutdown { pod }
             | Self::Shutdown { pod, .. }
-            | Self::Configure { pod, .. } => pod,
-            Self::Skip { .. } => "",
+            | Self::Configure { pod, .. }
+            | Self::Slow { pod, .. } => pod,
+            Self::Skip { .. } | Self::ObjectStore { .. } => "",
         }
     }
 
     pub const fn is_harmful(&self) -> bool {
-        matches!(self, Self::LoseDisk { .. } | Self::Shutdown { .. })
+        match self {
+            Self::LoseDisk { .. } | Self::Shutdown { .. } => true,
+            Self::ObjectStore { fails } => !matches!(fails, ObjectStoreFault::Nothing),
+            Self::Slow { delay, .. } => !delay.0.is_zero(),
+            _ => false,
+        }
     }
 
     /// A short description, for the journal and for lists of steps.
@@ -97,6 +120,11 @@ impl Change {
             Self::Shutdown { flush: false, .. } => format!("{pods} leaves the ring without a flush"),
             Self::Configure { set, .. } => format!("{pods} gets {} from its next start", set.describe()),
             Self::Skip { time } => format!("a wait of {} is skipped", DurationStyle::Words.format(time.0)),
+            Self::ObjectStore { fails: ObjectStoreFault::Nothing } => "the object store recovers".into(),
+            Self::ObjectStore { fails: ObjectStoreFault::Writes } => "the object store refuses writes".into(),
+            Self::ObjectStore { fails: ObjectStoreFault::Everything } => "the object store goes down".into(),
+            Self::Slow { delay: GoDuration::ZERO, .. } => format!("{pods} responds on time again"),
+            Self::Slow { delay, .. } => format!("{pods} responds {delay} late"),
         }
     }
 }

@@ -131,7 +131,7 @@ impl RunSpec {
     /// Returns the first invalid value, or an error if the run would be too expensive.
     pub fn check(&self) -> Result<(), OptionsError> {
         self.options.check()?;
-        self.settings.check()?;
+        self.settings.check(&self.options)?;
         self.check_cost_with(&[])
     }
 
@@ -154,7 +154,9 @@ impl RunSpec {
         let mut value = serde_json::to_value(self).unwrap_or_default();
         add_omitted_options(&mut value, &self.options);
         value["settings"] = serde_json::to_value(self.settings).unwrap_or_default();
-        // It is omitted while it is off, and only what is there can be set.
+        // These are omitted while they have their defaults, and only what is there can be set.
+        value["settings"]["chunks"] = serde_json::to_value(self.settings.chunks).unwrap_or_default();
+        value["settings"]["unready_pods_get_requests"] = self.settings.unready_pods_get_requests.into();
         value["settings"]["index"]["worst_case"] = self.settings.index.worst_case.into();
         apply_settings(&mut value, settings)?;
         Self::parse(&value.to_string())

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::sim::{GoDuration, OptionsError};
+use crate::sim::{GoDuration, Options, OptionsError, PodGroup};
 
 /// More settings of the cluster. They need version 2.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,9 +15,33 @@ pub struct RunSettings {
     /// restart, but not the pod's replacement: `terminate`, a rollout, a scale-down, a lost machine or a new
     /// address.
     pub volumes: bool,
+    #[serde(skip_serializing_if = "ChunkStorage::is_shared")]
+    pub chunks: ChunkStorage,
     pub index: IndexIntervals,
     /// How often the query frontend tries a query that fails (`query_range.max_retries`, which is 5 in Loki).
     pub query_tries: u8,
+    /// Whether a paused pod keeps getting its share of the clients' requests once it isn't ready, as behind a
+    /// Service with `publishNotReadyAddresses`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unready_pods_get_requests: bool,
+}
+
+/// Where ingesters put the chunks that they flush, and their index.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum ChunkStorage {
+    /// An object store, or a directory that all pods share.
+    #[default]
+    ObjectStore,
+    /// Each pod's own disk, which `volumes` makes a volume or an emptyDir.
+    Filesystem,
+}
+
+impl ChunkStorage {
+    pub fn is_shared(&self) -> bool {
+        *self == Self::ObjectStore
+    }
 }
 
 /// How the TSDB index of flushed chunks gets from an ingester to the processes that read it.
@@ -54,7 +78,13 @@ impl IndexIntervals {
 
 impl Default for RunSettings {
     fn default() -> Self {
-        Self { volumes: true, index: IndexIntervals::default(), query_tries: 1 }
+        Self {
+            volumes: true,
+            chunks: ChunkStorage::ObjectStore,
+            index: IndexIntervals::default(),
+            query_tries: 1,
+            unready_pods_get_requests: false,
+        }
     }
 }
 
@@ -76,7 +106,7 @@ impl RunSettings {
         *self == Self::default()
     }
 
-    pub(super) fn check(&self) -> Result<(), OptionsError> {
+    pub(super) fn check(&self, options: &Options) -> Result<(), OptionsError> {
         let reject = |field: &str, value: String, allowed: &str| {
             Err(OptionsError { field: format!("settings.{field}"), value, allowed: allowed.into() })
         };
@@ -91,6 +121,11 @@ impl RunSettings {
         }
         if !(1..=Self::MAX_QUERY_TRIES).contains(&self.query_tries) {
             return reject("query_tries", self.query_tries.to_string(), "1 to 100");
+        }
+        let only_reads = |group: &PodGroup| group.target.has_querier() && !group.target.has_ingester();
+        if !self.chunks.is_shared() && options.groups.iter().any(only_reads) {
+            let allowed = "object_store, because queriers without an ingester can't read other pods' disks";
+            return reject("chunks", "filesystem".into(), allowed);
         }
         Ok(())
     }

@@ -1,12 +1,15 @@
 //! `World`: the state that all pods of a simulation share, and `Host`, a pod's machine.
 
+mod faults;
 pub(super) mod recorder;
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use faults::Faults;
 use recorder::{Recorder, Step};
 
-use super::events::event::{Event, EventKind, PacketArrival};
+use super::events::event::{Event, EventKind, PacketArrival, WORLD_POD_INDEX};
 use super::events::heartbeat_trace::GossipPayload;
 use super::events::journal::{JournalEvent, TracedHeartbeat};
 use super::lines::storage::StorageEvent;
@@ -35,6 +38,7 @@ pub struct World {
     pub network: Network,
     pub dns: Dns,
     pub central: CentralStore,
+    pub(crate) faults: Faults,
     pub journal: Journal,
     /// The pods' machines, by pod index.
     pub hosts: Vec<Host>,
@@ -155,6 +159,7 @@ impl World {
             network: Network::new(&options.network, seed),
             dns: Dns::new(&options.dns),
             central: CentralStore::default(),
+            faults: Faults::default(),
             journal: Journal::new(options.journal),
             hosts: Vec::new(),
             ledger: Ledger::default(),
@@ -197,6 +202,9 @@ impl World {
         self.hosts_by_ip.insert(ip, index);
         self.network.add_host(zone);
         self.ledger.add_pod();
+        if self.faults.do_flushes_fail() {
+            self.record_storage(index, StorageEvent::ObjectStoreFailed);
+        }
         index
     }
 
@@ -280,6 +288,14 @@ impl World {
     #[inline]
     pub fn schedule(&mut self, at: Instant, pod: u32, epoch: u32, kind: EventKind) {
         self.scheduler.schedule(at, Event { pod, epoch, what: kind });
+    }
+
+    /// Has waiting requests, disks and flushes checked in a second. A run in which nothing is wrong with them has
+    /// no such events.
+    pub(super) fn schedule_fault_check(&mut self) {
+        if !std::mem::replace(&mut self.faults.is_check_scheduled, true) {
+            self.schedule(self.now + Duration::from_secs(1), WORLD_POD_INDEX, 0, EventKind::Probe);
+        }
     }
 
     /// Interns a memberlist configuration. Every gossip round reads it, so nodes with equal configurations

@@ -1,6 +1,8 @@
 //! Tests of what becomes of log lines.
 
+mod faults;
 mod recorded;
+mod recorded_faults;
 mod recording;
 mod rules;
 mod versions;

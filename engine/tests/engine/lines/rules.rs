@@ -12,7 +12,7 @@ use ringside_engine::sim::Simulation;
 use serde_json::{Value, json};
 
 /// A settled cluster of ingesters `i-0`, `i-1` and so on, with a distributor and a querier.
-fn cluster(ingesters: usize, settings: &[(&str, &str)], steps: &[(u64, Value)]) -> Simulation {
+pub(super) fn cluster(ingesters: usize, settings: &[(&str, &str)], steps: &[(u64, Value)]) -> Simulation {
     let steps: Vec<_> =
         steps.iter().map(|(at, action)| json!({"at": format!("{at}s"), "do": action})).collect();
     let spec = json!({"name": "t", "until": "1h", "steps": steps, "options": {
@@ -23,7 +23,7 @@ fn cluster(ingesters: usize, settings: &[(&str, &str)], steps: &[(u64, Value)]) 
     RunSpec::from_value(&spec).unwrap().with_settings(&settings).unwrap().start().unwrap()
 }
 
-fn on(command: &str, pod: &str) -> Value {
+pub(super) fn on(command: &str, pod: &str) -> Value {
     json!({command: {"pod": pod}})
 }
 
@@ -31,12 +31,12 @@ fn rollout() -> Value {
     json!({"rollout": {"group": "i"}})
 }
 
-fn shares_at(simulation: &mut Simulation, seconds: u64) -> LineShares {
+pub(super) fn shares_at(simulation: &mut Simulation, seconds: u64) -> LineShares {
     simulation.run_until(Instant::START + Duration::from_secs(seconds));
     LineAccount::new(simulation).shares()
 }
 
-fn gaps_at(simulation: &mut Simulation, seconds: u64) -> Vec<(LineState, Cause)> {
+pub(super) fn gaps_at(simulation: &mut Simulation, seconds: u64) -> Vec<(LineState, Cause)> {
     shares_at(simulation, seconds).gaps.iter().map(|gap| (gap.state, gap.cause)).collect()
 }
 
@@ -113,8 +113,8 @@ fn a_querier_that_starts_downloads_the_index_at_once() {
 fn a_disk_that_is_lost_after_a_flush_takes_the_index_with_it() {
     let push = json!({"push": {"via": "d-0", "labels": "{a=\"b\"}", "lines": 7}});
     let mut simulation =
-        cluster(3, &[], &[(1, push), (5, on("flush", "group:i")), (5, on("lose_disk", "group:i"))]);
-    assert_eq!(gaps_at(&mut simulation, 10), [(LineState::Lost, Cause::IndexLost)]);
+        cluster(3, &[], &[(1, push), (5, on("flush", "group:i")), (10, on("lose_disk", "group:i"))]);
+    assert_eq!(gaps_at(&mut simulation, 15), [(LineState::Lost, Cause::IndexLost)]);
     assert_eq!(simulation.world.ledger.tally.lines_lost, 7);
 }
 
@@ -167,9 +167,12 @@ fn the_invariants_of_log_lines_hold_in_random_runs_with_every_new_command() {
             None,
             "cargo cli swarm --lines --seeds 1 --from {seed}"
         );
-        used.extend(serde_json::to_string(&spec.steps).unwrap().split('"').map(str::to_owned));
+        used.extend(
+            serde_json::to_string(&(&spec.steps, spec.settings)).unwrap().split('"').map(str::to_owned),
+        );
     }
     let required = "lose_disk flush prepare_shutdown shutdown replication_factor zone zone_awareness_enabled \
-                    heartbeat_timeout flush_on_shutdown unregister_on_shutdown tokens";
+                    heartbeat_timeout flush_on_shutdown unregister_on_shutdown tokens \
+                    slow writes everything disk filesystem unready_pods_get_requests";
     assert_eq!(required.split(' ').find(|name| !used.contains(*name)), None);
 }

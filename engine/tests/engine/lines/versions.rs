@@ -37,7 +37,7 @@ fn errors_name_the_field_and_what_is_allowed() {
         (
             step(r#"{"flsh": {}}"#),
             "steps[0].do.flsh: unknown variant `flsh`, expected one of `kill`",
-            "`skip`",
+            "`slow`",
         ),
         (step(r#"{"flush": {"pod": 1}}"#), "steps[0].do.flush.pod: invalid type", "a string"),
         (step(r#"{"flush": {"pod": "x"}}"#), "steps[0]: there is no pod", "loki-2"),
@@ -48,6 +48,7 @@ fn errors_name_the_field_and_what_is_allowed() {
         ),
         (step(r#"{"configure": {"pod": "group:loki", "set": {"tokens": [1]}}}"#), "steps[0]", "share tokens"),
         (r#""settings": {"index": {"cut_period": "0s"}}"#.into(), "settings.index.cut_period", "1s to 24h"),
+        (step(r#"{"slow": {"pod": "loki-0", "delay": "2h"}}"#), "steps[0]", "0s to 1h"),
         (r#""ringside": 3"#.into(), "ringside: ", "update it"),
     ] {
         let error = parse(&fields)

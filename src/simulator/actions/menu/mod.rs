@@ -10,9 +10,12 @@ use item::MenuGroup::{Disk, Network, Ring};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
-use ringside_engine::internal::Change;
+use ringside_engine::internal::{Change, ObjectStoreFault, object_store_fault, response_delay};
 
-use crate::sim::{Command, GoDuration, Simulation, StoreKind};
+use crate::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
+
+/// The usual delay of a slow ingester, which is longer than a distributor waits by default.
+pub(crate) const SLOW_DELAY: GoDuration = GoDuration::secs(8);
 
 /// The element of the diagram that a menu's actions apply to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -71,17 +74,45 @@ pub(crate) fn menu_with_changes(
 ) -> Vec<(MenuItem, Option<Change>)> {
     let mut entries: Vec<_> =
         menu_for(target, observer, simulation).into_iter().map(|item| (item, None)).collect();
-    if let Some(pod) = target.pod_index().and_then(|pod| simulation.pods.get(pod as usize))
-        && let Some(position) = entries.iter().position(|(item, _)| item.group == Disk)
-    {
-        let item = Disk.fault(
-            'l',
-            "Lose its disk",
-            "Destroys its WAL and its tokens file, and kills it if it runs.",
-        );
-        entries.insert(position, (item, Some(Change::LoseDisk { pod: pod.name.to_string() })));
+    if target == MenuTarget::Network {
+        entries.extend(object_store_entry(simulation).map(|(item, change)| (item, Some(change))));
+    }
+    let Some(pod) = target.pod_index().and_then(|pod| simulation.pods.get(pod as usize)) else {
+        return entries;
+    };
+    let lose_disk =
+        Disk.fault('l', "Lose its disk", "Destroys its WAL and its tokens file, and kills it if it runs.");
+    let mut added = vec![(lose_disk, Change::LoseDisk { pod: pod.name.to_string() })];
+    if pod.target.has_ingester() {
+        added.push(slow_entry(pod, simulation));
+    }
+    for (item, change) in added {
+        let position = entries.iter().position(|(other, _)| other.group == item.group);
+        entries.insert(position.unwrap_or(entries.len()), (item, Some(change)));
     }
     entries
+}
+
+fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
+    let (item, delay) = if response_delay(simulation, pod.index).is_zero() {
+        let about =
+            format!("It responds to pushes and queries {SLOW_DELAY} late. Its heartbeats stay on time.");
+        (Network.fault('z', "Slow it down", about), SLOW_DELAY)
+    } else {
+        (Network.item('z', "Speed it up", "It responds on time again."), GoDuration::ZERO)
+    };
+    (item, Change::Slow { pod: pod.name.to_string(), delay })
+}
+
+fn object_store_entry(simulation: &Simulation) -> Option<(MenuItem, Change)> {
+    let (item, fails) = if object_store_fault(simulation)? == ObjectStoreFault::Nothing {
+        let about = "Flushes fail, and so do queries for flushed lines.";
+        (Network.fault('o', "Take the object store down", about), ObjectStoreFault::Everything)
+    } else {
+        let about = "Ingesters can flush again.";
+        (Network.item('o', "Bring the object store back", about), ObjectStoreFault::Nothing)
+    };
+    Some((item, Change::ObjectStore { fails }))
 }
 
 /// The most frequent reason why items are disabled, to be shown once instead of next to each item.

@@ -137,7 +137,7 @@ impl PodMenu<'_> {
         let toggle = if pod.disk_full {
             Disk.item('d', "Free the disk", "It can write again.")
         } else {
-            Disk.fault('d', "Fill the disk", "It can’t write its WAL or its tokens.")
+            Disk.fault('d', "Fill the disk", "It can’t save its tokens, and an ingester soon refuses pushes.")
         };
         vec![
             toggle.runs([Command::Disk { pod: self.pod_name(), full: !pod.disk_full }]),

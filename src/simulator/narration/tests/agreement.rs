@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Change, LineAccount, LineGap, LineState, LineWatcher, RunAction, RunSpec};
+use ringside_engine::internal::{
+    Change, LineAccount, LineGap, LineState, LineWatcher, ObjectStoreFault, RunAction, RunSpec,
+};
 
 use super::{diagram_of, seek_secs};
 use crate::base::prng::Prng;
@@ -44,7 +46,7 @@ fn random_actions(simulator: &Simulator, prng: &mut Prng) -> Vec<RunAction> {
     let target = &simulation.pods[prng.index(simulation.pods.len())];
     let pod = target.name.to_string();
     let mut offers = offers(simulator.current(), &diagram_of(simulator));
-    vec![match prng.index(14) {
+    vec![match prng.index(17) {
         0..4 if !offers.is_empty() => return offers.swap_remove(prng.index(offers.len())).actions,
         4 => Change::LoseDisk { pod }.into(),
         5 => {
@@ -55,6 +57,9 @@ fn random_actions(simulator: &Simulator, prng: &mut Prng) -> Vec<RunAction> {
         7 | 8 => Command::Terminate { pod }.into(),
         9 => Command::Pause { pod }.into(),
         10 => partition_command(simulation, &[target.index]).into(),
+        11 => Command::Disk { pod, full: true }.into(),
+        12 => Change::Slow { pod, delay: GoDuration::secs(8) }.into(),
+        13 => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
         _ => Command::Kill { pod, dark: false }.into(),
     }]
 }

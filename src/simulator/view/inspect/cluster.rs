@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use ringside_engine::internal::{ObjectStoreFault, object_store_fault, response_delay};
+
 use super::{InspectorSection, RowTone, format_counts, pod_name};
 use crate::base::text::format_bytes;
 use crate::base::time::Instant;
@@ -103,6 +105,11 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     rows.extend(describe_pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
     rows.extend(describe_pods(|pod| pod.disk_full.then_some("has a full disk")));
     rows.extend(describe_pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
+    let slow_pods = simulation.pods.iter().filter(|pod| !response_delay(simulation, pod.index).is_zero());
+    rows.extend(slow_pods.map(|pod| format!("{} is slow.", pod.name)));
+    if object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
+        rows.push("The object store fails.".into());
+    }
     let network = &world.network;
     if network.is_partitioned() {
         rows.push("The network is partitioned.".into());

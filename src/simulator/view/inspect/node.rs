@@ -181,7 +181,7 @@ fn storage_section(pod: &Pod) -> InspectorSection {
         );
     }
     if pod.disk_full {
-        section.add_row("Disk", "full: it cannot write its WAL or tokens").set_tone(RowTone::Bad);
+        section.add_row("Disk", "full: no room for tokens or more of the WAL").set_tone(RowTone::Bad);
     }
     section
 }

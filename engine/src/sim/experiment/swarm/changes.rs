@@ -9,10 +9,10 @@ use crate::sim::lines::account::LineAccount;
 use crate::sim::lines::fate::LineState;
 use crate::sim::lines::keys::KeySet;
 use crate::sim::spec::RunSpec;
-use crate::sim::spec::change::{Change, PodSettings};
-use crate::sim::spec::settings::{IndexIntervals, RunSettings};
+use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
+use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, RunSettings};
 use crate::sim::spec::step::{RunAction, RunStep};
-use crate::sim::{Command, GoDuration, InvariantChecker, Pod, Process, SETTLE_TIME, Simulation};
+use crate::sim::{Command, GoDuration, InvariantChecker, Pod, Process, SETTLE_TIME, Simulation, Target};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(17);
 
@@ -28,8 +28,12 @@ pub fn generate_run(seed: u64) -> RunSpec {
         resync_interval: GoDuration::secs(1 + generator.up_to(20)),
         worst_case: false,
     };
-    spec.settings =
-        RunSettings { volumes: !generator.one_in(3), index, query_tries: generator.one_of(&[1, 5]) };
+    spec.settings = RunSettings {
+        volumes: !generator.one_in(3),
+        index,
+        query_tries: generator.one_of(&[1, 5]),
+        ..RunSettings::default()
+    };
 
     let pods = pod_names(&spec.options);
     let group = format!("group:{}", spec.options.groups[0].name);
@@ -50,10 +54,36 @@ pub fn generate_run(seed: u64) -> RunSpec {
         }
         spec.steps.insert(0, RunStep::new(GoDuration(at), change));
     }
+    generator.add_faults_beyond_the_ring(&mut spec, &pods);
     spec
 }
 
 impl ScenarioGenerator {
+    fn add_faults_beyond_the_ring(&mut self, spec: &mut RunSpec, pods: &[String]) {
+        spec.settings.unready_pods_get_requests = self.one_in(3);
+        let are_single_binaries = spec.options.groups.iter().all(|group| group.target == Target::All);
+        if are_single_binaries && self.one_in(3) {
+            spec.settings.chunks = ChunkStorage::Filesystem;
+        }
+        let repaired_at = spec.until.0 - SETTLE_TIME;
+        for _ in 0..self.up_to(3) {
+            let changes = if spec.settings.chunks.is_shared() && self.one_in(2) {
+                let fault = self.one_of(&[ObjectStoreFault::Writes, ObjectStoreFault::Everything]);
+                [fault, ObjectStoreFault::Nothing].map(|fails| Change::ObjectStore { fails })
+            } else {
+                let pod = self.one_of(pods);
+                let seconds = self.one_of(&[1, 8, 45]);
+                [seconds, 0]
+                    .map(|seconds| Change::Slow { pod: pod.clone(), delay: GoDuration::secs(seconds) })
+            };
+            let from = self.0.between(Duration::from_secs(5), repaired_at);
+            let times = [from, self.0.between(from, repaired_at)];
+            let steps =
+                times.into_iter().zip(changes).map(|(at, change)| RunStep::new(GoDuration(at), change));
+            spec.steps.splice(0..0, steps);
+        }
+    }
+
     fn random_change(&mut self, pod: String, is_one_pod: bool) -> Change {
         let mut set = PodSettings::default();
         match self.up_to(14) {
@@ -112,7 +142,9 @@ fn check_run(spec: &RunSpec, simulation: &mut Simulation) -> Result<(), String> 
         return Err("lines are lost although every WAL was kept".into());
     }
     let is_back = |pod: &Pod| pod.epoch == 0 || pod.process.as_deref().is_some_and(Process::takes_lines);
-    if !simulation.pods.iter().filter(|pod| pod.target.has_ingester()).all(is_back) {
+    let are_all_back = simulation.pods.iter().filter(|pod| pod.target.has_ingester()).all(is_back);
+    // Without shared storage, nothing makes up for a missed copy.
+    if !are_all_back || !spec.settings.chunks.is_shared() {
         return Ok(());
     }
     let seconds = LineAccount::new(simulation).seconds();
@@ -149,9 +181,7 @@ fn keeps_wal_and_disks(spec: &RunSpec) -> bool {
         matches!(
             step.action,
             RunAction::Change(Change::LoseDisk { .. })
-                | RunAction::Command(
-                    Command::Disk { full: true, .. } | Command::Start { rename: Some(_), .. }
-                )
+                | RunAction::Command(Command::Start { rename: Some(_), .. })
         )
     };
     spec.options.ingester.wal && spec.settings.volumes && !spec.steps.iter().any(harms_disk)

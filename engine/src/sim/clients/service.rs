@@ -1,0 +1,154 @@
+//! How a client's request reaches a pod, or waits for one, as through a Kubernetes Service.
+
+use std::time::Duration;
+
+use super::requests::QUERY_TIMEOUT;
+use super::workload::PushStream;
+use crate::base::time::Instant;
+use crate::sim::events::journal::JournalEvent;
+use crate::sim::{Pod, Process, Simulation, Target, World};
+
+/// The default of Promtail and Alloy.
+const PUSH_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Clone)]
+pub(crate) enum Request {
+    Push(Vec<PushStream>),
+    Query { failed_tries: u32 },
+}
+
+/// A request that a process has received, but can't handle yet.
+#[derive(Debug, Clone)]
+pub(crate) struct WaitingRequest {
+    request: Request,
+    pod: u32,
+    epoch: u32,
+    deadline: Instant,
+}
+
+impl Simulation {
+    /// Sends a request to a random pod of those that take its kind.
+    pub(crate) fn send_to_any_pod(&mut self, request: Request) {
+        let accepts = match request {
+            Request::Push(_) => Process::accepts_pushes,
+            Request::Query { .. } => Process::accepts_queries,
+        };
+        let random = self.client_prng.next_u64();
+        let is_listed = |pod: &&Pod| self.gets_requests(pod) && pod.process.as_deref().is_some_and(accepts);
+        let mut listed = self.pods.iter().filter(is_listed);
+        let position = (u128::from(random) * listed.clone().count() as u128) >> 64;
+        match listed.nth(position as usize) {
+            Some(pod) => self.send_to(pod.index, request),
+            None => self.refuse(&request),
+        }
+    }
+
+    /// A paused process still accepts connections, so only its readiness probe takes it out of the Service.
+    pub(crate) fn gets_requests(&self, pod: &Pod) -> bool {
+        !pod.foreign
+            && (!pod.paused || self.world.settings.unready_pods_get_requests || self.is_ready(pod.index))
+    }
+
+    /// Whether the query schedulers have pods of their own, of which none responds.
+    pub(crate) fn lacks_scheduler(&self) -> bool {
+        let schedules = |pod: &Pod| {
+            let process = pod.process.as_deref();
+            !pod.foreign
+                && !pod.paused
+                && process.is_some_and(|process| process.is_module_running("query-scheduler"))
+        };
+        self.has_group(|target| matches!(target, Target::Backend | Target::QueryScheduler))
+            && self.have_clients_begun()
+            && !self.pods.iter().any(schedules)
+    }
+
+    pub(crate) fn has_group(&self, has_job: fn(Target) -> bool) -> bool {
+        self.world.options.groups.iter().any(|group| !group.foreign && has_job(group.target))
+    }
+
+    /// Requests aren't held against a cluster that is still starting from nothing.
+    fn have_clients_begun(&self) -> bool {
+        self.world.ledger.routes.first_second().is_some()
+    }
+
+    pub(crate) fn send_to(&mut self, pod: u32, request: Request) {
+        if !self.must_wait(pod, &request) {
+            return self.deliver(pod, &request);
+        }
+        let timeout = match request {
+            Request::Push(_) => PUSH_TIMEOUT,
+            Request::Query { .. } => QUERY_TIMEOUT,
+        };
+        let epoch = self.pods[pod as usize].epoch;
+        self.waiting_requests.push(WaitingRequest {
+            request,
+            pod,
+            epoch,
+            deadline: self.world.now + timeout,
+        });
+        self.world.schedule_fault_check();
+    }
+
+    pub(crate) fn check_waiting_requests(&mut self) {
+        for waiting in std::mem::take(&mut self.waiting_requests) {
+            if self.world.hosts[waiting.pod as usize].epoch != waiting.epoch {
+                self.world.fail_at_client(&waiting.request, "connection reset by peer");
+            } else if self.world.now >= waiting.deadline {
+                self.world.fail_at_client(&waiting.request, "context deadline exceeded");
+            } else if self.must_wait(waiting.pod, &waiting.request) {
+                self.waiting_requests.push(waiting);
+                self.world.schedule_fault_check();
+            } else {
+                self.deliver(waiting.pod, &waiting.request);
+            }
+        }
+    }
+
+    fn must_wait(&self, pod: u32, request: &Request) -> bool {
+        self.pods[pod as usize].paused || matches!(request, Request::Query { .. }) && self.lacks_scheduler()
+    }
+
+    fn deliver(&mut self, pod: u32, request: &Request) {
+        let Some(process) = &mut self.pods[pod as usize].process else { return };
+        match request {
+            Request::Push(streams) => process.push(streams, &mut self.world),
+            Request::Query { failed_tries } => process.query(*failed_tries, &mut self.world),
+        }
+    }
+
+    /// Fails a request that no pod can take, unless the simulated cluster has no pods for its kind at all.
+    fn refuse(&mut self, request: &Request) {
+        const NO_QUERIER: &str = "no querier is running";
+
+        let is_missed = |has_job| self.have_clients_begun() && self.has_group(has_job);
+        match request {
+            Request::Push(_) if is_missed(Target::has_distributor) => {
+                self.world.fail_at_client(request, "no distributor is running");
+            }
+            Request::Query { failed_tries } if self.world.settings.query_tries > 1 => {
+                self.world.end_query_try(*failed_tries, Some(NO_QUERIER));
+            }
+            Request::Query { .. } if is_missed(Target::has_querier) => {
+                self.world.fail_at_client(request, NO_QUERIER);
+            }
+            Request::Push(_) | Request::Query { .. } => {}
+        }
+    }
+}
+
+impl World {
+    /// Counts a request to which no process responded.
+    fn fail_at_client(&mut self, request: &Request, error: &str) {
+        let event = match request {
+            Request::Push(_) => {
+                self.ledger.record_push(Some(error));
+                JournalEvent::Push { error: Some(error.into()), written: Vec::new() }
+            }
+            Request::Query { .. } => {
+                self.ledger.record_query(Some(error));
+                JournalEvent::Query { error: Some(error.into()), asked: 0 }
+            }
+        };
+        self.record(None, event);
+    }
+}

@@ -1,0 +1,35 @@
+//! The state of the faults that the ring doesn't show: slow ingesters, and an object store that fails.
+
+use std::time::Duration;
+
+use litemap::LiteMap;
+
+use crate::base::time::Instant;
+use crate::sim::spec::change::ObjectStoreFault;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Faults {
+    pub(crate) object_store: ObjectStoreFault,
+    pub(crate) object_store_recovered_at: Option<Instant>,
+    /// Whether the object store had any chunks when it began to fail.
+    pub(crate) has_stored_chunks: bool,
+    /// By pod index.
+    pub(crate) delays: LiteMap<u32, Duration>,
+    pub(crate) is_check_scheduled: bool,
+}
+
+impl Faults {
+    /// How late a pod's ingester responds.
+    pub(crate) fn delay(&self, pod: u32) -> Duration {
+        self.delays.get(&pod).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn do_flushes_fail(&self) -> bool {
+        self.object_store != ObjectStoreFault::Nothing
+    }
+
+    /// A query asks for all lines, so it needs the object store once any line has been flushed.
+    pub(crate) fn do_chunk_reads_fail(&self) -> bool {
+        self.object_store == ObjectStoreFault::Everything && self.has_stored_chunks
+    }
+}

@@ -1,0 +1,83 @@
+//! Finds the faults that leave the ring healthy: full disks, slow ingesters, hung pods, and what queries need besides
+//! ingesters.
+
+use ringside_engine::internal::{
+    QUERY_TIMEOUT, do_chunk_reads_fail, gets_requests, is_throttled, lacks_scheduler, response_delay,
+};
+
+use crate::dskit::ring::Ring;
+use crate::sim::{Pod, Process, Simulation};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ClientRequest {
+    Push,
+    Query,
+}
+
+impl ClientRequest {
+    pub(crate) const ALL: [Self; 2] = [Self::Push, Self::Query];
+
+    pub(crate) const fn plural(self) -> &'static str {
+        match self {
+            Self::Push => "pushes",
+            Self::Query => "queries",
+        }
+    }
+
+    pub(crate) fn is_accepted_by(self, process: &Process) -> bool {
+        match self {
+            Self::Push => process.accepts_pushes(),
+            Self::Query => process.accepts_queries(),
+        }
+    }
+}
+
+/// What fails all queries, however healthy the ingesters are.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum QueryObstacle {
+    NoScheduler,
+    ObjectStoreDown,
+}
+
+impl QueryObstacle {
+    pub(crate) fn find(simulation: &Simulation) -> Option<Self> {
+        if lacks_scheduler(simulation) {
+            Some(Self::NoScheduler)
+        } else {
+            do_chunk_reads_fail(simulation).then_some(Self::ObjectStoreDown)
+        }
+    }
+}
+
+/// A paused pod to which clients still send this kind of request.
+pub(crate) fn hung_pod(simulation: &Simulation, request: ClientRequest) -> Option<&Pod> {
+    let mut listed = simulation.pods.iter().filter(|pod| pod.paused && gets_requests(simulation, pod));
+    listed.find(|pod| pod.process.as_deref().is_some_and(|process| request.is_accepted_by(process)))
+}
+
+pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {
+    pod.process.as_deref().is_some_and(is_throttled)
+}
+
+/// For each instance of the ring, whether it responds, and does so in time and without an error.
+pub(crate) fn serving_instances(
+    simulation: &Simulation,
+    ring: &Ring,
+    responding: &[bool],
+    request: ClientRequest,
+) -> Vec<bool> {
+    let fails = |pod: &&Pod| {
+        let delay = response_delay(simulation, pod.index);
+        match request {
+            ClientRequest::Push => {
+                refuses_for_full_disk(pod) || delay >= simulation.world.options.workload.push_timeout.0
+            }
+            ClientRequest::Query => delay >= QUERY_TIMEOUT,
+        }
+    };
+    let mut serving = responding.to_vec();
+    for instance in simulation.pods.iter().filter(fails).filter_map(|pod| ring.index_of(&pod.name)) {
+        serving[instance as usize] = false;
+    }
+    serving
+}
