@@ -170,11 +170,6 @@ pub fn object_store_fault(simulation: &Simulation) -> Option<ObjectStoreFault> {
     simulation.world.settings.chunks.is_shared().then_some(simulation.world.faults.object_store)
 }
 
-/// Whether queries fail because they need chunks from the object store.
-pub fn do_chunk_reads_fail(simulation: &Simulation) -> bool {
-    simulation.world.faults.do_chunk_reads_fail()
-}
-
 /// How late a pod's ingester responds.
 pub fn response_delay(simulation: &Simulation, pod: u32) -> Duration {
     simulation.world.faults.delay(pod)

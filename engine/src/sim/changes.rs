@@ -92,9 +92,6 @@ impl Simulation {
             world.faults.object_store_recovered_at = Some(world.now);
             StorageEvent::ObjectStoreRecovered
         } else {
-            let mut ingesters = self.pods.iter().filter(|pod| pod.is_ingester());
-            world.faults.has_stored_chunks =
-                ingesters.any(|pod| world.ledger.has_flushed(pod.index, world.now));
             world.schedule_fault_check();
             StorageEvent::ObjectStoreFailed
         };

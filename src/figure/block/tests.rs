@@ -213,18 +213,19 @@ fn a_rollout_without_volumes_and_lost_disks_lose_lines() {
 }
 
 #[test]
-fn faults_that_the_ring_does_not_show_fail_requests_and_are_in_the_story_until_they_end() {
-    for (fault, repair, request, sentence) in [
-        ("fill the disks of group ingester", "free the disks of group ingester", "pushes", "have full disks"),
-        ("slow down group ingester", "speed up group ingester", "pushes", "are slow"),
-        ("stop the object store", "start the object store", "queries", "The object store is down"),
+fn faults_that_the_ring_does_not_show_are_in_the_story_until_they_end() {
+    for (fault, repair, pushes, sentence) in [
+        ("fill the disks of group ingester", "free the disks of group ingester", "fails", "have full disks"),
+        ("slow down group ingester", "speed up group ingester", "fails", "are slow"),
+        ("stop the object store", "start the object store", "works", "The object store is down"),
     ] {
         let text = format!("ingesters: 3\ndo: {fault}\nwait: 20s");
         let figure = open(&text, None).unwrap();
-        assert_eq!(ask(&figure, request), "fails", "{fault}");
+        assert_eq!(ask(&figure, "pushes"), pushes, "{fault}");
         assert!(figure.narration().contains(sentence), "{}", figure.narration());
         let repaired = open(&format!("{text}\ndo: {repair}\nwait: 40s"), None).unwrap();
-        assert_eq!(ask(&repaired, request), "works", "{repair}");
+        assert_eq!(ask(&repaired, "pushes"), "works", "{repair}");
+        assert!(!repaired.narration().contains(sentence), "{}", repaired.narration());
     }
 }
 

@@ -1,9 +1,6 @@
-//! Finds the faults that leave the ring healthy: full disks, slow ingesters, hung pods, and what queries need besides
-//! ingesters.
+//! Finds the faults that leave the ring healthy: full disks, slow ingesters and hung pods.
 
-use ringside_engine::internal::{
-    QUERY_TIMEOUT, do_chunk_reads_fail, gets_requests, is_throttled, lacks_scheduler, response_delay,
-};
+use ringside_engine::internal::{QUERY_TIMEOUT, gets_requests, is_throttled, response_delay};
 
 use crate::dskit::ring::Ring;
 use crate::sim::{Pod, Process, Simulation};
@@ -28,23 +25,6 @@ impl ClientRequest {
         match self {
             Self::Push => process.accepts_pushes(),
             Self::Query => process.accepts_queries(),
-        }
-    }
-}
-
-/// What fails all queries, however healthy the ingesters are.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum QueryObstacle {
-    NoScheduler,
-    ObjectStoreDown,
-}
-
-impl QueryObstacle {
-    pub(crate) fn find(simulation: &Simulation) -> Option<Self> {
-        if lacks_scheduler(simulation) {
-            Some(Self::NoScheduler)
-        } else {
-            do_chunk_reads_fail(simulation).then_some(Self::ObjectStoreDown)
         }
     }
 }

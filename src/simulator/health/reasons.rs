@@ -6,7 +6,7 @@ use ringside_engine::internal::{
     ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay, ring_config,
 };
 
-use super::faults::{QueryObstacle, refuses_for_full_disk};
+use super::faults::refuses_for_full_disk;
 use super::reachability::pod_name;
 use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
 use super::verdicts::AffectedStreams;
@@ -57,11 +57,8 @@ pub(crate) fn cause_sentences(
         Cause::StoreDown => describe_store_down(simulation),
         Cause::CutLinks(process) => format!("{}, which the ring doesn’t show.", process.describe(simulation)),
         Cause::HungPod(pod) => format!("{} still gets its share of {requests}, which time out.", name(pod)),
-        Cause::QueriesBlocked(QueryObstacle::NoScheduler) => {
+        Cause::NoScheduler => {
             "No pod with a query scheduler runs, so queries wait until they time out.".to_owned()
-        }
-        Cause::QueriesBlocked(QueryObstacle::ObjectStoreDown) => {
-            "The object store is down, so no query can read flushed lines.".to_owned()
         }
         Cause::IngestersImpaired => return describe_impaired_ingesters(simulation),
         Cause::OwnCopy { pod, unhealthy } => {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 pub(crate) use super::faults::ClientRequest;
-use super::faults::{QueryObstacle, serving_instances};
+use super::faults::serving_instances;
 use super::reachability::{CutOffFinder, CutOffProcess};
 use super::verdicts::{AffectedStreams, PushOutcomeCache, push_level};
 use crate::base::time::{Instant, WallTime};
@@ -49,7 +49,8 @@ pub(crate) enum Cause {
     CutLinks(CutOffProcess),
     /// Clients still send requests to this paused pod.
     HungPod(u32),
-    QueriesBlocked(QueryObstacle),
+    /// The query schedulers have pods of their own, and none responds.
+    NoScheduler,
     /// Ingesters that look healthy in the ring are too slow, or have a full disk.
     IngestersImpaired,
     /// One process counts entries as UNHEALTHY that the others don't.

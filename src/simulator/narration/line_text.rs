@@ -86,6 +86,7 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
         count => (format_ingester_count(count), "disks", "those run"),
     };
     let reason = match gap.cause {
+        Cause::ObjectStoreDown => "Queries succeed without the flushed lines.".to_owned(),
         Cause::IngesterStopped => format!("Some lines are on the {disks} of {who}, where no query looks."),
         Cause::IngesterUnreached => format!("Some lines are in {who}, which queries can’t use."),
         Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
@@ -97,6 +98,7 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
         Cause::NoWal => format!("Lines were only in the memory of {who}, without a WAL."),
     };
     let outlook = match (gap.cause, gap.safe_at) {
+        (Cause::ObjectStoreDown, _) => "They return with the object store.".to_owned(),
         (Cause::IngesterStopped, _) => format!("They return when {run} again."),
         (Cause::IngesterUnreached, _) => "They return when all queriers can.".to_owned(),
         (Cause::IndexPending | Cause::TooFewCopies, Some(at)) => {

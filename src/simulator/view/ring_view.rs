@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{lacks_scheduler, sort};
 
 use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring_from};
@@ -19,7 +19,7 @@ use crate::loki::service::{self, Availability, RequestPrediction};
 use crate::loki::trace::trace_key;
 use crate::loki::{Labels, token_for, with_service_name};
 use crate::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
-use crate::simulator::health::faults::{ClientRequest, QueryObstacle};
+use crate::simulator::health::faults::ClientRequest;
 pub use crate::simulator::health::reachability::responding_instances;
 use crate::simulator::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
 use crate::simulator::health::status::{RingEvaluator, RingOutcome};
@@ -85,7 +85,7 @@ impl RequestStatus {
         if no_distributor {
             (push.service, failing) = (Availability::Fails, AffectedStreams::All);
         }
-        if no_querier || QueryObstacle::find(simulation).is_some() {
+        if no_querier || lacks_scheduler(simulation) {
             query.service = Availability::Fails;
         }
         Self { push, failing, query, cut_off: outcome.cut_off.clone() }

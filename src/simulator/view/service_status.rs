@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::ring_config;
+use ringside_engine::internal::{lacks_scheduler, ring_config};
 
 use super::healing::Healing;
 use super::islands::Island;
@@ -13,7 +13,7 @@ use super::snapshot::{RingCopy, observe_ring, observer_time, sample_copies};
 use crate::dskit::ring::{Operation, Ring};
 use crate::loki::service::ServiceLevel;
 use crate::sim::{Pod, Simulation};
-use crate::simulator::health::faults::{QueryObstacle, hung_pod};
+use crate::simulator::health::faults::hung_pod;
 use crate::simulator::health::reachability::{missing_entry_points, responding_instances, responds_to};
 use crate::simulator::health::status::{
     Cause, ClientRequest, RequestHealth, RingEvaluator, RingOutcome, ServiceStatus,
@@ -101,13 +101,8 @@ impl StatusProbe {
             if lacks_entry_point[request as usize] {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoEntryPoint) };
             }
-            if request == ClientRequest::Query
-                && let Some(obstacle) = QueryObstacle::find(simulation)
-            {
-                return RequestHealth {
-                    level: ServiceLevel::Fails,
-                    cause: Some(Cause::QueriesBlocked(obstacle)),
-                };
+            if request == ClientRequest::Query && lacks_scheduler(simulation) {
+                return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoScheduler) };
             }
             let mut met = std::mem::take(&mut met[request as usize]);
             // No process takes these requests yet, or a single observer's view was asked for.

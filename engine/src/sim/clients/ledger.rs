@@ -175,14 +175,6 @@ impl Ledger {
         self.holders[pod as usize].copies.len() - self.count_oldest(pod, now, |copy| !copy.is_unflushed())
     }
 
-    /// Whether a pod has flushed any line that a query can find.
-    pub(crate) fn has_flushed(&self, pod: u32, now: Instant) -> bool {
-        let now = nanos_at(now);
-        let first_second = self.routes.first_second().unwrap_or(i64::MAX);
-        let spans = self.storage(pod).spans(first_second..now / SECOND + 1, now, &self.timing);
-        spans.iter().any(|(_, copy)| !copy.is_unflushed() && !copy.is_lost())
-    }
-
     /// Whether an ingester has tried to flush since the object store began to fail.
     pub(crate) fn is_flush_overdue(&self, pod: u32, now: Instant) -> bool {
         let is_due = |second: i64| second * SECOND + self.timing.flush_after <= nanos_at(now);

@@ -377,7 +377,7 @@ impl Process {
         let query = self.requests.queries.swap_remove(index);
         // Loki returns the error that cost the query its quorum.
         let error = if has_quorum {
-            world.faults.do_chunk_reads_fail().then(|| CHUNK_READ_ERROR.to_owned())
+            None
         } else if world.now >= query.deadline {
             Some(DEADLINE_ERROR.to_owned())
         } else {
@@ -416,8 +416,6 @@ impl World {
     }
 }
 
-const CHUNK_READ_ERROR: &str = "failed to load chunk: failed to get s3 object: operation error S3: GetObject, \
-                                https response error StatusCode: 503";
 const DEADLINE_ERROR: &str = "rpc error: code = DeadlineExceeded desc = context deadline exceeded";
 
 fn connection_refused(addr: &str) -> String {

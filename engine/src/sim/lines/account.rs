@@ -54,8 +54,7 @@ impl<'a> LineAccount<'a> {
         let routes = simulation.routes(&READ_PATH, simulation.now());
         let mut plans: Vec<_> =
             routes.iter().filter_map(|route| QueryPlan::new(route, simulation.pods.len())).collect();
-        let do_queries_fail =
-            plans.is_empty() || simulation.lacks_scheduler() || simulation.world.faults.do_chunk_reads_fail();
+        let do_queries_fail = plans.is_empty() || simulation.lacks_scheduler();
         if do_queries_fail {
             // No answer is incomplete, so all that is left to say is which lines no running ingester has.
             let group_of =
@@ -141,10 +140,9 @@ impl<'a> LineAccount<'a> {
     /// different ingesters, the worst fate counts.
     fn accepted_spans(&self, key: u32, seconds: Range<i64>, routing: &Routing) -> Vec<(Range<i64>, Fate)> {
         let Routing::Routes(routes) = routing else {
-            return vec![(
-                seconds,
-                Fate { state: LineState::Safe, cause: None, safe_at: None, copies: Vec::new() },
-            )];
+            let cause = self.do_chunk_reads_fail().then_some(Cause::ObjectStoreDown);
+            let state = if cause.is_some() { LineState::Hidden } else { LineState::Safe };
+            return vec![(seconds, Fate { state, cause, safe_at: None, copies: Vec::new() })];
         };
         let accepting_holders = |route: &Route| {
             let holders = route.holders(key);
@@ -192,7 +190,9 @@ impl<'a> LineAccount<'a> {
     }
 
     pub(super) fn state(&self, copies: &[(u32, CopyState)]) -> LineState {
-        let is_uploaded_by = |time: Nanos| copies.iter().any(|(_, copy)| is_uploaded_by(*copy, time));
+        let can_read_chunks = !self.do_chunk_reads_fail();
+        let is_uploaded_by =
+            |time: Nanos| can_read_chunks && copies.iter().any(|(_, copy)| is_uploaded_by(*copy, time));
         let pods_where = |has_line: fn(CopyState) -> bool| {
             copies.iter().filter(move |(_, copy)| has_line(*copy)).map(|(pod, _)| *pod)
         };
@@ -200,7 +200,7 @@ impl<'a> LineAccount<'a> {
         // (loki pkg/storage/async_store.go).
         let always_finds = |plan: &QueryPlan| {
             plan.always_uses_one_of(pods_where(|copy| copy.chunk == Chunk::Memory))
-                || plan.always_uses_one_of(pods_where(CopyState::has_index_on_disk))
+                || can_read_chunks && plan.always_uses_one_of(pods_where(CopyState::has_index_on_disk))
         };
         let owners = pods_where(|copy| copy.index == Index::OwnQuerierOnly);
         let owning_queriers = owners.filter(|pod| self.queriers.contains(pod)).count();
@@ -233,6 +233,7 @@ impl<'a> LineAccount<'a> {
             (_, Index::OwnQuerierOnly) if self.queriers.contains(&pod) => Cause::OwnDirectory,
             (Chunk::LostWithDisk, Index::Unflushed) => Cause::DiskLost,
             (Chunk::Dropped, Index::Unflushed) => Cause::NoWal,
+            _ if self.do_chunk_reads_fail() && !copy.is_unflushed() => Cause::ObjectStoreDown,
             _ if self.is_served(pod, copy) && self.plans.iter().all(|plan| plan.may_use(pod)) => {
                 Cause::TooFewCopies
             }
@@ -242,8 +243,12 @@ impl<'a> LineAccount<'a> {
         }
     }
 
+    pub(super) fn do_chunk_reads_fail(&self) -> bool {
+        self.simulation.world.faults.do_chunk_reads_fail()
+    }
+
     fn is_served(&self, pod: u32, copy: CopyState) -> bool {
-        let has_line = copy.chunk == Chunk::Memory || copy.has_index_on_disk();
+        let has_line = copy.chunk == Chunk::Memory || copy.has_index_on_disk() && !self.do_chunk_reads_fail();
         has_line && self.plans.iter().any(|plan| plan.may_use(pod))
     }
 
@@ -258,6 +263,9 @@ impl<'a> LineAccount<'a> {
     }
 
     pub(super) fn first_upload(&self, copies: &[(u32, CopyState)], second: i64) -> Option<Nanos> {
+        if self.do_chunk_reads_fail() {
+            return None;
+        }
         let upload_time =
             |pod: u32| self.ledger.storage(pod).upload_time(second * SECOND, self.now, &self.ledger.timing);
         copies.iter().filter_map(|(pod, _)| upload_time(*pod)).min()

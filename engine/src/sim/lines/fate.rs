@@ -27,6 +27,8 @@ impl LineState {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Cause {
+    /// A copy is flushed, and the object store doesn't return it.
+    ObjectStoreDown,
     /// A copy is flushed, and its index is on the way to the readers.
     IndexPending,
     /// A copy is on the disk of an ingester that doesn't run, or hasn't replayed it yet.

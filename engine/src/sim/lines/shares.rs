@@ -89,6 +89,12 @@ impl LineAccount<'_> {
             self.ledger.routes.periods(seconds.start..seconds.end.min(self.seconds().end))
         {
             let accepted = match routing {
+                Routing::Stored if self.do_chunk_reads_fail() => {
+                    let gap = find_or_add_gap(&mut gaps, LineState::Hidden, Cause::ObjectStoreDown, None);
+                    gap.keys = KeySet::all();
+                    gap.new_seconds = Some(seconds.clone());
+                    KeySet::all()
+                }
                 Routing::Stored => KeySet::all(),
                 Routing::Routes(routes) => routes.iter().fold(KeySet::default(), |accepted, route| {
                     accepted.union(&self.walk(route, &seconds, cache, &mut gaps))
@@ -194,9 +200,9 @@ impl LineAccount<'_> {
     /// Whether these copies are where their age alone would put them.
     fn is_on_schedule(&self, (seconds, copy): &(Range<i64>, CopyState)) -> bool {
         let is_due = |second: i64| second * SECOND + self.ledger.timing.flush_after <= self.now;
-        copy.index == Index::Everywhere
-            || copy.chunk == Chunk::Memory && !is_due(seconds.start)
-            || copy.has_index_on_disk() && is_due(seconds.end - 1)
+        let is_flushed =
+            copy.index == Index::Everywhere || copy.has_index_on_disk() && is_due(seconds.end - 1);
+        is_flushed && !self.do_chunk_reads_fail() || copy.chunk == Chunk::Memory && !is_due(seconds.start)
     }
 
     fn add_to_gaps(
@@ -212,26 +218,32 @@ impl LineAccount<'_> {
         }
         let cause = self.cause(copies);
         let upload = self.first_upload(copies, seconds.end - 1);
-        let index =
-            gaps.iter().position(|gap| gap.state == state && gap.cause == cause).unwrap_or(gaps.len());
-        if index == gaps.len() {
-            let keys = KeySet::default();
-            gaps.push(GapBuilder {
-                state,
-                cause,
-                new_keys: keys.clone(),
-                keys,
-                pods: BTreeSet::new(),
-                new_seconds: None,
-                last_upload: upload,
-            });
-        }
-        let gap = &mut gaps[index];
+        let gap = find_or_add_gap(gaps, state, cause, upload);
         gap.new_keys.push(keys.clone());
         gap.new_seconds = Some(gap.new_seconds.take().into_iter().fold(seconds, hull));
         gap.last_upload = gap.last_upload.zip(upload).map(|(a, b)| a.max(b));
         let causing = copies.iter().filter(|(pod, copy)| self.cause_of_copy(*pod, *copy) == cause);
         gap.pods.extend(causing.map(|(pod, _)| *pod));
+    }
+}
+
+fn find_or_add_gap(
+    gaps: &mut Vec<GapBuilder>,
+    state: LineState,
+    cause: Cause,
+    last_upload: Option<Nanos>,
+) -> &mut GapBuilder {
+    match gaps.iter().position(|gap| gap.state == state && gap.cause == cause) {
+        Some(index) => &mut gaps[index],
+        None => gaps.push_mut(GapBuilder {
+            state,
+            cause,
+            keys: KeySet::default(),
+            new_keys: KeySet::default(),
+            pods: BTreeSet::new(),
+            new_seconds: None,
+            last_upload,
+        }),
     }
 }
 

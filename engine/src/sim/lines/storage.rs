@@ -176,7 +176,7 @@ impl StorageLog {
     }
 
     /// Splits `seconds` into spans whose copies are in the same state.
-    pub(crate) fn spans(
+    pub(super) fn spans(
         &self,
         seconds: Range<i64>,
         now: Nanos,

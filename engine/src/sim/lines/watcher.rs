@@ -9,6 +9,7 @@ use super::shares::LineShares;
 use super::storage::{CopyState, Index};
 use super::timing::{Nanos, SECOND};
 use crate::base::sort;
+use crate::sim::spec::change::ObjectStoreFault;
 
 #[derive(Debug, Clone, Default)]
 pub struct LineWatcher {
@@ -21,7 +22,7 @@ pub struct LineWatcher {
 struct Inputs {
     plans: Vec<QueryPlan>,
     do_queries_fail: bool,
-    do_flushes_fail: bool,
+    object_store: ObjectStoreFault,
     reader_starts: Vec<Nanos>,
     downloads: [Nanos; 2],
     period_starts: Vec<i64>,
@@ -107,7 +108,7 @@ impl Inputs {
         Self {
             plans: account.plans.clone(),
             do_queries_fail: account.do_queries_fail,
-            do_flushes_fail: account.simulation.world.faults.do_flushes_fail(),
+            object_store: account.simulation.world.faults.object_store,
             reader_starts: account.reader_starts.clone(),
             downloads: [account.oldest_download, account.newest_download].map(|at| at / precision),
             old_period_count: period_starts.partition_point(|start| *start < oldest_kept),

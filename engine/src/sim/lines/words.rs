@@ -25,6 +25,7 @@ impl LineGap {
     fn explain(&self, simulation: &Simulation) -> String {
         let pods = format_short_list(&self.pod_names(simulation), 3);
         let reason = match self.cause {
+            Cause::ObjectStoreDown => "they are flushed, and return with the object store.".into(),
             Cause::IndexPending => format!("{pods} flushed them, but not all queries have the index yet."),
             Cause::IngesterStopped => {
                 format!(

@@ -11,8 +11,6 @@ use crate::sim::spec::change::ObjectStoreFault;
 pub(crate) struct Faults {
     pub(crate) object_store: ObjectStoreFault,
     pub(crate) object_store_recovered_at: Option<Instant>,
-    /// Whether the object store had any chunks when it began to fail.
-    pub(crate) has_stored_chunks: bool,
     /// By pod index.
     pub(crate) delays: LiteMap<u32, Duration>,
     pub(crate) is_check_scheduled: bool,
@@ -28,8 +26,8 @@ impl Faults {
         self.object_store != ObjectStoreFault::Nothing
     }
 
-    /// A query asks for all lines, so it needs the object store once any line has been flushed.
+    /// Loki only logs that, and the query succeeds without those chunks.
     pub(crate) fn do_chunk_reads_fail(&self) -> bool {
-        self.object_store == ObjectStoreFault::Everything && self.has_stored_chunks
+        self.object_store == ObjectStoreFault::Everything
     }
 }

@@ -287,7 +287,7 @@ fn with_a_tokens_file_an_instance_is_active_at_once() {
 }
 
 #[test]
-fn full_disk_prevents_writing_the_tokens_file_and_the_wal() {
+fn full_disk_prevents_writing_the_tokens_file_and_refuses_pushes() {
     let mut cluster = Cluster::new(3).with_options(|options| {
         options.lifecycler.persist_tokens = true;
         options.replication_factor = 1;
@@ -297,14 +297,11 @@ fn full_disk_prevents_writing_the_tokens_file_and_the_wal() {
     let old_tokens = cluster.entry("loki-0", "loki-2").unwrap().tokens;
     cluster.terminate("loki-2").run_for(secs(5)).start("loki-2").run_for(secs(20));
     assert_ne!(cluster.entry("loki-0", "loki-2").unwrap().tokens, old_tokens);
-    // With a single replica, every line on the ingester is lost with it.
-    for stream in 0..30 {
-        cluster.push("loki-0", &format!("{{app=\"a{stream}\"}}"));
-    }
-    let in_memory_lines = cluster.process("loki-2").requests.in_memory_count() as u64;
-    assert!(in_memory_lines > 0);
-    cluster.kill("loki-2").run_for(secs(1));
-    assert_eq!(cluster.request_totals().lines_lost, in_memory_lines);
+    let errors: Vec<_> =
+        (0..30).filter_map(|stream| cluster.push("loki-0", &format!("{{app=\"a{stream}\"}}")).0).collect();
+    assert!((1..30).contains(&errors.len()), "only the streams of loki-2 are refused");
+    assert!(errors.iter().all(|error| error.ends_with("Ingester is shutting down")), "{errors:?}");
+    assert_eq!(cluster.process("loki-2").requests.in_memory_count(), 0);
 }
 
 #[test]

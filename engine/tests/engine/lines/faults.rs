@@ -160,13 +160,16 @@ fn one_slow_ingester_of_three_fails_nothing_and_two_fail_all_pushes() {
 }
 
 #[test]
-fn an_object_store_that_is_down_fails_queries_but_no_pushes() {
+fn an_object_store_that_is_down_hides_flushed_lines_and_fails_no_request() {
     let steps =
         [(5, object_store("writes")), (30, object_store("everything")), (60, object_store("nothing"))];
     let mut simulation = cluster(3, &CLIENTS, &steps);
     assert_eq!(failing(&mut simulation, 5, 29), ["none", "none"]);
     assert!(has_logged(&simulation, "failed to flush"));
-    assert_eq!(failing(&mut simulation, 31, 59), ["none", "all"]);
+    assert_eq!(gaps_at(&mut simulation, 29), []);
+    assert_eq!(failing(&mut simulation, 31, 59), ["none", "none"]);
+    assert_eq!(gaps_at(&mut simulation, 59), [(LineState::Hidden, Cause::ObjectStoreDown)]);
+    assert_eq!(LineAccount::new(&simulation).shares_of(0..59).of(LineState::Safe), 1.0);
     assert_eq!(failing(&mut simulation, 61, 70), ["none", "none"]);
     assert_eq!(gaps_at(&mut simulation, 70), []);
 }

@@ -114,7 +114,9 @@ fn a_disk_that_is_lost_after_a_flush_takes_the_index_with_it() {
     let push = json!({"push": {"via": "d-0", "labels": "{a=\"b\"}", "lines": 7}});
     let mut simulation =
         cluster(3, &[], &[(1, push), (5, on("flush", "group:i")), (10, on("lose_disk", "group:i"))]);
-    assert_eq!(gaps_at(&mut simulation, 15), [(LineState::Lost, Cause::IndexLost)]);
+    // The lines that arrived during the flush were only in the WAL.
+    let causes = [Cause::IndexLost, Cause::DiskLost];
+    assert_eq!(gaps_at(&mut simulation, 15), causes.map(|cause| (LineState::Lost, cause)));
     assert_eq!(simulation.world.ledger.tally.lines_lost, 7);
 }
 

@@ -106,7 +106,7 @@ fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
 
 fn object_store_entry(simulation: &Simulation) -> Option<(MenuItem, Change)> {
     let (item, fails) = if object_store_fault(simulation)? == ObjectStoreFault::Nothing {
-        let about = "Flushes fail, and so do queries for flushed lines.";
+        let about = "Flushes fail, and queries lack the flushed lines.";
         (Network.fault('o', "Take the object store down", about), ObjectStoreFault::Everything)
     } else {
         let about = "Ingesters can flush again.";

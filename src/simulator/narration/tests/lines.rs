@@ -84,3 +84,21 @@ fn a_share_of_failing_pushes_comes_with_the_one_for_lokis_tokens() {
         assert_eq!(note.unwrap(), format!("about {percent}\u{202f}% with Loki’s 128 tokens"));
     }
 }
+
+#[test]
+fn the_story_says_why_requests_wait_without_a_backend_or_at_a_hung_pod() {
+    for (command, sentence) in [
+        (r#"{"kill": {"pod": "group:backend"}}"#, "No pod with a query scheduler runs"),
+        (r#"{"pause": {"pod": "write-1"}}"#, "write-1 still gets its share of pushes"),
+    ] {
+        let spec = RunSpec::parse(
+            r#"{"name": "t", "until": "5m", "options": {"settled": true, "groups": [
+                {"name": "write", "target": "write", "count": 3}, {"name": "read", "target": "read", "count": 1},
+                {"name": "backend", "target": "backend", "count": 1}]}}"#,
+        );
+        let mut simulator = Simulator::from_spec(spec.unwrap()).unwrap();
+        apply_at(&mut simulator, &[(30, command)]);
+        seek_secs(&mut simulator, 35);
+        assert!(narration(&simulator).contains(sentence), "{}", narration(&simulator));
+    }
+}
