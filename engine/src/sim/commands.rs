@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::clients::service::Request;
-use super::clients::workload::PushStream;
+use super::clients::workload::{PushStream, Request};
 use super::events::event::{EventKind, WORLD_POD_INDEX};
 use super::events::journal::{ExitReason, JournalEvent};
 use super::kubernetes::pod_names::is_multi_pod_selector;

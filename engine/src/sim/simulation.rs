@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::clients::service::{Request, WaitingRequest};
-use super::clients::workload::StreamSampler;
+use super::clients::workload::{Request, StreamSampler, WaitingRequest};
 use super::events::event::{Event, EventKind, WORLD_POD_INDEX};
 use super::events::journal::JournalEvent;
 use super::events::prefetch;

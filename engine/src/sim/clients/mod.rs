@@ -2,6 +2,6 @@
 
 pub(super) mod ledger;
 pub(crate) mod requests;
-pub(super) mod service;
+mod service;
 pub(crate) mod traced;
 pub(super) mod workload;

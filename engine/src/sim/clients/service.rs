@@ -3,28 +3,12 @@
 use std::time::Duration;
 
 use super::requests::QUERY_TIMEOUT;
-use super::workload::PushStream;
-use crate::base::time::Instant;
+use super::workload::{Request, WaitingRequest};
 use crate::sim::events::journal::JournalEvent;
 use crate::sim::{Pod, Process, Simulation, Target, World};
 
 /// The default of Promtail and Alloy.
 const PUSH_TIMEOUT: Duration = Duration::from_secs(10);
-
-#[derive(Debug, Clone)]
-pub(crate) enum Request {
-    Push(Vec<PushStream>),
-    Query { failed_tries: u32 },
-}
-
-/// A request that a process has received, but can't handle yet.
-#[derive(Debug, Clone)]
-pub(crate) struct WaitingRequest {
-    request: Request,
-    pod: u32,
-    epoch: u32,
-    deadline: Instant,
-}
 
 impl Simulation {
     /// Sends a request to a random pod of those that take its kind.

@@ -4,8 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::requests::QUERY_TIMEOUT;
-use super::service::Request;
-use super::workload::PushStream;
+use super::workload::{PushStream, Request};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::LookupBuffer;
 use crate::loki::Labels;

@@ -32,6 +32,21 @@ pub(crate) struct PushStream {
     pub(crate) line_count: u32,
 }
 
+#[derive(Debug, Clone)]
+pub(crate) enum Request {
+    Push(Vec<PushStream>),
+    Query { failed_tries: u32 },
+}
+
+/// A request that a process has received, but can't handle yet.
+#[derive(Debug, Clone)]
+pub(crate) struct WaitingRequest {
+    pub(super) request: Request,
+    pub(super) pod: u32,
+    pub(super) epoch: u32,
+    pub(super) deadline: Instant,
+}
+
 const SHUTTING_DOWN_ERROR: &str = "rpc error: code = Unavailable desc = Ingester is shutting down";
 const FULL_DISK_ERROR: &str = "rpc error: code = Unknown desc = Ingester is shutting down";
 
