@@ -71,7 +71,8 @@ fn the_object_store_fails_while_it_has_the_only_copy() {
     run.fail_store(Outage::All);
     run.observe("store fails");
     run.repair_store();
-    run.wait_until_requests_work();
+    // After a failed download of the index, the lines stay hidden until the next one.
+    run.wait_for_index_download(0);
     run.observe("recovered");
     run.finish();
 }

@@ -226,11 +226,14 @@ impl Run {
 
     /// Waits for a checkpoint that begins after this call.
     pub(super) fn wait_for_checkpoint(&self, pod: usize) {
-        const CHECKPOINTS: &str = "loki_ingester_checkpoint_creations_total";
+        self.wait_for_two_more(pod, "loki_ingester_checkpoint_creations_total");
+    }
 
-        let before = metric(&self.processes.url(pod), CHECKPOINTS).unwrap();
-        // Loki counts a checkpoint when it begins.
-        self.wait_for_metric(pod, CHECKPOINTS, |count| count >= before + 2.0);
+    /// Waits for a download that begins after this call.
+    pub(super) fn wait_for_index_download(&self, pod: usize) {
+        const DOWNLOADS: &str = r#"loki_tsdb_shipper_tables_sync_operation_total{component="index-store-tsdb-2024-04-01",status="success"}"#;
+
+        self.wait_for_two_more(pod, DOWNLOADS);
     }
 
     pub(super) fn wait_until_index_download_fails(&self) {
@@ -285,6 +288,12 @@ impl Run {
     fn wait_for_metric(&self, pod: usize, name: &str, is_reached: impl Fn(f64) -> bool) {
         let url = self.processes.url(pod);
         wait_until(&format!("{name} changes"), || metric(&url, name).is_some_and(&is_reached));
+    }
+
+    /// Whether Loki counts a job at its beginning or its end, a whole one has passed by then.
+    fn wait_for_two_more(&self, pod: usize, counter: &str) {
+        let before = metric(&self.processes.url(pod), counter).unwrap_or_default();
+        self.wait_for_metric(pod, counter, |count| count >= before + 2.0);
     }
 
     fn note(&mut self, action: Action) -> f64 {
