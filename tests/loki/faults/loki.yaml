@@ -16,6 +16,9 @@ common:
     instance_id: ${NAME}
     kvstore:
       store: ${RING}
+frontend_worker:
+  # The default is the host's name. With that, one querier's shutdown would make a scheduler drop all of them.
+  id: ${NAME}
 ingester:
   # The timers in this file are shortened, so that a run takes minutes.
   flush_check_period: 2s
