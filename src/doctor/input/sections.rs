@@ -144,9 +144,16 @@ fn stray_message_test(page: &str) -> impl Fn(&str) -> bool + use<> {
         let is_own = has_failed_requests
             || text.starts_with('{')
             || text.starts_with(KUBECTL_ERROR_PREFIX)
-            || ["  ", "\t"].iter().any(|gap| text.contains(gap));
+            || ["  ", "\t"].iter().any(|gap| text.contains(gap))
+            || text.split(' ').take(2).any(is_ready_count);
         is_log_line(text) || !is_own && Catalogue::embedded().matcher.find_from(text.as_bytes(), 0).is_some()
     }
+}
+
+/// Such as `0/1`, in a pod's row or in the scheduler's message.
+fn is_ready_count(word: &str) -> bool {
+    word.split_once('/')
+        .is_some_and(|(ready, all)| ready.parse::<u32>().is_ok() && all.parse::<u32>().is_ok())
 }
 
 fn as_page(text: &str) -> Option<String> {

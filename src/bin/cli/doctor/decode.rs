@@ -113,7 +113,7 @@ impl DecodeCommand {
                 }
             }
         }
-        let has_pages = !inputs.witnesses.is_empty() || !has_log && !inputs.has_only_configs();
+        let has_pages = !inputs.witnesses.is_empty();
         if !has_log && !has_pages && reports.is_empty() && !unusable_inputs.is_empty() {
             return Err(unusable_inputs.swap_remove(0));
         }
