@@ -67,7 +67,7 @@ fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
     let fingerprints = fingerprints.collect::<Vec<_>>().join("\n");
     assert_eq!(
         hex::encode(Sha256::digest(&fingerprints)),
-        "51c349f3532739fe2d76e2ab36a18156087725c916be2cf6e43d5ec2bb3dcd10",
+        "3d3b64b4d16e287153510179ecdf265eb93d9946b59288908e30ec4b1075c2e8",
         "{fingerprints}"
     );
 }

@@ -280,9 +280,9 @@ mod tests {
     #[test]
     fn exceeding_the_step_limit_fails_the_goal_until_restart() {
         let mut figure = figure_with_goal("healthy-3", "queries fail in 2 steps");
-        figure.toggle_freeze("loki-2").unwrap();
+        figure.kill_or_start("loki-2").unwrap();
         assert_eq!(goal_summary(&figure), "Goal: queries fail in 2 steps. 1 step taken.");
-        figure.toggle_freeze("loki-2").unwrap();
+        figure.kill_or_start("loki-2").unwrap();
         figure.kill_or_start("loki-0").unwrap();
         figure.kill_or_start("loki-1").unwrap();
         assert!(figure.goal_progress().unwrap().is_over_step_limit());

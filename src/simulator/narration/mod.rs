@@ -463,7 +463,10 @@ impl<'r> Narrator<'r> {
             (true, false) => "Pushes",
             (false, _) => "Queries",
         };
-        let fix_note = self.last_fix_before(recovery.at).map(|(at, fix)| match recovery.at.since(at) {
+        // What was done before the latest loss didn't end the outage that followed it.
+        let latest_loss = losses.iter().filter_map(|loss| loss.at).max();
+        let fix = self.last_fix_before(recovery.at).filter(|(at, _)| Some(*at) >= latest_loss);
+        let fix_note = fix.map(|(at, fix)| match recovery.at.since(at) {
             delay if delay < Duration::from_secs(1) => format!("They recovered right after {fix}."),
             delay => format!("They recovered {} after {fix}.", format_duration(delay)),
         });

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::run_steps;
+use ringside_engine::internal::{QUERY_TIMEOUT, run_steps};
 
 use super::health_history::{FAILURE_SPACING, HealthHistory};
 use crate::base::time::Instant;
@@ -43,6 +43,7 @@ pub(super) fn add_observed_failures(
         } else {
             health.level = health.level.min(ServiceLevel::NoSpare);
             stray_reason(simulation, history, sent_at.saturating_sub(GOSSIP_DELAY), *at)
+                .or_else(|| paused_pod(history, at.saturating_sub(QUERY_TIMEOUT), *at))
                 .unwrap_or_else(|| ObservedReason::Error(error.clone()))
         };
         health.cause = Some(Cause::Observed { at: *at, reason });
@@ -63,6 +64,16 @@ fn had_outage_since(course: &HealthHistory, request: ClientRequest, since: Insta
     let transitions = course.transitions(now);
     let first_index = transitions.partition_point(|(at, _)| *at <= since).saturating_sub(1);
     transitions[first_index..].iter().any(|(_, health)| health.fails(request))
+}
+
+/// A pod that was paused between `from` and `to`. Requests wait there long after it has stopped getting new ones.
+fn paused_pod(history: &History, from: Instant, to: Instant) -> Option<ObservedReason> {
+    let pod = history.lanes.iter().position(|lane| {
+        let phases = lane.phases();
+        let first = phases.partition_point(|(at, _)| *at <= from).saturating_sub(1);
+        phases[first..].iter().any(|(at, phase)| *at <= to && *phase == Phase::Paused)
+    })?;
+    Some(ObservedReason::PodChanged { pod: pod as u32, phase: Phase::Paused })
 }
 
 /// What may have failed a request between `from` and `to`.

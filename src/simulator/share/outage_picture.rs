@@ -247,8 +247,7 @@ mod tests {
     fn a_long_list_of_events_keeps_both_ends() {
         let mut run = run_to("healthy-3", 40);
         for _ in 0..10 {
-            for command in [Command::Pause { pod: "loki-1".into() }, Command::Resume { pod: "loki-1".into() }]
-            {
+            for command in [true, false].map(|full| Command::Disk { pod: "loki-1".into(), full }) {
                 run.timeline_mut().apply(command).unwrap();
                 run.advance(run.now() + Duration::from_millis(100), || true);
             }
