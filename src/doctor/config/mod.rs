@@ -46,7 +46,7 @@ pub use source::product::Product;
 pub(super) use source::recognise::has_known_section;
 pub(crate) use source::recognise::is_loki_value;
 pub(super) use source::service::find_services;
-pub(crate) use source::storage::{AUTO_DELETE_KEY, ChunkStorage, ClaimDeletion};
+pub(crate) use source::storage::{AUTO_DELETE_KEY, ClaimDeletion};
 pub(crate) use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 pub(crate) use syntax::frames::strip_frames;

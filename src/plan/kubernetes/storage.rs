@@ -1,11 +1,13 @@
 //! Finds the changes that delete a volume claim, or the only copy of the chunks.
 
+use ringside_engine::internal::ChunkStorage;
+
 use super::hazard::Hazard;
 use super::installation::Installation;
 use super::object::ObjectId;
 use super::workload::Workload;
 use crate::cluster::version::Version;
-use crate::doctor::config::{ChartValues, ChunkStorage, ClaimDeletion};
+use crate::doctor::config::{ChartValues, ClaimDeletion};
 use crate::plan::deployment::DeployedCluster;
 use crate::sim::{PodGroup, Target};
 

@@ -1,9 +1,11 @@
 //! How the cluster is deployed, as far as the reader has said, and what that means for a route.
 
+use ringside_engine::internal::ChunkStorage;
+
 use crate::change::release::{Chart, Mode};
 use crate::change::route::ChangeRoute;
 use crate::cluster::version::Version;
-use crate::doctor::config::{ChunkStorage, ConfigReport, UNREADY_KEY_SINCE};
+use crate::doctor::config::{ConfigReport, UNREADY_KEY_SINCE};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::{AllowedValues, Parameter, WhatIfQuery};
 

@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use ringside_engine::internal::ChunkStorage;
 use serde_json::json;
 
 use super::deployment::Obstacle;
@@ -11,7 +12,6 @@ use crate::change::release::Chart;
 use crate::change::route::step::{Action, Farewell, Purpose, Step};
 use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
-use crate::doctor::config::ChunkStorage;
 use crate::plan::PlanRequest;
 use crate::simulator::setup::shape::ClusterShape;
 use crate::simulator::share::{Permalink, RunLink};

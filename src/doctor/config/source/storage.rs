@@ -1,5 +1,7 @@
 //! Reads where chunks are stored, and when the chart deletes a single binary's volume claim.
 
+use ringside_engine::internal::ChunkStorage;
+
 use super::blind_spots::ChartValues;
 use crate::cluster::version::Version;
 use crate::doctor::config::helm;
@@ -10,13 +12,6 @@ pub(crate) const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefu
 const CLAIM_KEPT_SINCE: Version = Version::new(18, 3, 0);
 /// From this chart version on, the values have `whenDeleted` and `whenScaled`.
 const POLICY_KEYS_SINCE: Version = Version::new(6, 42, 0);
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ChunkStorage {
-    ObjectStore,
-    /// A flush writes to the pod's own disk.
-    Filesystem,
-}
 
 /// When Kubernetes deletes the claims of a StatefulSet's pods: its `persistentVolumeClaimRetentionPolicy`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
