@@ -15,6 +15,7 @@ use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
 use crate::simulator::setup::shape::Strategy;
 
 const ACCURACY_PAGE: &str = include_str!("../../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../../docs/dev/measuring.md");
 const README: &str = include_str!("../../../README.md");
 /// The streams in each push of the real runs.
 const STREAMS_PER_PUSH: usize = 20;
@@ -118,7 +119,7 @@ fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
     assert!(README.contains(&format!("[{calm_count} real rollouts]")));
 
     let table = rows.join("\n");
-    assert!(ACCURACY_PAGE.contains(&table), "docs/accuracy.md needs these rows:\n{table}");
+    assert!(METHODS_PAGE.contains(&table), "docs/dev/measuring.md needs these rows:\n{table}");
 }
 
 #[test]
@@ -136,7 +137,7 @@ fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
     let predicted = count_requests(&run.outcome, run.slow_queries(), &[]);
     let measured = Counts { seconds: 117, pushes: 80, queries: 63, slow: 14 };
     let row = table_row("1 of 2 ingesters gone for 78 s", &predicted, &measured);
-    assert!(is_close(&predicted, &measured) && ACCURACY_PAGE.contains(&row), "{row}");
+    assert!(is_close(&predicted, &measured) && METHODS_PAGE.contains(&row), "{row}");
 }
 
 /// The preliminary plan of a real run, with `extra` replaced in both files.
