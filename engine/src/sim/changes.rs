@@ -76,6 +76,7 @@ impl Simulation {
                 for index in self.select_pods(pod)? {
                     self.world.faults.delays.insert(index, delay.0);
                 }
+                self.world.schedule_fault_check();
                 Ok(())
             }
         }

@@ -11,6 +11,7 @@ use super::events::prefetch;
 use super::events::scheduler::DueEvent;
 use super::kubernetes::pod::Pod;
 use super::lines::timing::Timing;
+use super::process::client_errors::HEALTH_CHECK_TIMEOUT;
 use super::process::config::enabled_rings;
 use super::spec::RunSpec;
 use super::spec::change::PodSettings;
@@ -504,7 +505,14 @@ impl Simulation {
             }
             has_storage_fault |= process.is_throttled;
         }
-        if has_storage_fault {
+        let is_slow = |pod: &&Pod| self.world.faults.delay(pod.index) > HEALTH_CHECK_TIMEOUT;
+        let slow: Vec<_> = self.pods.iter().filter(is_slow).map(|pod| Arc::clone(&pod.name)).collect();
+        for pod in self.pods.iter_mut().filter(|pod| !pod.paused) {
+            if let Some(process) = &mut pod.process {
+                process.log_client_errors(&slow, &mut self.world);
+            }
+        }
+        if has_storage_fault || !slow.is_empty() {
             self.world.schedule_fault_check();
         }
     }

@@ -1,5 +1,6 @@
 //! A simulated Loki process, with its modules, its memberlist client and its rings.
 
+pub(super) mod client_errors;
 mod compactor;
 pub(super) mod config;
 pub(super) mod gossip;

@@ -47,9 +47,12 @@ pub enum Change {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ObjectStoreFault {
+    /// The object store works.
     #[default]
     Nothing,
+    /// Flushes and uploads of the index fail.
     Writes,
+    /// Reads also fail, so queries lack the flushed lines.
     Everything,
 }
 

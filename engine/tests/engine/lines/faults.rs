@@ -154,6 +154,7 @@ fn one_slow_ingester_of_three_fails_nothing_and_two_fail_all_pushes() {
     let steps = [(5, slow("i-0", "8s")), (30, slow("i-1", "8s")), (70, slow("group:i", "0s"))];
     let mut simulation = cluster(3, &CLIENTS, &steps);
     assert_eq!(failing(&mut simulation, 5, 30), ["none", "none"]);
+    assert!(has_logged(&simulation, "removing ingester failing healthcheck"));
     assert_eq!(failing(&mut simulation, 40, 69), ["all", "none"]);
     assert_eq!(LineAccount::new(&simulation).shares().waiting, 1.0);
     assert_eq!(failing(&mut simulation, 80, 90), ["none", "none"]);
@@ -166,8 +167,10 @@ fn an_object_store_that_is_down_hides_flushed_lines_and_fails_no_request() {
     let mut simulation = cluster(3, &CLIENTS, &steps);
     assert_eq!(failing(&mut simulation, 5, 29), ["none", "none"]);
     assert!(has_logged(&simulation, "failed to flush"));
+    assert!(!has_logged(&simulation, "error fetching chunks"));
     assert_eq!(gaps_at(&mut simulation, 29), []);
     assert_eq!(failing(&mut simulation, 31, 59), ["none", "none"]);
+    assert!(has_logged(&simulation, "error fetching chunks"));
     assert_eq!(gaps_at(&mut simulation, 59), [(LineState::Hidden, Cause::ObjectStoreDown)]);
     assert_eq!(LineAccount::new(&simulation).shares_of(0..59).of(LineState::Safe), 1.0);
     assert_eq!(failing(&mut simulation, 61, 70), ["none", "none"]);
