@@ -296,6 +296,7 @@ fn the_manual_has_the_hits_and_names_every_run_with_a_miss() {
 }
 
 /// Scores a run's pushes, queries, lines and audit. Returns whether all were right.
+#[allow(clippy::print_stdout, reason = "a failing test then shows what differs")]
 fn compare(name: &str, [pushes, queries, lines, audits]: &mut [Score; 4]) -> bool {
     let text = fs::read_to_string(format!("{FOLDER}/{name}.json")).unwrap();
     let recording: Recording = serde_json::from_str(&text).unwrap();
