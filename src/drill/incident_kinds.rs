@@ -196,8 +196,14 @@ fn cpu_starvation(builder: &mut IncidentBuilder) {
     builder.title = "An ingester got too little CPU time".into();
     builder.description =
         "The others suspect it, and it refutes that each time. Its heartbeats come often enough.".into();
-    builder.claims =
-        &[(NothingFails, "One slow ingester stops no request. Raise its CPU limit in the morning.")];
+    builder.claims = &[
+        (NothingFails, "One slow ingester stops no request."),
+        (
+            Helps(Restart),
+            "Pushes that reach it can time out. A restart only pauses that, so raise its CPU limit.",
+        ),
+        (DoesNotHelp(Restart), "A restart doesn’t give it more CPU time. Raise its CPU limit."),
+    ];
 }
 
 /// The network is cut between two halves.
