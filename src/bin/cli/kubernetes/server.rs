@@ -224,6 +224,11 @@ impl LokiPod {
         self.product == Product::Loki && self.runs_any(&["distributor", "write", "query-frontend", "read"])
     }
 
+    /// The main port of such a pod, as in a LokiStack, is usually closed to all but its gateway.
+    pub(super) const fn has_internal_server(&self) -> bool {
+        self.internal_server.is_some()
+    }
+
     /// Whether the pod's components have this endpoint.
     pub(crate) fn serves(&self, endpoint: Endpoint) -> bool {
         let is_loki = self.product == Product::Loki;

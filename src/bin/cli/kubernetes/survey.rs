@@ -273,6 +273,11 @@ pub(crate) async fn read_config(
                     text: secrets.mask(&text),
                 });
             }
+            Err(NoConfig::Failed(reason))
+                if pod.has_internal_server() && matches!(config_file, Some((_, Ok(_)))) =>
+            {
+                missing_configs.push((pod.name.clone(), NoConfig::NotOffered(reason)));
+            }
             Err(reason) => missing_configs.push((pod.name.clone(), reason)),
         }
     }
