@@ -5,7 +5,7 @@ use super::action::ActionKind::{Configure, Forget, Heal, Restart};
 use super::incident_builder::IncidentBuilder;
 use super::lesson::LessonLink;
 use super::link::Difficulty;
-use super::moral::Claim::{ChangesLittle, DoesNotHelp, Harms, Helps, NothingFails};
+use super::moral::Claim::{self, ChangesLittle, DoesNotHelp, Harms, Helps, NothingFails};
 use crate::base::text::format_list;
 use crate::sim::{Command, GoDuration};
 
@@ -105,6 +105,11 @@ impl IncidentBuilder {
     }
 }
 
+const SECOND_RESTART_HARMS: (Claim, &str) =
+    (Harms(Restart), "Another restart can take away a second ingester, and make requests fail.");
+const SECOND_RESTART_IS_USELESS: (Claim, &str) =
+    (ChangesLittle(Restart), "This ring copes with one more restart, but gains nothing from it.");
+
 /// All pods start together, and at first none can find another.
 fn cold_start(builder: &mut IncidentBuilder) {
     builder.create_pods();
@@ -132,10 +137,7 @@ fn rollout(builder: &mut IncidentBuilder) {
     builder.title = "A rollout was under way".into();
     builder.description =
         "Only one pod is away at a time, and the youngest pod is the one that isn’t ready.".into();
-    builder.claims = &[
-        (Harms(Restart), "Another restart can take away a second ingester, and make requests fail."),
-        (ChangesLittle(Restart), "This ring copes with one more restart, but gains nothing from it."),
-    ];
+    builder.claims = &[SECOND_RESTART_HARMS, SECOND_RESTART_IS_USELESS];
 }
 
 /// Two of three pods are killed, and then replay their write-ahead logs.
@@ -335,4 +337,12 @@ fn rollout_with_starvation(builder: &mut IncidentBuilder) {
     let count = builder.options.groups[0].count;
     builder.starve_one_pod(count - 3);
     builder.description += " Another ingester is short of CPU time: it is suspected, and refutes that.";
+    builder.claims = &[
+        SECOND_RESTART_HARMS,
+        SECOND_RESTART_IS_USELESS,
+        (
+            Helps(Restart),
+            "Pushes time out at the slow pod. A restart only pauses that, so raise its CPU limit.",
+        ),
+    ];
 }
