@@ -1,67 +1,9 @@
-// What the pages of What if have in common: the tab's cluster, the settings card, the Share dialog, and life in an iframe.
+// What the pages of What if have in common: the settings card, the Share dialog, and life in an iframe.
 
 import { all, one } from "./dom.js";
 
 const main = one(document, "main", HTMLElement);
 export const isEmbedded = "embedded" in document.documentElement.dataset;
-
-/** The settings in the page's address. */
-export const given = new URLSearchParams(location.search);
-/** How the page looks in an iframe, which is part of its address but isn't a setting. */
-const looks = [...given].filter(([key]) => key === "embed" || key === "theme");
-looks.forEach(([key]) => given.delete(key));
-/** Whether the link's cluster goes along to other questions. An example from the search isn't the reader's own. */
-export const givesOwnCluster = given.has("ingesters") && !given.has("example");
-given.delete("example");
-/** @param {Record<string, string>} settings */
-export const updateAddress = (settings) => {
-  try {
-    history.replaceState(null, "", `?${new URLSearchParams([...looks, ...Object.entries(settings)])}${location.hash}`);
-  } catch {
-    // WebKit allows 100 updates in 10 seconds, which a slider can exceed. The answer mustn't depend on it.
-  }
-};
-
-// Simulate and What if hand a cluster to each other within a tab (src/web/handover.rs).
-const CLUSTER_KEY = "ringside-cluster";
-/** What goes along besides a cluster's size, zones and replication factor. */
-export const FURTHER_SETTINGS = ["volumes", "flush_on_shutdown", "heartbeat_timeout", "how", "mode", "chart", "storage", "megabytes", "per_day", "streams", "stream_limit"];
-/** The tab's cluster. It is empty in an iframe, and if storage is blocked. */
-export const storedCluster = () => {
-  try {
-    return new URLSearchParams(isEmbedded ? "" : (sessionStorage.getItem(CLUSTER_KEY) ?? ""));
-  } catch {
-    return new URLSearchParams();
-  }
-};
-/**
- * Stores the numbers that a question has, and keeps the others.
- * @param {Record<string, string | undefined>} settings
- */
-export const storeCluster = (settings) => {
-  const { ingesters, zones, zone_awareness } = settings;
-  const cluster = storedCluster();
-  if (isEmbedded || !(ingesters || cluster.has("ingesters"))) return;
-  for (const key of ["ingesters", "replication_factor", ...FURTHER_SETTINGS]) {
-    const value = settings[key];
-    if (value !== undefined) cluster.set(key, value);
-  }
-  // Most questions count zones only with zone awareness, so "none" also fits a cluster with zones that has it off.
-  if (zones && Number(zones) > 1) {
-    cluster.set("zones", zones);
-    cluster.set("zone_awareness", zone_awareness ?? "on");
-  } else if (zones && cluster.get("zone_awareness") === "on") {
-    cluster.set("zones", "1");
-    cluster.set("zone_awareness", "off");
-  }
-  cluster.set("from", "what-if");
-  cluster.set("new", "1");
-  try {
-    sessionStorage.setItem(CLUSTER_KEY, String(cluster));
-  } catch {
-    // Without storage, each page has its own numbers.
-  }
-};
 
 const card = one(main, ".settings", HTMLFormElement);
 const more = card.querySelector("#more");

@@ -1,7 +1,8 @@
 // Computes a new answer when a setting changes, with the application's program in one worker per free processor. The
 // first answer is part of the page.
 
-import { FURTHER_SETTINGS, given, givesOwnCluster, offerSnippets, preload, revealSettings, storeCluster, storedCluster, updateAddress } from "./answer-page.js";
+import { offerSnippets, preload } from "./answer-page.js";
+import { follow, settings, state } from "./page-state.js";
 import { ask, open } from "./workers.js";
 
 const element = (id) => document.getElementById(id);
@@ -20,22 +21,13 @@ const start = () =>
     throw error;
   }));
 
-/** Values of the link that their fields can't hold. Until such a field changes, its value stays in the question, which says why it is refused. */
-const unfit = new Map();
-const settings = () => ({ ...Object.fromEntries(new FormData(form)), ...Object.fromEntries(unfit) });
 /** The latest question. Answers to earlier ones are dropped. */
 let turn = 0;
 let answer;
-// Firefox fills in what a form had before the page was loaded again. The address has it all.
-form.reset();
-/** The settings of the answer that came with the page. */
-const usual = JSON.stringify(settings());
 /** The old answer stays until the new one is ready, but is marked as old. */
 const dim = (isOld) => main.classList.toggle("old", isOld);
 /** What the page says once it is stopped. */
 let whenStopped;
-/** What the link has and the question doesn't. */
-let ignored = "";
 
 const compute = async () => {
   const mine = ++turn;
@@ -118,7 +110,7 @@ const show = (now) => {
   element("detail").textContent = now.detail;
   element("method").textContent = now.method;
   element("progress").textContent = "";
-  element("refused").textContent = ignored;
+  element("refused").textContent = state.ignored ?? "";
   element("chart").replaceChildren(drawn(now.svg));
   element("watch").hidden = !now.link;
   element("watch").href = `../#/simulate?${now.link}`;
@@ -150,89 +142,13 @@ element("chart").addEventListener("keydown", (event) => {
   look(at < 0 && step < 0 ? all.length - 1 : Math.max(0, Math.min(all.length - 1, at + step)));
 });
 
-const CLUSTER_SETTINGS = ["ingesters", "zones", "replication_factor", "zone_awareness", ...FURTHER_SETTINGS];
-const keepCluster = () => !unfit.size && form.checkValidity() && storeCluster(settings());
-/**
- * Sets a field if it allows the value.
- * @param {string} key
- * @param {string} value
- * @returns {boolean} Whether the question has the value.
- */
-const take = (key, value) => {
-  const field = form.elements[key];
-  if (!field) return false;
-  const buttons = field instanceof RadioNodeList ? [...field] : [];
-  const { min, max } = buttons[0]?.closest(".choices").dataset ?? field;
-  if (field.type === "text" || buttons.some((one) => one.value === value)) field.value = value;
-  else if (!(Number(value) >= min && Number(value) <= max)) return false;
-  else if (buttons.length) offer(field, value);
-  else field.value = value;
-  return true;
-};
-/** Fills in the tab's cluster, and says which of its numbers this question can't take. */
-const carryCluster = () => {
-  const cluster = storedCluster();
-  const [ingesters, zones = "1", factor = "3"] = ["ingesters", "zones", "replication_factor"].map((key) => cluster.get(key)?.match(/^\d{1,6}$/)?.[0]);
-  for (const [key, value] of cluster) if (FURTHER_SETTINGS.includes(key)) take(key, value);
-  if (!ingesters || !form.elements.ingesters) return;
-  const isAware = Number(zones) > 1 && cluster.get("zone_awareness") === "on";
-  const zoneWords = Number(zones) > 1 ? `${zones} zones with${isAware ? "" : "out"} zone awareness` : "no zones";
-  const taken = [];
-  const refused = [];
-  const report = (isTaken, text, instead) => (isTaken ? taken.push(text) : refused.push(`${text} (${instead})`));
-  const instead = (key, otherwise) => (form.elements[key] ? `it uses ${form.elements[key].value.replace(/^0$/, "none")}` : otherwise);
-  report(take("ingesters", ingesters), `${ingesters} ingester${ingesters === "1" ? "" : "s"}`, instead("ingesters"));
-  if (form.elements.zone_awareness) {
-    const fits = take("zones", zones) && take("zone_awareness", isAware ? "on" : "off");
-    report(fits, Number(zones) > 1 ? zoneWords : "a cluster without zones", `it uses ${form.elements.zones.value} zones`);
-  } else if (form.elements.zones || Number(zones) > 1) {
-    report(take("zones", isAware ? zones : "0"), zoneWords, instead("zones", "it has no setting for zones"));
+const usual = settings();
+const update = () => {
+  // The page opens with the answer to the usual settings.
+  if (!answer && Object.entries(settings()).every(([key, value]) => usual[key] === value)) {
+    element("progress").textContent = "";
+    return dim(false);
   }
-  report(take("replication_factor", factor) || factor === "3", `replication factor ${factor}`, instead("replication_factor", "it uses 3"));
-  const streams = cluster.get("streams");
-  if (streams && form.elements.streams && !take("streams", streams)) report(false, `${streams} streams`, instead("streams"));
-  const source = cluster.get("from") === "what-if" ? "your last question" : "Simulate";
-  const sentences = [taken.length ? `Your cluster from ${source}: ${taken.join(", ")}.` : "", refused.length ? `This question can\u2019t take ${refused.join(" or ")}.` : ""];
-  Object.assign(element("carried"), { textContent: sentences.join(" ").trim(), hidden: false });
-};
-/**
- * Keeps the number of ingesters and the zones' sizes in agreement.
- * @param {string} edited The name of the setting that the reader changed.
- */
-const matchZoneSizes = (edited) => {
-  const { ingesters, zones, zone_sizes: sizes } = form.elements;
-  if (!sizes?.value) return;
-  if (edited === "ingesters" || edited === "zones") sizes.value = "";
-  if (edited !== "zone_sizes" || !/^\s*\d+\s*(,\s*\d+\s*)*$/.test(sizes.value) || Number(zones.value) < 2) return;
-  const counts = sizes.value.split(",").map(Number);
-  if (counts.length === 1) ingesters.value = counts[0] * zones.value;
-  else if (counts.length === Number(zones.value)) ingesters.value = counts.reduce((sum, count) => sum + count);
-};
-/** @param {string} [key] The name of the setting that the reader changed. */
-const edit = (key) => {
-  unfit.delete(key);
-  ignored = "";
-  matchZoneSizes(key);
-  if ([...CLUSTER_SETTINGS, "zone_sizes"].includes(key)) {
-    element("carried").hidden = true;
-    keepCluster();
-  }
-  change();
-};
-
-/** Compare starts from this question's cluster. */
-const linkComparison = () => {
-  const all = { ...Object.fromEntries(storedCluster()), ...(form.elements.zones && { zone_awareness: "on" }), ...settings() };
-  if (all.zone_awareness === "off") all.zones = "0";
-  if (all.added) all.after_ingesters = Number(all.ingesters) + Number(all.added);
-  const keys = ["ingesters", "after_ingesters", "zones", "replication_factor", "streams_per_push", "down_minutes", ...FURTHER_SETTINGS];
-  element("compare")?.setAttribute("href", `compare.html?${new URLSearchParams(Object.entries(all).filter(([key]) => keys.includes(key)))}`);
-};
-
-const change = () => {
-  revealSettings();
-  updateAddress(settings());
-  linkComparison();
   const computing = compute();
   const mine = turn;
   computing.catch((error) => {
@@ -246,7 +162,6 @@ const change = () => {
 form.addEventListener("input", ({ target }) => {
   // Another setting varies, so the old values make no sense.
   if (target.name?.startsWith("vary")) form.elements[target.name.replace("vary", "values")].value = target.selectedOptions[0].dataset.values ?? "";
-  edit(target.name);
 });
 
 /** The chart with the colours that it has on this page. */
@@ -270,32 +185,10 @@ const save = async (kind) => {
 element("files").addEventListener("click", ({ target: { value: kind } }) => kind && save(kind));
 element("share").querySelector("[value=svg]").addEventListener("click", () => save("svg"));
 
-/** Adds a value to a row of buttons, in the order of their numbers. */
-const offer = (buttons, value) => {
-  const label = buttons[0].closest("label").cloneNode(true);
-  const after = [...buttons].find((button) => Number(button.value) > Number(value));
-  label.querySelector("span").textContent = value;
-  buttons[0].closest("label").parentElement.insertBefore(label, after?.closest("label") ?? null);
-  Object.assign(label.querySelector("input"), { value, checked: true });
+const outdate = () => {
+  turn += 1;
+  element("stop").hidden = true;
+  element("progress").textContent = workers ? "" : "Loading the simulator\u2026";
 };
-// A link has its own settings. Each of them is taken or refused, so that the question is never another one than in the link.
-for (const [key, value] of given) {
-  const field = form.elements.namedItem(key);
-  if (!field) {
-    const names = new Set([...form.elements].map((one) => one.name).filter(Boolean));
-    ignored = `The link has a setting \u201c${key}\u201d that this question doesn\u2019t have. It has ${[...names].join(", ")}.`;
-    continue;
-  }
-  field.value = value;
-  if (field.value === value) continue;
-  if (field.options) field.add(new Option(value.length > 40 ? "Your run from Simulate" : value, value, true, true));
-  else if (field instanceof RadioNodeList) offer(field, value);
-  else unfit.set(key, value);
-}
-// What a link leaves out has its default, so only an address without settings takes the tab's cluster.
-if ([...given].length === 0) carryCluster();
-else if (givesOwnCluster) keepCluster();
-// The page opens with the answer to the usual settings.
-if (ignored || unfit.size || JSON.stringify(settings()) !== usual) change();
-else preload(start);
-linkComparison();
+follow({ outdate, update });
+preload(start);

@@ -2,8 +2,11 @@
 
 use std::time::Duration;
 
+use crate::cluster::facts::LineHarm;
+use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+
 /// Shares are those of all streams at the worst moment, from 0 to 1.
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Harm {
     pub pushes_fail: Duration,
     pub queries_fail: Duration,
@@ -12,6 +15,8 @@ pub struct Harm {
     pub lacks_spare: bool,
     /// Whether one late heartbeat makes an ingester UNHEALTHY. That happens at random, so no run is typical.
     pub has_short_timeout: bool,
+    pub lines: LineHarm,
+    /// Like `hidden`, it is only counted in a run that follows the lines.
     pub lost_share: f64,
     pub hidden: Option<HiddenLines>,
     /// Whether the change got stuck, or its lines couldn't be counted.
@@ -33,6 +38,21 @@ pub struct HiddenLines {
 }
 
 impl Harm {
+    pub(crate) fn new(outcome: &RolloutOutcome, lines: LineHarm) -> Self {
+        let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);
+        Self {
+            pushes_fail: outcome.failure_duration(RequestKind::Pushes),
+            queries_fail: outcome.failure_duration(RequestKind::Queries),
+            unwritable_share: push_failures.map(|period| period.share).fold(0.0, f64::max),
+            lacks_spare: false,
+            has_short_timeout: false,
+            lines: if outcome.finished { lines } else { lines.max(LineHarm::Unknown) },
+            lost_share: 0.0,
+            hidden: None,
+            is_incomplete: !outcome.finished,
+        }
+    }
+
     pub fn can_fail_requests(&self) -> bool {
         self.lacks_spare
             || self.has_short_timeout
@@ -41,7 +61,6 @@ impl Harm {
     }
 
     pub fn is_safe(&self) -> bool {
-        let hides_too_much = self.hidden.is_some_and(|hidden| hidden.has_earlier || hidden.is_lasting);
-        !self.can_fail_requests() && self.lost_share == 0.0 && !hides_too_much && !self.is_incomplete
+        !self.can_fail_requests() && self.lines <= LineHarm::NewHidden
     }
 }

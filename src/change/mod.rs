@@ -7,6 +7,7 @@
 pub(crate) mod cluster;
 pub(crate) mod driver;
 pub(crate) mod harm;
+pub(crate) mod judge;
 mod recorder;
 pub(crate) mod release;
 pub(crate) mod route;

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines};
+use ringside_engine::internal::{ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines};
 
 use super::harm::{Harm, HiddenLines};
 use crate::base::time::Instant;
+use crate::cluster::facts::LineHarm;
 use crate::draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
 use crate::draw::timeline::LineLevel;
 use crate::sim::Simulation;
@@ -20,7 +21,11 @@ const MAX_LOOKS: u64 = 75;
 
 pub(super) struct Recorder {
     lanes: RolloutLanes,
-    harm: Harm,
+    chunks: ChunkStorage,
+    lost_share: f64,
+    hidden: Option<HiddenLines>,
+    has_uncounted_lines: bool,
+    max_unwritable_share: f64,
     watcher: LineWatcher,
     start: Instant,
     skipped_secs: u64,
@@ -37,7 +42,11 @@ impl Recorder {
         let is_large = tokens_each < cluster.options.lifecycler.num_tokens;
         Self {
             lanes: RolloutLanes::default(),
-            harm: Harm::default(),
+            chunks: cluster.settings.chunks,
+            lost_share: 0.0,
+            hidden: None,
+            has_uncounted_lines: false,
+            max_unwritable_share: 0.0,
             watcher: if is_large { LineWatcher::with_tokens(tokens_each) } else { LineWatcher::default() },
             start: Instant::START + cluster.until.0,
             skipped_secs: 0,
@@ -93,7 +102,7 @@ impl Recorder {
 
     fn count_lines(&mut self, account: &LineAccount<'_>, second: u64) {
         let Some(shares) = self.watcher.shares(account) else {
-            self.harm.is_incomplete = true;
+            self.has_uncounted_lines = true;
             return self
                 .lanes
                 .lines
@@ -105,18 +114,18 @@ impl Recorder {
         let has_earlier = shares.gap_seconds.first().is_some_and(|seconds| seconds.start < first_second);
         self.lanes.lines.set(second, LineMark { level, share, has_earlier });
         self.unwritable.set(second, shares.waiting);
-        self.harm.unwritable_share = self.harm.unwritable_share.max(shares.waiting);
+        self.max_unwritable_share = self.max_unwritable_share.max(shares.waiting);
 
         // There is no point in waiting if some lines never come back.
         let last_return =
             shares.gaps.iter().try_fold(0, |last, gap| Some(self.second_at(gap.safe_at?).max(last)));
         self.safe_at = if shares.gaps.is_empty() { None } else { last_return };
         if level == LineLevel::Lost {
-            self.harm.lost_share = self.harm.lost_share.max(share);
+            self.lost_share = self.lost_share.max(share);
         } else if level == LineLevel::Hidden {
             let line_count =
                 shares.gap_seconds.iter().map(|seconds| seconds.end.abs_diff(seconds.start)).sum();
-            let hidden = self.harm.hidden.get_or_insert_with(HiddenLines::default);
+            let hidden = self.hidden.get_or_insert_with(HiddenLines::default);
             hidden.share = hidden.share.max(share);
             hidden.sent_within = hidden.sent_within.max(Duration::from_secs(line_count));
             hidden.has_earlier |= has_earlier;
@@ -124,7 +133,8 @@ impl Recorder {
     }
 
     pub(super) fn finish(self, outcome: &RolloutOutcome) -> (RolloutLanes, Harm) {
-        let Self { mut lanes, mut harm, unwritable, .. } = self;
+        let Self { mut lanes, mut hidden, unwritable, lost_share, .. } = self;
+        let mut unwritable_share = self.max_unwritable_share;
         lanes.pods.sort_by_key(|pod| pod.set);
         lanes.failures.clone_from(&outcome.failing);
         for period in lanes.failures.iter_mut().filter(|period| period.what == RequestKind::Pushes) {
@@ -135,12 +145,9 @@ impl Recorder {
             if exact > 0.0 {
                 period.share = exact;
             }
-            harm.unwritable_share = harm.unwritable_share.max(period.share);
+            unwritable_share = unwritable_share.max(period.share);
         }
-        harm.pushes_fail = outcome.failure_duration(RequestKind::Pushes);
-        harm.queries_fail = outcome.failure_duration(RequestKind::Queries);
-        harm.is_incomplete |= !outcome.finished;
-        if let Some(hidden) = &mut harm.hidden {
+        if let Some(hidden) = &mut hidden {
             for (seconds, mark) in lanes.lines.spans(lanes.end + 1) {
                 hidden.is_lasting = mark.level == LineLevel::Hidden;
                 if hidden.is_lasting {
@@ -148,6 +155,15 @@ impl Recorder {
                 }
             }
         }
-        (lanes, harm)
+        let lines = match hidden {
+            _ if lost_share > 0.0 && self.chunks == ChunkStorage::Filesystem => LineHarm::AllLost,
+            _ if lost_share > 0.0 => LineHarm::UnflushedLost,
+            _ if self.has_uncounted_lines => LineHarm::Unknown,
+            Some(hidden) if hidden.has_earlier || hidden.is_lasting => LineHarm::EarlierHidden,
+            Some(_) => LineHarm::NewHidden,
+            None => LineHarm::None,
+        };
+        let is_incomplete = self.has_uncounted_lines || !outcome.finished;
+        (lanes, Harm { unwritable_share, lost_share, hidden, is_incomplete, ..Harm::new(outcome, lines) })
     }
 }

@@ -1,17 +1,12 @@
 //! `Release`: what Loki's Helm chart has installed, also halfway through a route.
 
-use ringside_engine::internal::PodSettings;
+use ringside_engine::internal::{ChunkStorage, PodSettings};
 
 use super::cluster::{Cluster, PodSet, with_assumed_times};
+use crate::cluster::facts::ChunkStore;
+pub(crate) use crate::cluster::facts::Mode;
 use crate::sim::{GoDuration, Options, PodGroup, Target};
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Mode {
-    Distributed,
-    SimpleScalable,
-    SingleBinary,
-}
+use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
 
 /// The two Helm charts named `loki`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,21 +40,6 @@ pub(crate) enum Awareness {
     Off,
     Writers,
     All,
-}
-
-impl Mode {
-    /// The values of the parameter `mode`, in the order of `ALL`.
-    pub(crate) const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
-    pub(crate) const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
-
-    /// The section of the chart's values for the pods with ingesters.
-    pub(crate) const fn component(self) -> &'static str {
-        match self {
-            Self::Distributed => "ingester",
-            Self::SimpleScalable => "write",
-            Self::SingleBinary => "singleBinary",
-        }
-    }
 }
 
 impl Chart {
@@ -126,11 +106,25 @@ impl Release {
 
         let mut cluster = Cluster::new(options, shape.strategy);
         cluster.sets = [self.ingester_sets(), self.client_sets(client_count)].concat();
-        cluster.settings.volumes = shape.has_volumes;
+        cluster.settings.volumes = self.keeps_disks();
+        // The simulator refuses disks that its queriers can't read.
+        if self.mode == Mode::SingleBinary && matches!(shape.storage, Storage::Filesystem | Storage::EmptyDir)
+        {
+            cluster.settings.chunks = ChunkStorage::Filesystem;
+        }
+        // The query frontend of a single process stops with it.
+        if self.mode == Mode::SingleBinary && shape.ingesters == 1 {
+            cluster.settings.query_tries = 1;
+        }
         if self.is_manual {
             cluster.strategy = None;
         }
         cluster
+    }
+
+    /// A simulated pod has one disk, so the loss of its chunks counts as the loss of that.
+    fn keeps_disks(self) -> bool {
+        self.shape.has_volumes && self.shape.chunks() != ChunkStore::Ephemeral
     }
 
     /// What all pods get from their common configuration.
@@ -144,7 +138,7 @@ impl Release {
     }
 
     pub(crate) fn ingester_sets(self) -> Vec<PodSet> {
-        let ClusterShape { ingesters, zones, has_volumes, .. } = self.shape;
+        let ClusterShape { ingesters, zones, .. } = self.shape;
         let (name, target) = match self.mode {
             Mode::Distributed => ("loki-ingester", Target::Ingester),
             Mode::SimpleScalable => ("loki-write", Target::Write),
@@ -152,7 +146,7 @@ impl Release {
         };
         let new_set = |zone: Option<String>, count| PodSet {
             template: PodSettings {
-                volume: Some(has_volumes),
+                volume: Some(self.keeps_disks()),
                 unregister_on_shutdown: Some(zone.is_none()),
                 ..self.template()
             },

@@ -5,6 +5,7 @@ pub mod access;
 pub(crate) mod command;
 pub mod compare;
 pub mod endpoints;
+pub(crate) mod facts;
 #[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod follow;
 pub mod history;

@@ -15,6 +15,7 @@ use super::tolerance::{LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
 use crate::change::upgrade::Upgrade;
 use crate::cluster::endpoints::ring::RingPage;
+use crate::cluster::facts::{Fact, Judgement, LineHarm, Wal};
 use crate::doctor::config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
     is_loki_value,
@@ -240,10 +241,27 @@ impl ClusterComparison {
         self.rings_after.typical_load_change(&self.rings_before)
     }
 
+    /// What this upgrade's restart does to log lines. A WAL that the new pods don't mount is as good as deleted.
+    pub(super) fn judge_lines(&self) -> Option<Judgement> {
+        let mut durability = self.current().durability.clone()?;
+        if self.transition.loses_wal && durability.wal.as_read() == Some(Wal::Persistent) {
+            let new_wal = self.new.durability.as_ref().map(|new| &new.wal);
+            durability.wal = match new_wal {
+                Some(unknown) if unknown.as_read().is_none() => unknown.clone(),
+                _ => Fact::Stated(Wal::Ephemeral, None),
+            };
+        }
+        Some(durability.judge_restart())
+    }
+
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
     /// yet.
     pub(super) fn loses_volumes(&self) -> bool {
-        !self.current().flushes_on_shutdown() && self.transition.loses_wal
+        self.transition.loses_wal
+            && self.judge_lines().is_some_and(|it| {
+                it.worst() == LineHarm::UnflushedLost
+                    || matches!(it, Judgement::Depends { best: LineHarm::UnflushedLost, .. })
+            })
     }
 
     /// The old cluster, if values or configurations are compared.
@@ -285,6 +303,9 @@ impl ClusterComparison {
         // Without ingesters, the ring's settings are unknown because no pod has any.
         let ring_keys = RING_KEYS.iter().filter(|_| self.new.ingester_count() > 0);
         let values = ring_keys.filter_map(|key| self.new.report.get(key)).chain(chart_values);
+        // What a retired chart sets is only partly known, but it isn't the user's template.
+        let is_retired = self.new.facts.is_some() && self.new.chart().is_none();
+        let values = values.filter(|it| !is_retired || it.is_explicit() || it.key == REPLICATION_FACTOR_KEY);
         values.filter(|it| it.value == ConfigValue::Unknown).map(|it| it.key.as_str()).collect()
     }
 }

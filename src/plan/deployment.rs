@@ -5,16 +5,18 @@ use std::sync::Arc;
 use super::PlanError;
 use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
-use super::values::facts::AUTOSCALERS;
 use crate::base::text::plural_without_separators;
+use crate::change::release::Release;
+use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
 use crate::cluster::version::Version;
+use crate::doctor::config::examine::{Examined, examine_for_chart};
 use crate::doctor::config::{
-    self, ChartValues, ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue,
-    RequestPath, RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
+    self, ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
+    RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
 };
 use crate::dskit::ring::{RingConfig, push_quorum};
 use crate::sim::{Options, PodGroup, Target};
-use crate::simulator::setup::shape::Strategy;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
@@ -34,6 +36,10 @@ pub(super) struct DeployedCluster {
     /// The Kubernetes objects; `None` unless the file is rendered manifests.
     pub(super) installation: Option<Arc<Installation>>,
     pub(super) report: ConfigReport,
+    /// `None` unless the file has values for one of Loki's charts.
+    pub(super) facts: Option<ClusterFacts>,
+    /// `None` for Loki's own configuration, which doesn't show the volumes.
+    pub(super) durability: Option<Durability>,
     /// The simulator options that model the cluster, including all its pod groups.
     pub(super) options: Options,
     /// Whether the file specifies the number of ingesters.
@@ -44,7 +50,7 @@ pub(super) struct DeployedCluster {
     pub(super) has_set_per_zone: bool,
     /// During a migration to zones, the old ingesters without zones also run.
     pub(super) migration: Option<ZoneMigration>,
-    /// Whether the ingesters' volumes outlive their pods; true if that is unknown.
+    /// Whether the ingesters' volumes outlive their pods, as far as the simulation needs to know.
     pub(super) is_persistent: bool,
     /// What a new pod template does to the ingesters.
     pub(super) strategy: RolloutStrategy,
@@ -67,15 +73,6 @@ pub(super) enum RolloutStrategy {
     Replaced,
 }
 
-/// Analyzes `text` as values for the given chart version, unless the text names another version.
-pub(super) fn examine_for_chart(
-    text: &str,
-    chart_version: Option<&str>,
-) -> Result<ConfigReport, ConfigError> {
-    let annotated = chart_version.map(|version| format!("{text}\n# helm.sh/chart: loki-{version}\n"));
-    annotated.and_then(|annotated| config::examine(&annotated).ok()).map_or_else(|| config::examine(text), Ok)
-}
-
 impl DeployedCluster {
     /// The cluster that runs Loki with the settings in `report`, as far as nothing else is known about its pods.
     pub(super) fn with_settings(report: ConfigReport, request_path: RequestPath) -> Result<Self, PlanError> {
@@ -84,6 +81,8 @@ impl DeployedCluster {
             installation: None,
             options: config::build_scenario(&report)?.scenario.options,
             report,
+            facts: None,
+            durability: None,
             has_replica_count: false,
             request_path,
             component: "singleBinary",
@@ -99,7 +98,7 @@ impl DeployedCluster {
     /// Estimates what values deploy. `ingesters` is their number if the file doesn't have it.
     pub(super) fn estimate(
         text: &str,
-        report: ConfigReport,
+        Examined { report, facts }: Examined,
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
         let request_path = RequestPath::read(text, &report);
@@ -110,17 +109,51 @@ impl DeployedCluster {
             cluster.component = topology.ingesters_key.trim_end_matches(".replicas");
             cluster.has_set_per_zone = topology.has_zones;
             cluster.migration = updates.migration;
-            cluster.is_persistent = updates.persistence.value != ConfigValue::Bool(false);
-            cluster.strategy = match (updates.strategy.value.as_text(), updates.operator.value.as_bool()) {
-                (Some("OnDelete"), Some(true)) if topology.has_zones => RolloutStrategy::Operator,
-                (Some("OnDelete"), _) => RolloutStrategy::Manual,
-                _ => RolloutStrategy::Rolling,
-            };
             cluster.strategy_source = Some(updates.strategy.clone()).filter(|it| !it.key.is_empty());
-            cluster.batch_percent = updates.percent_at_once.value.as_int().unwrap_or(33).max(0) as usize;
+        }
+        if let Some(facts) = facts.filter(|facts| !facts.charts.is_empty()) {
+            cluster.apply_facts(facts);
         }
         cluster.assume_ingesters(ingesters.or_else(|| cluster.autoscaler_minimum()));
         Ok(cluster)
+    }
+
+    fn apply_facts(&mut self, facts: ClusterFacts) {
+        self.is_persistent = facts.durability.wal.candidates() == [Wal::Persistent];
+        if let Some(flushes) = facts.durability.flush_on_shutdown.as_read() {
+            self.options.ingester.flush_on_shutdown = flushes;
+        }
+        // The newest chart comes last. A strategy without candidates is a doubt of its own.
+        match facts.update.candidates().last() {
+            Some(Update::Operator { percent }) => {
+                self.strategy = RolloutStrategy::Operator;
+                self.batch_percent = *percent;
+            }
+            Some(Update::Manual) => self.strategy = RolloutStrategy::Manual,
+            Some(Update::Rolling) | None => {}
+        }
+        // A retired chart has no topology.
+        if let (None, Some(mode), Some(count)) =
+            (self.chart(), facts.mode.as_read(), facts.ingesters.as_read())
+        {
+            let shape = ClusterShape::new(count.min(ClusterShape::MAX_INGESTERS), 1);
+            self.options.groups =
+                Release::new(shape, mode).cluster(1).sets.into_iter().map(|set| set.group).collect();
+            self.component = mode.component();
+            self.has_replica_count = true;
+        }
+        self.durability = Some(facts.durability.clone());
+        self.facts = Some(facts);
+    }
+
+    /// What it does to log lines that every ingester is replaced.
+    pub(super) fn judge_restart(&self) -> Option<Judgement> {
+        self.durability.as_ref().map(Durability::judge_restart)
+    }
+
+    /// Whether its Loki may lack the endpoints that drain an ingester.
+    pub(super) fn is_outdated(&self) -> bool {
+        self.facts.as_ref().is_some_and(|facts| facts.charts.iter().all(|chart| chart.is_outdated()))
     }
 
     /// Spreads `count` ingesters over the groups that run them, unless the file has their number.
@@ -139,13 +172,12 @@ impl DeployedCluster {
         Strategy::ZoneAfterZone { percent: self.batch_percent }.batch_size(pod_count)
     }
 
-    /// The fewest ingesters that the values let an autoscaler run. Each StatefulSet has its own.
+    /// The fewest ingesters that the values let an autoscaler run.
     pub(super) fn autoscaler_minimum(&self) -> Option<usize> {
-        let values = ChartValues::parse(&self.text)?;
-        let sections = AUTOSCALERS.map(|name| format!("{}.{name}", self.component));
-        let section = sections.iter().find(|section| values.is_truthy(&format!("{section}.enabled")))?;
-        let minimum: u8 = values.text_at(&format!("{section}.minReplicas"))?.parse().ok()?;
-        (minimum > 0).then(|| usize::from(minimum) * self.stateful_sets().count())
+        match &self.facts.as_ref()?.ingesters {
+            Fact::Unknown(Reason::Autoscaler, counts) => counts.first().copied(),
+            _ => None,
+        }
     }
 
     /// Loki's own configuration doesn't.
@@ -176,7 +208,7 @@ impl DeployedCluster {
     }
 
     /// The cluster with another text or chart version, and the same assumed number of ingesters.
-    pub(super) fn redeploy(&self, text: &str, chart_version: Option<&str>) -> Option<Self> {
+    pub(super) fn redeploy(&self, text: &str, chart_version: Option<Version>) -> Option<Self> {
         let assumed_ingesters = (!self.has_replica_count).then(|| self.ingester_count());
         Self::estimate(text, examine_for_chart(text, chart_version).ok()?, assumed_ingesters).ok()
     }
@@ -282,6 +314,9 @@ impl DeployedCluster {
                 parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
                 parts.extend(self.report.get("deploymentMode").map(|mode| mode.value.to_string()));
             }
+            (None, ..) if let Some(facts) = &self.facts => {
+                parts.extend(facts.charts.first().map(|chart| format!("chart {} (retired)", chart.name)))
+            }
             (None, flavour, _) => parts.push(flavour.title()),
         }
         parts.push(self.describe_ingesters());
@@ -299,9 +334,6 @@ impl DeployedCluster {
     }
 }
 
-/// How the description of a value ends if nothing sets it.
-pub(super) const DEFAULT_ORIGIN: &str = "by default";
-
 /// Returns the number of the line that sets a value, if there is one, and a description of where the value
 /// comes from.
 pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, String) {
@@ -313,7 +345,7 @@ pub(super) fn describe_origin(effective: &EffectiveValue) -> (Option<usize>, Str
             format!("{from}: {value}")
         }
         ValueOrigin::Derived { from, .. } => format!("{key}: {value}, because of {from}"),
-        ValueOrigin::Default => format!("{key}: {value}, {DEFAULT_ORIGIN}"),
+        ValueOrigin::Default => format!("{key}: {value}, by default"),
     };
     (effective.line(), text)
 }

@@ -30,7 +30,7 @@ use concerns::doubt::Doubt;
 use concerns::guessed_version::find_version_doubt;
 use concerns::values_alone::find_doubts;
 use context::PlanContext;
-use deployment::{DeployedCluster, examine_for_chart};
+use deployment::DeployedCluster;
 pub use gate::{FailOn, Gate};
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
 pub use kubernetes::installation::MAX_MANIFEST_BYTES;
@@ -52,7 +52,8 @@ pub use values::derive::{ChartRelease, derive_chart_facts};
 
 use crate::cluster::endpoints::ring::{self, PageError};
 use crate::cluster::version::Version;
-use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour, ConfigReport};
+use crate::doctor::config::examine::{Examined, examine_for_chart};
+use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour};
 use crate::sim::OptionsError;
 use crate::simulator::share::LinkError;
 
@@ -295,46 +296,60 @@ fn examine_both(
     old: &str,
     new: &str,
     settings: &PlanSettings,
-) -> Result<(Option<ConfigReport>, ConfigReport), PlanError> {
+) -> Result<(Option<Examined>, Examined), PlanError> {
     let examine = |text, name: &'static str, to_error: fn(ConfigError) -> PlanError| {
         let version = settings.chart_versions.get(name);
-        let report = examine_for_chart(text, version.map(String::as_str)).map_err(to_error)?;
-        match version.cloned().zip(report.topology.as_ref().map(|topology| &topology.updates.release)) {
+        let examined =
+            examine_for_chart(text, version.and_then(|version| Version::parse(version))).map_err(to_error)?;
+        match version
+            .cloned()
+            .zip(examined.report.topology.as_ref().map(|topology| &topology.updates.release))
+        {
             Some((value, named)) if value != *named => {
                 Err(PlanError::Value { name, value, allowed: format!("{named}, as the file says") })
             }
-            _ => Ok(report),
+            _ => Ok(examined),
         }
     };
     let mut after = examine(new, "chart", PlanError::New)?;
-    if matches!(after.flavour, ConfigFlavour::Sibling(_)) {
-        return Err(PlanError::Sibling(after.flavour.title()));
+    if matches!(after.report.flavour, ConfigFlavour::Sibling(_)) {
+        return Err(PlanError::Sibling(after.report.flavour.title()));
     } else if old.trim().is_empty() {
         return Ok((None, after));
     }
     let mut before = examine(old, "old_chart", PlanError::Old)?;
     align_chart_versions([(old, &mut before), (new, &mut after)]);
-    if before.flavour != after.flavour {
-        return Err(PlanError::Kinds { old: before.flavour.title(), new: after.flavour.title() });
+    if before.report.flavour != after.report.flavour {
+        return Err(PlanError::Kinds {
+            old: before.report.flavour.title(),
+            new: after.report.flavour.title(),
+        });
     }
     Ok((Some(before), after))
 }
 
 /// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named,
 /// or else the newer guess.
-fn align_chart_versions(files: [(&str, &mut ConfigReport); 2]) {
-    let [Some(old), Some(new)] = files.each_ref().map(|(_, report)| report.topology.as_ref()) else { return };
+fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
+    let [Some(old), Some(new)] = files.each_ref().map(|(_, it)| it.report.topology.as_ref()) else { return };
     let common = std::cmp::max_by_key(&old.updates, &new.updates, |rollout| {
         (rollout.is_named, Version::parse(&rollout.release))
     });
-    let version = common.release.clone();
-    for (text, report) in files {
-        if report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
-            && let Ok(aligned) = examine_for_chart(text, Some(&version))
+    let version = Version::parse(&common.release);
+    let is_named = common.is_named;
+    for (text, examined) in files {
+        if examined.report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
+            && let Ok(mut aligned) = examine_for_chart(text, version)
         {
-            *report = aligned;
+            // No guess may keep a claim that another version deletes.
+            if let Some((guessed, read)) = aligned.facts.as_mut().zip(examined.facts.take())
+                && !is_named
+            {
+                guessed.claim_deletion = read.claim_deletion;
+            }
+            *examined = aligned;
             // The version is still assumed rather than named in the text.
-            if let Some(topology) = &mut report.topology {
+            if let Some(topology) = &mut examined.report.topology {
                 topology.updates.is_named = false;
             }
         }

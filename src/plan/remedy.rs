@@ -10,6 +10,7 @@ use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
 use crate::base::time::DurationStyle;
+use crate::cluster::version::Version;
 use crate::doctor::config::{self, ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
@@ -39,7 +40,7 @@ pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterCo
     }
     let (new, version) = (&comparison.new, comparison.new.chart().map(|chart| chart.release.as_str()));
     candidate_fixes(comparison).into_iter().take(MAX_CANDIDATES).find_map(|fix| {
-        let fixed = new.redeploy(&fix.apply(&new.text), version)?;
+        let fixed = new.redeploy(&fix.apply(&new.text), version.and_then(Version::parse))?;
         let mut with_fix = comparison.with_clusters(comparison.old.clone(), fixed)?;
         let is_safe = ring_concerns(&with_fix).iter().all(|it| with_fix.old.is_none() && !it.is_fatal);
         let reverts_change = with_fix.old.is_some() && with_fix.transition.changes.is_empty();
@@ -125,7 +126,7 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
     {
         manual_steps.push(format!(
             "Remove one ingester with this change, and then the next ones in the same way. {}",
-            concerns::describe_removal()
+            concerns::describe_removal_from(comparison)
         ));
     }
     if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {

@@ -11,10 +11,12 @@ use crate::sim::Scenario;
 use crate::simulator::setup::from_ring::ScenarioAt;
 use crate::simulator::setup::shape::ClusterShape;
 
-/// The entry in the session storage, which `public/whatif.js` also reads and writes.
+/// The entry in the session storage, which `public/page-state.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
 /// The settings in that entry that the simulator doesn't have, and leaves as they are.
 const WHAT_IF_SETTINGS: [&str; 5] = ["mode", "megabytes", "per_day", "streams", "stream_limit"];
+/// These describe the reader's files, so they go when another cluster is entered in Simulate.
+const READ_SETTINGS: [&str; 4] = ["chart", "storage", "zone_percent", "facts"];
 
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.
@@ -81,8 +83,12 @@ impl CarriedCluster {
             Origin::WhatIf { is_new: true } => "from=what-if&new=1",
         };
         let previous = browser::session_storage_get(CLUSTER_KEY).unwrap_or_default();
-        let is_kept =
-            |pair: &&str| pair.split_once('=').is_some_and(|(key, _)| WHAT_IF_SETTINGS.contains(&key));
+        let is_kept = |pair: &&str| {
+            pair.split_once('=').is_some_and(|(key, _)| {
+                WHAT_IF_SETTINGS.contains(&key)
+                    || self.origin != Origin::Simulate && READ_SETTINGS.contains(&key)
+            })
+        };
         let shape = self.shape.to_query_string();
         let pairs: Vec<_> =
             [&*shape, origin].into_iter().chain(previous.split('&').filter(is_kept)).collect();

@@ -8,6 +8,7 @@
 #[cfg_attr(not(feature = "web"), allow(dead_code, unused_imports))]
 pub(crate) mod breaking_points;
 mod chart;
+pub(crate) mod cluster;
 pub(crate) mod compare;
 mod counting;
 mod example_runs;
@@ -30,6 +31,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub use chart::BarChart;
+use cluster::sources::{FACTS, Sources};
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
 #[cfg(feature = "web")]
@@ -40,7 +42,7 @@ pub use unit::ChartUnit;
 
 use crate::cluster::endpoints::ring::{PageError, RingPage};
 use crate::sim::SimulationError;
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::simulator::setup::shape::ClusterShape;
 
 /// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
@@ -54,6 +56,7 @@ pub struct WhatIfQuery {
     pub seed: u64,
     /// A real ring to start from, instead of a randomly generated one.
     ring: Option<Arc<RingPage>>,
+    sources: Sources,
 }
 
 /// The definition of a question: its parameters, and how its answer is computed.
@@ -245,11 +248,15 @@ impl WhatIfQuery {
         let question = all_questions().find(|question| question.name == name);
         let question = question.ok_or_else(|| WhatifError::Question(name.chars().take(40).collect()))?;
         let values = question.knobs.iter().map(|parameter| parameter.default.to_owned()).collect();
-        Ok(Self { question, values, runs: question.runs, seed: 1, ring: None })
+        Ok(Self { question, values, runs: question.runs, seed: 1, ring: None, sources: Sources::default() })
     }
 
     /// Validates and sets the value of a parameter.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), WhatifError> {
+        if name == FACTS {
+            self.sources = Sources::parse(value, compare::COMPARE.knobs)?;
+            return Ok(());
+        }
         let index =
             self.question.knobs.iter().position(|parameter| parameter.name == name).ok_or_else(|| {
                 WhatifError::Setting { question: self.question.name, name: name.chars().take(40).collect() }
@@ -289,6 +296,7 @@ impl WhatIfQuery {
         self.ring = None;
         for (name, value) in [("ingesters", instances.len()), ("zones", zone_count)] {
             self.set(name, &value.to_string())?;
+            self.sources.settle(name);
         }
         if self.is_comparison() {
             let count = compare::ring_state::inactive_entries(&page).len();
@@ -332,18 +340,7 @@ impl WhatIfQuery {
             "" => self.text_value(name),
             given => given,
         };
-        let defaults = ClusterShape::new(1, 1)
-            .resized(text("ingesters").parse().unwrap_or(1), text("zones").parse().unwrap_or(1));
-        ClusterShape {
-            replication_factor: text("replication_factor").parse().unwrap_or(defaults.replication_factor),
-            heartbeat_timeout_secs: text("heartbeat_timeout")
-                .parse()
-                .unwrap_or(defaults.heartbeat_timeout_secs),
-            strategy: Strategy::named(text("how")),
-            has_volumes: text("volumes") != "off",
-            flushes_on_shutdown: text("flush_on_shutdown") == "on",
-            ..defaults
-        }
+        ClusterShape::from_settings(&text)
     }
 
     fn bytes_per_second(&self) -> f64 {
@@ -387,7 +384,11 @@ impl WhatIfQuery {
 
     /// Builds the answer from the results of the jobs.
     pub fn build_answer(&self, samples: &[Samples]) -> WhatIfAnswer {
-        let answer = (self.question.build_answer)(self, samples);
+        let mut answer = (self.question.build_answer)(self, samples);
+        // A comparison has it already, because its page and its Markdown don't come through here.
+        if !self.is_comparison() {
+            answer.headline.insert_str(0, &self.condition());
+        }
         match samples.iter().map(Vec::len).max() {
             Some(1) => WhatIfAnswer { method: "First estimate, from one run of each point".into(), ..answer },
             _ => answer,

@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::counting::replica_sets::ReplicaMap;
 use crate::base::markdown::{TextSpan, parse_spans};
 use crate::draw::timeline::format_share;
+use crate::simulator::setup::shape::Storage;
 
 pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
@@ -48,6 +49,7 @@ pub(super) fn describe_lost_lines(
     map: &ReplicaMap,
     lost: u128,
     mean_lost_share: Option<f64>,
+    storage: Storage,
 ) -> Vec<AnswerNote> {
     let lost = lost | map.already_down;
     if lost == 0 {
@@ -65,6 +67,10 @@ pub(super) fn describe_lost_lines(
 
     let gone = map.share_with_copies_up_to(0, lost);
     let mut destroyed = match gone {
+        Some(share) if storage != Storage::ObjectStore => format!(
+            "All lines of {} are lost, even the flushed ones, because the chunks were on those disks.",
+            describe_streams(mean_lost_share.unwrap_or(share))
+        ),
         Some(share) => {
             format!("The unflushed lines of {} are lost.", describe_streams(mean_lost_share.unwrap_or(share)))
         }

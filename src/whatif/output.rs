@@ -7,6 +7,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
+use super::cluster::sources::FACTS;
 use super::{Estimate, WhatIfAnswer, WhatIfQuery, WhatifError};
 use crate::base::query;
 use crate::cluster::endpoints::ring;
@@ -79,6 +80,9 @@ impl WhatIfQuery {
             "runs": self.runs,
             "seed": self.seed,
         });
+        if !self.sources.is_empty() {
+            json["settings"][FACTS] = self.sources.to_string().into();
+        }
         if let Some(page) = &self.ring {
             json["ring"] = ring_to_json(page);
         }
@@ -136,7 +140,7 @@ pub(super) fn ring_to_json(page: &RingPage) -> Value {
     json!({ "shards": page.desc.ingesters.iter().map(instance_json).collect::<Vec<_>>() })
 }
 
-fn number_or_string(value: &str) -> Value {
+pub(super) fn number_or_string(value: &str) -> Value {
     value.parse::<u64>().map_or_else(|_| json!(value), |number| json!(number))
 }
 

@@ -1,7 +1,7 @@
 //! The input parameters of what-if questions: their allowed values, suggestions and validation.
 
 use super::WhatifError;
-use crate::simulator::setup::shape::Strategy;
+use crate::simulator::setup::shape::{Storage, Strategy};
 use crate::simulator::share::MAX_LINK_BYTES;
 
 /// An input parameter of a question.
@@ -47,11 +47,12 @@ pub(super) const INGEST_RATE_MB: Parameter =
     Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10");
 /// Replaces the rate with a daily volume, such as `5 TB`.
 pub(super) const PER_DAY: Parameter = Parameter::text("per_day", "or GB or TB a day", Vec::new, "");
+pub(super) const MAX_STREAMS: usize = 100_000_000;
 pub(super) const STREAMS: Parameter =
-    Parameter::new("streams", "active streams", AllowedValues::Number(1, 100_000_000), "4000");
+    Parameter::new("streams", "active streams", AllowedValues::Number(1, MAX_STREAMS), "4000");
 /// Loki's `max_global_streams_per_user`.
 pub(super) const STREAM_LIMIT: Parameter =
-    Parameter::new("stream_limit", "stream limit", AllowedValues::Number(0, 100_000_000), "5000");
+    Parameter::new("stream_limit", "stream limit", AllowedValues::Number(0, MAX_STREAMS), "5000");
 
 pub(super) const FACTOR: Parameter =
     Parameter::new("replication_factor", "replication factor", AllowedValues::Number(1, 7), "3")
@@ -65,6 +66,13 @@ pub(super) const HEARTBEAT_TIMEOUT: Parameter = Parameter::new(
 .with_suggestions(&["10", "30", "60", "120", "300"]);
 pub(super) const HOW: Parameter =
     Parameter::new("how", "zones restart", AllowedValues::OneOf(Strategy::NAMES), Strategy::NAMES[0]);
+
+/// The rollout operator's `maxUnavailablePct`.
+pub(super) const ZONE_PERCENT: Parameter =
+    Parameter::new("zone_percent", "% of a zone at once", AllowedValues::Number(1, 100), "33");
+pub(super) const STORAGE: Parameter =
+    Parameter::new("storage", "Storage", AllowedValues::OneOf(Storage::NAMES), Storage::NAMES[0])
+        .with_suggestions(Storage::NAMES.split_at(3).0);
 
 pub(super) const DOWN_MINUTES: Parameter =
     Parameter::new("down_minutes", "minutes down a month, each", AllowedValues::Number(1, 1440), "60")

@@ -7,7 +7,8 @@
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
-//! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "ring"?}`: the cluster in it |
+//! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
+//! | `{"state", "edits"}` | the page's next state |
 //! | an invalid request | `{"error"}` |
 
 use std::time::Duration;
@@ -17,7 +18,8 @@ use serde_json::{Value, json};
 
 use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
-use super::compare::{self, Depth, source};
+use super::cluster::{page, reading};
+use super::compare::{self, Depth};
 use super::output::QueryJson;
 use super::supplement::{AnswerTable, Supplement};
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
@@ -66,7 +68,10 @@ pub fn respond(request: &str) -> String {
 /// `report_progress` gets how much time of a route has been simulated.
 pub(crate) fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Duration)) -> String {
     let mut handle = |json: Value| match json["read"].as_str() {
-        Some(text) => source::read_cluster(text),
+        Some(text) => reading::read_cluster(text).map_err(|error| error.to_string()),
+        None if let Some(edits) = json["edits"].as_array() => {
+            page::apply(&json["state"], edits).map_err(|error| error.to_string())
+        }
         None => {
             let request = serde_json::from_value(json).map_err(|error| error.to_string())?;
             handle_request(request, report_progress).map_err(|error| error.to_string())

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::cluster::sources::FACTS;
 use super::{WhatIfAnswer, WhatIfQuery};
 use crate::base::markdown::escape;
 use crate::base::query;
@@ -27,7 +28,9 @@ impl WhatIfQuery {
     pub(super) fn to_query_string(&self) -> String {
         let given =
             self.settings().filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
-        query::encode(given.map(|(parameter, value)| (parameter.name, value)))
+        let facts = self.sources.to_string();
+        let facts = (!facts.is_empty()).then_some((FACTS, &*facts));
+        query::encode(given.map(|(parameter, value)| (parameter.name, value)).chain(facts))
     }
 }
 

@@ -112,9 +112,9 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     );
 
     page.click("#open-source");
-    page.fill("#source textarea", "ingester: {replicas: 6}");
+    page.fill("#source textarea", "{deploymentMode: Distributed, ingester: {replicas: 6}}");
     page.click("#source [value=now]");
-    page.wait_for_text("#carried", "Assumed: deploymentMode Distributed, 3 zones");
+    page.wait_for_text("#carried", "By default: 3 zones");
     page.click("[aria-label='After: Ingesters: one fewer']");
     page.wait_for_text("#headline", "You still get 6 ingesters, 2 in each zone.");
     page.navigate("whatif/compare.html?ingesters=5&after_ingesters=3");
@@ -124,6 +124,30 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
     page.wait_for_text("#route .heading", "Queries can lack recent logs");
     page.click("#watch");
     page.wait_for_text("main", "loki-ingester-4 flushes and leaves the ring");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn several_files_are_merged_and_what_they_leave_open_is_asked_on_the_next_page_too() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/compare.html", site.address), Screen::DESKTOP);
+    page.click("#open-source");
+    page.eval(
+        "const picked = new DataTransfer();
+        picked.items.add(new File(['ingester: {replicas: 5}'], 'prod.yaml'));
+        picked.items.add(new File([arguments[0]], 'values.yaml'));
+        document.querySelector('#source [type=file]').files = picked.files;",
+        &[include_str!("../fixtures/clusters/no-version.yaml").into()],
+    );
+    page.click("#source [value=now]");
+    page.wait_for_text("#carried", "values.yaml, then prod.yaml");
+    page.wait_for_text("#rings", "5 ingesters");
+
+    page.click("main nav [href='restart.html']");
+    page.wait_for_text("#headline", "All unflushed logs are lost");
+    page.wait_for_text("#headline", "Assuming no flush on shutdown");
+    page.click("#ask [value=on]");
+    page.wait_until("the answer without a condition", |page| page.text("#headline").starts_with("Restart"));
     page.assert_console_is_clean();
 }
 

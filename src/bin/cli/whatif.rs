@@ -5,9 +5,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
 use ringside::base::document::Document;
+use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside::doctor::config::MAX_BYTES;
 use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::internal::{AnswerTable, Supplement, comparison_as_markdown};
+use ringside::internal::{
+    AnswerTable, ClusterReading, OpenQuestion, Supplement, comparison_as_markdown, describe_sources,
+    state_setting,
+};
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
 
 use crate::input::{self, InputError};
@@ -27,6 +32,9 @@ pub(crate) struct WhatifCommand {
     /// Change a setting of the question; repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
+    /// Start from the cluster in these Helm values, or in the file that installs them; repeatable, and later files win
+    #[arg(short = 'f', long = "values", value_name = "FILE", requires = "question")]
+    values: Vec<PathBuf>,
     /// Start from this ring, saved from /ring as JSON; for lose-ingesters and compare
     #[arg(long, value_name = "PAGE", requires = "question")]
     ring: Option<PathBuf>,
@@ -66,29 +74,38 @@ impl WhatifCommand {
             return Ok((list.into(), CommandOutcome::Healthy));
         };
         let mut query = self.load_query(question)?;
+        let reading = self.read_values(&mut query)?;
         if let Some(path) = &self.ring {
             let page = input::parse_ring_page(path, &input::read(path, MAX_PAGE_BYTES)?)?;
             query.use_real_ring(page).map_err(InputError::scenario)?;
         }
         for (name, value) in &self.settings {
-            query.set(name, value).map_err(InputError::scenario)?;
+            state_setting(&mut query, name, value).map_err(InputError::scenario)?;
         }
         query.seed = self.seed.unwrap_or(query.seed);
         query.runs = self.runs.unwrap_or(query.runs);
+        let (sources, questions) = describe_sources(&query);
+        let note = join_sentences([reading.as_ref().map_or("", |reading| &reading.note), &sources]);
+        let mut document = introduce(&note, &questions);
         if !self.json
             && !self.csv
             && let Some(markdown) = comparison_as_markdown(&query)
         {
-            return Ok((markdown.into(), CommandOutcome::Healthy));
+            document.verbatim(markdown);
+            return Ok((document, CommandOutcome::Healthy));
         }
         let samples = self.run_all(&query).map_err(InputError::scenario)?;
         let answer = query.build_answer(&samples);
         let text = if self.json {
-            format!("{}\n", answer.to_json(&query)).into()
+            let mut json = answer.to_json(&query);
+            if let Some(facts) = reading.and_then(|reading| reading.facts) {
+                json["cluster"] =
+                    serde_json::json!({ "facts": facts.to_json(), "note": note, "unknown": questions });
+            }
+            format!("{json}\n").into()
         } else if self.csv {
             answer.to_csv().into()
         } else {
-            let mut document = Document::default();
             document.heading(&answer.headline);
             document.paragraph(&answer.detail);
             for note in Supplement::of(&query).notes {
@@ -102,6 +119,18 @@ impl WhatifCommand {
             document
         };
         Ok((text, CommandOutcome::Healthy))
+    }
+
+    fn read_values(&self, query: &mut WhatIfQuery) -> Result<Option<ClusterReading>, InputError> {
+        if self.values.is_empty() {
+            return Ok(None);
+        }
+        let read = |path: &PathBuf| Ok((input::display_name(path), input::read(path, MAX_BYTES)?));
+        let files = self.values.iter().map(read).collect::<Result<Vec<_>, InputError>>()?;
+        let files: Vec<_> = files.iter().map(|(name, text)| (&**name, &**text)).collect();
+        let reading = ClusterReading::of_files(&files).map_err(InputError::scenario)?;
+        reading.apply(query, &self.settings).map_err(InputError::scenario)?;
+        Ok(Some(reading))
     }
 
     fn load_query(&self, question: &str) -> Result<WhatIfQuery, InputError> {
@@ -136,4 +165,24 @@ impl WhatifCommand {
         let mut samples = parallel::try_map(total_runs, self.threads.map(usize::from), run)?.into_iter();
         Ok(jobs.iter().map(|_| samples.by_ref().take(runs_per_job).collect()).collect())
     }
+}
+
+/// Says what was read, and gives each outcome of what is unknown with the flag that settles it.
+fn introduce(note: &str, questions: &[OpenQuestion]) -> Document {
+    let mut document = Document::default();
+    if !note.is_empty() {
+        document.paragraph(note);
+        document.blank_line();
+    }
+    for OpenQuestion { setting, text, outcomes } in questions {
+        document.paragraph(text);
+        for outcome in outcomes {
+            document.paragraph(format!("- {} Add --set {setting}={}", outcome.text, outcome.value));
+        }
+        if outcomes.is_empty() {
+            document.paragraph(format!("- Add --set {setting}=NUMBER"));
+        }
+        document.blank_line();
+    }
+    document
 }

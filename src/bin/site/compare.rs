@@ -30,6 +30,7 @@ pub(crate) fn build_page(
                 }
                 p class="note" role="status" id="carried" {}
                 p class="error" role="alert" id="refused" {}
+                div class="ask" id="ask" aria-live="polite" {}
                 header {
                     h1 id="headline" aria-live="polite" { (part("headline")) }
                     p class="lead" id="detail" { (part("detail")) }
@@ -79,7 +80,7 @@ fn cluster_fields(title: &str, prefix: &str, ingesters: &str, aside: &Markup) ->
             strong { (title) }
             @for field in CLUSTER_SETTINGS.into_iter().filter_map(field_of) { (field) }
             p { (aside) }
-            div class="rare" { @for field in ["heartbeat_timeout", "how", "not_active"].into_iter().filter_map(field_of) { (field) } }
+            div class="rare" { @for field in ["heartbeat_timeout", "how", "zone_percent", "not_active"].into_iter().filter_map(field_of) { (field) } }
         }
     }
 }
@@ -109,7 +110,8 @@ fn source_dialog() -> Markup {
         dialog id="source" aria-labelledby="source-title" closedby="any" {
             div class="row spread" { h2 id="source-title" { "Start from what you have" } button type="button" value="close" { "Close" } }
             textarea rows="10" wrap="off" spellcheck="false" autofocus aria-label="Helm values, a configuration or a ring"
-                placeholder="Any excerpt of Helm values, Loki’s configuration, or the page /ring" {}
+                placeholder="Helm values, also from Flux, Argo CD, helmfile or Terraform; Loki’s configuration; or the page /ring" {}
+            label class="row" { "Or choose the files of one release" input type="file" multiple; }
             p class="error" role="alert" {}
             p class="row" {
                 button type="button" class="primary" value="now" { "Use as Now" }

@@ -16,9 +16,11 @@ pub(crate) fn more_button() -> Markup {
 
 /// A choice that belongs to the form `form`, but stands elsewhere on the page.
 pub(crate) fn detached_field(parameter: &Parameter, form: &str) -> Markup {
-    let Parameter { name, label, default, choice: AllowedValues::OneOf(choices), .. } = *parameter else {
+    let Parameter { name, label, default, offered, choice: AllowedValues::OneOf(choices), .. } = *parameter
+    else {
         return html! {};
     };
+    let choices = if offered.is_empty() { choices } else { offered };
     html! {
         div class="setting" {
             span { (label) }
@@ -50,6 +52,7 @@ pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup 
             }
         },
         AllowedValues::OneOf(choices) => html! {
+            @let choices = if offered.is_empty() { choices } else { offered };
             div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value, None)) }
         },
         AllowedValues::Text { offers } => text_field(name, &full_label, &offers(), value),

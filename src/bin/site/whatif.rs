@@ -6,7 +6,7 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::internal::{AnswerTable, Supplement};
+use ringside::internal::{AnswerTable, Supplement, comparison_query};
 use ringside::whatif::{
     AnswerSnippets, Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
@@ -82,14 +82,15 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
         section {
             (questions::render_crumbs(query.question.name))
             (settings_form(query))
-            p class="note" id="carried" hidden {}
+            p class="note" role="status" id="carried" {}
             p class="error" role="alert" id="refused" {}
+            div class="ask" id="ask" aria-live="polite" {}
             header {
                 h1 id="headline" aria-live="polite" { (answer.headline) }
                 p class="lead" id="detail" { (answer.detail) }
                 p class="row" {
                     @if query.settings().any(|(parameter, _)| matches!(parameter.name, "ingesters" | "heartbeat_timeout")) {
-                        a class="button" id="compare" href="compare.html" { "Compare" }
+                        a class="button" id="compare" href={ "compare.html?" (comparison_query(query)) } { "Compare" }
                     }
                     a class="button primary" id="watch" href=[&watch_url] hidden[watch_url.is_none()] { "Watch it happen" }
                     a class="button" id="whole" href=(file) { "Open in Ringside" }
@@ -191,7 +192,14 @@ fn settings_form(query: &WhatIfQuery) -> Markup {
 
 fn is_rare(parameter: &Parameter, query: &WhatIfQuery) -> bool {
     match parameter.name {
-        "tokens" | "split" | "shards" | "pace" | "unregister_on_shutdown" => true,
+        "tokens"
+        | "split"
+        | "shards"
+        | "pace"
+        | "unregister_on_shutdown"
+        | "zone_percent"
+        | "mode"
+        | "storage" => true,
         "heartbeat_timeout" => query.question.name == "restart",
         "per_day" => false,
         _ => parameter.default.is_empty(),

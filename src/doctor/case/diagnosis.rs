@@ -146,14 +146,43 @@ fn distinct_findings<'a>(
     };
     let mut weighed: Vec<_> = reports
         .iter()
-        .flat_map(|&report| report.findings.iter().map(move |finding| (finding, weigh(report, finding))))
-        .filter(|(finding, _)| except.is_none_or(|other| !std::ptr::eq(other, *finding)))
+        .flat_map(|&report| report.findings.iter().map(move |finding| (report, finding)))
+        .filter(|(_, finding)| except.is_none_or(|other| !std::ptr::eq(other, *finding)))
+        .map(|(report, finding)| (identify(report, finding), weigh(report, finding)))
         .collect();
     weighed.sort_by_key(|(_, diagnostic)| diagnostic.basis == Basis::Assumed);
 
     let mut seen = BTreeSet::new();
-    weighed.retain(|&(finding, ref diagnostic)| seen.insert((diagnostic.verdict, &finding.what)));
-    weighed.into_iter().map(|(_, diagnostic)| diagnostic)
+    weighed
+        .into_iter()
+        .filter_map(move |(id, diagnostic)| seen.insert((diagnostic.verdict, id)).then_some(diagnostic))
+}
+
+/// What makes the findings of two reports the same.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FindingId<'a> {
+    rule: &'static str,
+    subject: Subject<'a>,
+    /// One line can break a rule several times.
+    ordinal: usize,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Subject<'a> {
+    Setting { key: &'a str, value: String },
+    Line(Option<usize>),
+}
+
+fn identify<'a>(report: &'a ConfigReport, finding: &ConfigFinding) -> FindingId<'a> {
+    let subject =
+        match report.effective.iter().find(|setting| setting.is_explicit() && setting.line() == finding.line)
+        {
+            Some(setting) => Subject::Setting { key: &setting.key, value: setting.value.to_string() },
+            None => Subject::Line(finding.line),
+        };
+    let earlier = report.findings.iter().take_while(|other| !std::ptr::eq(*other, finding));
+    let ordinal = earlier.filter(|other| other.rule == finding.rule && other.line == finding.line).count();
+    FindingId { rule: finding.rule, subject, ordinal }
 }
 
 /// Keeps the other inputs from making the cluster count as healthy.

@@ -128,8 +128,7 @@ impl ValueResolver<'_, '_> {
             return self.file.is_partial.then_some((ConfigValue::Unknown, ValueOrigin::Default));
         };
         let node = self.file.tree.node(entry.value.node);
-        // Argo CD's parameters are always texts, which Helm converts.
-        let is_text = node.is_quoted() && self.file.applied_parameters.is_none();
+        let is_text = node.is_quoted();
         let parsed = match ConfigValue::from_node(kind, &self.file.tree, node) {
             Ok(ConfigValue::Int(_)) if is_text => Err("a number without quotes"),
             Ok(ConfigValue::Text(_)) if is_text && key == RATE_KEY => Err("a number without quotes"),

@@ -1,10 +1,13 @@
 //! Checks a pasted configuration in any form: plain YAML, YAML with broken indentation, a document that
 //! embeds one, or command-line flags.
 
+use std::time::Duration;
+
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::edit::YamlEditor;
+use super::facts::read_facts;
 use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
@@ -16,11 +19,13 @@ use super::source::{flags, helm_set, recognise};
 use super::syntax::{encoded, indent};
 use super::value::display_value;
 use super::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, assumed_version,
-    effective, rules,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Fix, Severity,
+    ValueOrigin, assumed_version, effective, rules,
 };
 use crate::base::redact::redact;
 use crate::base::text::plural_without_separators;
+use crate::cluster::facts::ClusterFacts;
+use crate::cluster::version::Version;
 use crate::doctor::finding::templates::TemplateArgs;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
@@ -36,35 +41,48 @@ pub(super) enum Certainty {
     Proven,
 }
 
+/// A report, with the facts that its released fields can't hold.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Examined {
+    pub(crate) report: ConfigReport,
+    /// `None` if the text is for another product or chart.
+    pub(crate) facts: Option<ClusterFacts>,
+}
+
 /// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
 /// document that wraps one, or the flags of a command line.
 pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
-    let result = examine_with(text, &Startup::default(), Certainty::Likely);
+    Ok(examine_for_chart(text, None)?.report)
+}
+
+/// Like [`examine`], for this version of the chart unless the text names another.
+pub(crate) fn examine_for_chart(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
+    let result = examine_with(text, &Startup { chart_version, ..Startup::default() }, Certainty::Likely);
     let findings =
         if text.contains("healthcheck") { rules::health::check(&find_services(text)) } else { Vec::new() };
     if findings.is_empty() {
         return result;
     }
-    let mut report = result.or_else(|_| unknown_config_report())?;
-    report.findings.splice(..0, findings);
-    report.findings.sort_by_key(|finding| Reverse(finding.severity));
-    Ok(report)
+    let mut examined =
+        result.or_else(|_| unknown_config_report().map(|report| Examined { report, facts: None }))?;
+    examined.report.findings.splice(..0, findings);
+    examined.report.findings.sort_by_key(|finding| Reverse(finding.severity));
+    Ok(examined)
 }
 
 pub(super) fn examine_with(
     text: &str,
     startup: &Startup,
     certainty: Certainty,
-) -> Result<ConfigReport, ConfigError> {
+) -> Result<Examined, ConfigError> {
     let examine_copy = |copy: &str| {
-        let file = ConfigFile::parse(copy).ok()?.started_with(startup);
+        let file = ConfigFile::read(copy, startup).ok()?;
         let mut report = examine_file(&file);
         clear_fixes(&mut report);
-        Some(qualify(file, report, certainty))
+        Some(conclude(file, report, certainty))
     };
-    let parse_error = match ConfigFile::parse(text) {
-        Ok(file) => {
-            let mut file = file.started_with(startup);
+    let parse_error = match ConfigFile::read(text, startup) {
+        Ok(mut file) => {
             let mut report = examine_file(&file);
             // What `/config` returns isn't a file that the user can edit.
             if file.is_dump() {
@@ -75,20 +93,24 @@ pub(super) fn examine_with(
                 let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
                 report.findings.insert(index, finding);
             }
-            return Ok(qualify(file, report, certainty));
+            return Ok(conclude(file, report, certainty));
         }
         Err(ConfigError::TooLarge { bytes }) => return Err(ConfigError::TooLarge { bytes }),
+        Err(error) if startup.files.len() > 1 => return Err(error),
         Err(error) => error,
     };
     if parse_error.is_syntax() {
         let reindented =
             indent::reindent_first_line(text).filter(|_| matches!(parse_error, ConfigError::Indent { .. }));
         if let Some((text, line, indent)) = reindented
-            && let Some(mut report) = examine_copy(&text)
+            && let Some(mut examined) = examine_copy(&text)
         {
             let spaces = plural_without_separators(indent, "space");
-            report.findings.insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
-            return Ok(report);
+            examined
+                .report
+                .findings
+                .insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
+            return Ok(examined);
         }
         // If the text looks like a configuration, report its syntax error. Parsing it as a command line could
         // pick up flags from its comments.
@@ -96,13 +118,14 @@ pub(super) fn examine_with(
             return Err(parse_error);
         }
     } else if let Some((key, embedded)) = encoded::find(text)
-        && let Some(mut report) = examine_copy(&embedded)
+        && let Some(mut examined) = examine_copy(&embedded)
     {
-        report.place = key;
-        return Ok(report);
+        examined.report.place = key;
+        return Ok(examined);
     }
     if let Some(values) = helm_set::parse(text) {
-        return examine_generated_yaml(&values, ChartRef::from_text(text), false, certainty);
+        let startup = Startup { chart: Some(ChartRef::from_text(text)), ..startup.clone() };
+        return examine_generated_yaml(&values, &startup, false, certainty);
     }
     // A file that starts Loki may also start Prometheus or Tempo, which have flags of the same names.
     let command = match &find_services(text)[..] {
@@ -112,8 +135,9 @@ pub(super) fn examine_with(
     examine_flags(&command.ok_or(parse_error)?, certainty)
 }
 
-/// Lowers the urgent findings that are less certain than required.
-fn qualify(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> ConfigReport {
+/// Reads the facts, adds their findings, and lowers the urgent findings that are less certain than required.
+fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> Examined {
+    let facts = read_facts(&file);
     if certainty == Certainty::Proven {
         assumed_version::qualify(&mut file, &mut report, examine_file);
         // The versions that were tried may deploy other pods.
@@ -122,8 +146,44 @@ fn qualify(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certai
         let context = rules::RuleContext { values, file: &file, invalid_values: Vec::new() };
         rules::chart_doubts::qualify(&context, &mut report.findings);
         rules::peers::qualify(&context, &mut report.findings);
+        rules::cluster::qualify(&file, &mut report.findings);
     }
-    report
+    if let Some(facts) = &facts {
+        // Lost logs matter more than the other findings of their severity.
+        for finding in rules::cluster::check(&file, facts).into_iter().rev() {
+            let index = report.findings.iter().position(|other| other.severity <= finding.severity);
+            report.findings.insert(index.unwrap_or(report.findings.len()), finding);
+        }
+        fill_in(&mut report, facts);
+    }
+    Examined { report, facts }
+}
+
+/// Gives the report those values of a retired chart that only the facts have.
+fn fill_in(report: &mut ConfigReport, facts: &ClusterFacts) {
+    if report.topology.is_some() || facts.charts.is_empty() {
+        return;
+    }
+    for effective in &mut report.effective {
+        let value = match &*effective.key {
+            FACTOR_KEY => facts.replication_factor.as_read().map(|factor| ConfigValue::Int(factor as i64)),
+            "ingester.lifecycler.ring.zone_awareness_enabled" => {
+                facts.zones.as_read().map(|zones| ConfigValue::Bool(zones > 0))
+            }
+            "ingester.lifecycler.ring.heartbeat_timeout" => facts
+                .heartbeat_timeout_secs
+                .as_read()
+                .map(|secs| ConfigValue::Span(Duration::from_secs(secs as u64))),
+            "ingester.wal.flush_on_shutdown" => {
+                facts.durability.flush_on_shutdown.as_read().map(ConfigValue::Bool)
+            }
+            _ => None,
+        };
+        if let Some(value) = value.filter(|value| *value != effective.value) {
+            effective.value = value;
+            effective.origin = ValueOrigin::chart();
+        }
+    }
 }
 
 /// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
@@ -221,7 +281,7 @@ fn clear_fixes(report: &mut ConfigReport) {
 
 /// Examines an edited text. `None` if it doesn't parse, or if a rule has more urgent findings than before.
 fn recheck(edited: &str, startup: &Startup, before: &ConfigReport) -> Option<ConfigReport> {
-    let after = examine_file(&ConfigFile::parse(edited).ok()?.started_with(startup));
+    let after = examine_file(&ConfigFile::read(edited, startup).ok()?);
     let mut growth = BTreeMap::<&str, isize>::new();
     for (report, step) in [(before, -1), (&after, 1)] {
         actionable_rules(report).into_iter().for_each(|rule| *growth.entry(rule).or_default() += step);
@@ -238,7 +298,9 @@ pub(super) fn resolves(
     before: &ConfigReport,
 ) -> bool {
     let edited = fix.apply(text);
-    let Some(after) = recheck(&edited, startup, before) else { return false };
+    let mut startup = startup.clone();
+    startup.files.iter_mut().for_each(|file| file.range = fix.moved(&file.range));
+    let Some(after) = recheck(&edited, &startup, before) else { return false };
     let has_same_rule = |other: &&ConfigFinding| other.rule == finding.rule;
     match after.findings.iter().filter(has_same_rule).collect::<Vec<_>>()[..] {
         ref left if left.len() < before.findings.iter().filter(has_same_rule).count() => true,
@@ -263,19 +325,19 @@ fn verify_fixes(text: &str, startup: &Startup, report: &mut ConfigReport) {
 
 /// Checks the settings on a command line. Any setting that isn't a flag may be in a configuration file, if
 /// the command names one.
-fn examine_flags(command: &CommandLine, certainty: Certainty) -> Result<ConfigReport, ConfigError> {
+fn examine_flags(command: &CommandLine, certainty: Certainty) -> Result<Examined, ConfigError> {
     if let Some((path, line)) = command.config_file.clone().filter(|_| command.yaml.is_empty()) {
         return Err(ConfigError::Named { path: redact(&path).chars().take(80).collect(), line });
     }
-    let mut report =
-        examine_generated_yaml(command, ChartRef::default(), command.config_file.is_some(), certainty)?;
-    report.findings.push(match &command.config_file {
+    let mut examined =
+        examine_generated_yaml(command, &Startup::default(), command.config_file.is_some(), certainty)?;
+    examined.report.findings.push(match &command.config_file {
         Some((path, line)) => {
             build_finding("FLAGS-ONLY/file", Some(*line), &[("path", &display_value(path))])
         }
         None => build_finding("FLAGS-ONLY", None, &[]),
     });
-    Ok(report)
+    Ok(examined)
 }
 
 /// Checks the flags of services, whose other settings are in a file.
@@ -283,25 +345,22 @@ pub(super) fn examine_service_flags(services: &[LokiService]) -> Result<ConfigRe
     let command = flags::to_settings(services.iter().flat_map(|service| &service.flags)).unwrap_or_default();
     let is_cluster = services.len() > 1 || services.iter().any(|service| service.replicas > Some(1));
     let certainty = if is_cluster { Certainty::Likely } else { Certainty::Proven };
-    examine_generated_yaml(&command, ChartRef::default(), true, certainty)
+    examine_generated_yaml(&command, &Startup::default(), true, certainty)
+        .map(|examined| examined.report)
         .or_else(|_| unknown_config_report())
 }
 
 /// Examines settings that were converted to YAML, and maps line numbers back to the original text.
 fn examine_generated_yaml(
     command: &CommandLine,
-    chart: ChartRef,
+    startup: &Startup,
     is_partial: bool,
     certainty: Certainty,
-) -> Result<ConfigReport, ConfigError> {
-    let mut file = ConfigFile::parse(&command.yaml)?;
-    file.is_partial = is_partial;
-    if let (ConfigFlavour::Helm, Some(chart_version)) = (file.flavour, chart.version) {
-        file.chart = chart;
-        file.set_chart_version(chart_version);
-    }
+) -> Result<Examined, ConfigError> {
+    let mut file = ConfigFile::read(&command.yaml, startup)?;
+    file.is_partial |= is_partial;
     let report = examine_file(&file);
-    let mut report = qualify(file, report, certainty);
+    let Examined { mut report, facts } = conclude(file, report, certainty);
     clear_fixes(&mut report);
     let original_line = |line: usize| command.source_lines.get(line.wrapping_sub(1)).copied().unwrap_or(line);
     for finding in &mut report.findings {
@@ -313,5 +372,5 @@ fn examine_generated_yaml(
             *line = original_line(*line);
         }
     }
-    Ok(report)
+    Ok(Examined { report, facts })
 }

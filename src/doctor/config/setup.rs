@@ -1,19 +1,28 @@
 //! Checks files that were given together as one setup. A file that starts Loki gives the version, the flags and
-//! the number of processes for the configuration that it names.
+//! the number of processes for the configuration that it names, and the files of a Helm release are merged.
+
+use std::mem::discriminant;
 
 use super::examine::{
-    Certainty, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
+    Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
 };
+use super::facts::read_facts;
+use super::release::grouping::{self, Part, PartKind};
+use super::release::joined::JoinedFiles;
+use super::release::paths::segments;
 use super::rules::{build_finding, health, text};
 use super::source::file::ConfigFile;
 use super::source::service::{LokiService, find_services};
 use super::source::startup::Startup;
 use super::syntax::repair::{self, Repair};
 use super::syntax::template_mask::is_template;
+use super::syntax::terraform;
+use super::target::RingUser;
 use super::value::display_value;
 use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity,
 };
+use crate::cluster::facts::ClusterFacts;
 use crate::doctor::finding::Verdict;
 
 /// Each service is compared with each file, so further ones are left without a configuration.
@@ -26,6 +35,8 @@ enum Role {
     Launcher,
     /// The configuration of Promtail or a similar client, which shares the section `server` with Loki's.
     ClientConfig,
+    /// It belongs to a Helm release, but has no values.
+    ReleaseFile,
     /// Helm values, or the configuration of another database.
     Other,
 }
@@ -40,20 +51,39 @@ pub struct SetupFile {
     /// What decoding has repaired.
     repair: Option<ConfigFinding>,
     /// What it shows without the other files.
-    report: ConfigReport,
+    alone: Examined,
+    /// What it adds to a Helm release.
+    part: Option<Part>,
 }
 
 impl SetupFile {
     pub fn read(name: &str, text: &str) -> Result<Self, ConfigError> {
         let services = find_services(text);
         let result = examine_with(text, &Startup::default(), Certainty::Proven);
-        if let Err(ConfigError::OldChart { name: "loki-stack" }) = result {
-            let findings = vec![build_finding("CHART-OLD/defaults", None, &[])];
-            let report = ConfigReport { findings, effective: Vec::new(), ..unknown_config_report()? };
-            return Ok(Self::without_settings(name, report));
+        let part = Part::read(text);
+        if let (Err(error), Some(Part { kind, .. })) = (&result, &part)
+            && *kind != PartKind::Values
+            && (!error.is_syntax() || terraform::has_variables(text))
+        {
+            let finding = match error {
+                ConfigError::Named { path, line } => {
+                    build_finding("VALUES-UNREAD", Some(*line), &[("names", path)])
+                }
+                _ if *kind == PartKind::Fragment => build_finding("VALUES-UNREAD/unused", None, &[]),
+                _ => build_finding("VALUES-UNREAD/none", None, &[]),
+            };
+            let report =
+                ConfigReport { findings: vec![finding], effective: Vec::new(), ..unknown_config_report()? };
+            return Ok(Self {
+                text: text.to_owned(),
+                role: Role::ReleaseFile,
+                part,
+                ..Self::without_settings(name, report)
+            });
         }
         let parsed = ConfigFile::parse(text);
-        let own_role = match (&parsed, &result) {
+        let own_role = match (&parsed, result.as_ref().map(|examined| &examined.report)) {
+            (Ok(file), _) if file.chart_values.is_some() => Role::Other,
             (Ok(file), _) if file.is_for_client() => Role::ClientConfig,
             // A configuration that is written into the file must not pass unread.
             (Err(error), _)
@@ -65,13 +95,14 @@ impl SetupFile {
             (_, Ok(report)) if report.flavour == ConfigFlavour::Loki => Role::LokiConfig,
             _ => Role::Other,
         };
-        let is_helm = result.as_ref().is_ok_and(|report| report.flavour == ConfigFlavour::Helm);
-        let (role, report) = if services.is_empty() || own_role == Role::LokiConfig || is_helm {
+        let is_helm =
+            part.is_some() || result.as_ref().is_ok_and(|it| it.report.flavour == ConfigFlavour::Helm);
+        let (role, alone) = if services.is_empty() || own_role == Role::LokiConfig || is_helm {
             (own_role, result?)
         } else {
-            (Role::Launcher, examine_service_flags(&services)?)
+            (Role::Launcher, Examined { report: examine_service_flags(&services)?, facts: None })
         };
-        Ok(Self { name: name.to_owned(), text: text.to_owned(), role, services, repair: None, report })
+        Ok(Self { name: name.to_owned(), text: text.to_owned(), role, services, repair: None, alone, part })
     }
 
     /// Like `read`, but a syntax error becomes a finding, because Loki would also refuse the file.
@@ -94,7 +125,8 @@ impl SetupFile {
             role: Role::Other,
             services: Vec::new(),
             repair: None,
-            report,
+            alone: Examined { report, facts: None },
+            part: None,
         }
     }
 
@@ -112,8 +144,13 @@ impl SetupFile {
         self.role == Role::Launcher && !self.services.iter().all(LokiService::uses_config_of_image)
     }
 
+    /// Whether it only belongs to a Helm release whose values are in other files.
+    pub fn needs_values(&self) -> bool {
+        self.role == Role::ReleaseFile
+    }
+
     pub(crate) const fn report(&self) -> &ConfigReport {
-        &self.report
+        &self.alone.report
     }
 
     /// How many segments at the end of its name agree with `path`. A key of a ConfigMap also counts as a name.
@@ -122,7 +159,7 @@ impl SetupFile {
             [".j2", ".tpl", ".tmpl", ".template"].iter().find_map(|suffix| self.name.strip_suffix(suffix));
         let own = segments(name.unwrap_or(&self.name));
         let shared_count = own.iter().rev().zip(path.iter().rev()).take_while(|(a, b)| a == b).count();
-        let is_key = path.last().is_some_and(|file| self.report.place.split('"').any(|key| key == *file));
+        let is_key = path.last().is_some_and(|file| self.report().place.split('"').any(|key| key == *file));
         shared_count.max(usize::from(is_key))
     }
 }
@@ -137,26 +174,76 @@ struct Link<'a> {
 
 /// Returns a report for each file, in their order.
 pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
+    read_setup(files).reports
+}
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Setup {
+    pub(crate) reports: Vec<NamedConfigReport>,
+    /// Those of the first Helm release, or else of an ingester's configuration.
+    pub(crate) facts: Option<ClusterFacts>,
+}
+
+/// What each file shows together with the others of its release.
+fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
+    let mut results: Vec<_> = files.iter().map(|file| file.alone.clone()).collect();
+    let parts =
+        files.iter().enumerate().filter_map(|(index, file)| Some((index, &*file.name, file.part.as_ref()?)));
+    let mut is_merged = vec![false; files.len()];
+    for group in grouping::group(parts.collect()) {
+        let texts: Vec<_> = group.iter().map(|index| (&*files[*index].name, &*files[*index].text)).collect();
+        for (index, merged) in group.into_iter().zip(JoinedFiles::new(&texts).examine().unwrap_or_default()) {
+            if std::mem::replace(&mut is_merged[index], true) {
+                // Several releases share this file.
+                let findings = &mut results[index].report.findings;
+                findings.retain(|finding| !merged.report.findings.contains(finding));
+                findings.extend(merged.report.findings);
+            } else {
+                results[index] = merged;
+            }
+        }
+    }
+
+    // Judged alone, an overlay that no installer names would be a cluster that nobody runs.
+    let is = |index: usize, test: fn(&Part) -> bool| files[index].part.as_ref().is_some_and(test);
+    if (0..files.len()).any(|index| is_merged[index] && is(index, Part::names_files)) {
+        for index in (0..files.len()).filter(|index| !is_merged[*index] && is(*index, Part::is_overlay)) {
+            let Examined { report, facts } = &mut results[index];
+            report.findings = vec![build_finding("VALUES-UNREAD/unused", None, &[])];
+            report.effective.clear();
+            report.topology = None;
+            *facts = None;
+        }
+    }
+    results
+}
+
+pub(crate) fn read_setup(files: &[SetupFile]) -> Setup {
     let links = find_links(files);
+    let mut all_facts = Vec::new();
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
-    let reports = files.iter().enumerate().map(|(index, file)| {
+    let reports = files.iter().zip(examine_releases(files)).enumerate().map(|(index, (file, examined))| {
         let to_file = || links.iter().filter(|link| link.config == index);
         let readers: Vec<_> =
             to_file().map(|link| (link.service, &files[link.launcher].services[..])).collect();
-        let mut report = file.report.clone();
+        let Examined { mut report, mut facts } = examined;
         if !readers.is_empty() {
             let startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
-            report = examine_with(&file.text, &startup, Certainty::Proven).unwrap_or(report);
+            if let Ok(started) = examine_with(&file.text, &startup, Certainty::Proven) {
+                Examined { report, facts } = started;
+            }
             if startup.is_guess {
-                qualify_added_findings(&mut report, &file.report);
+                qualify_added_findings(&mut report, file.report());
             }
         } else if file.role == Role::ClientConfig && has_loki {
             report = unknown_config_report().unwrap_or(report);
             report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
             report.effective.clear();
+            facts = None;
         } else if file.role == Role::Launcher {
-            report.findings.extend(file.services.iter().filter_map(|it| config_finding(it, &links, files)));
-            report.findings.dedup_by(|a, b| a.what == b.what);
+            let mut services: Vec<_> = file.services.iter().collect();
+            services.dedup_by_key(|service| (service.config_path(), service.uses_config_of_image()));
+            report.findings.extend(services.into_iter().filter_map(|it| config_finding(it, &links, files)));
             // Its values must neither hide nor contradict those in the report on the configuration.
             let is_linked = links.iter().any(|link| link.launcher == index);
             report.effective.retain(|value| !is_linked && value.value != ConfigValue::Unknown);
@@ -164,9 +251,55 @@ pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
         report.findings.extend(file.repair.clone());
         report.findings.extend(health::check(&file.services));
         report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
+        all_facts.extend(facts.map(|facts| (report.may_run(RingUser::Ingester), facts)));
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
-    reports.collect()
+    let reports = reports.collect();
+    let facts =
+        all_facts.into_iter().min_by_key(|(is_ingester, facts)| (facts.charts.is_empty(), !is_ingester));
+    Setup { reports, facts: facts.map(|(_, facts)| facts) }
+}
+
+/// Why files don't describe a cluster.
+#[derive(Debug, thiserror::Error)]
+pub enum LayersError {
+    #[error("{name}: {cause}")]
+    File { name: String, cause: ConfigError },
+    #[error("these files have neither Loki’s configuration nor values for one of its own Helm charts")]
+    NoLoki,
+}
+
+/// Reads names and texts as those of one cluster. As with Helm's `-f`, later values override earlier ones.
+pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> {
+    let in_file = |name: &str, cause| LayersError::File { name: name.to_owned(), cause };
+    let is_release = |(_, text): &(&str, &str)| {
+        Part::read(text).is_some() || ConfigFile::parse(text).is_ok_and(|it| it.chart_values.is_some())
+    };
+    let facts = if files.len() > 1 && files.iter().any(is_release) {
+        let joined = JoinedFiles::new(files);
+        let file = joined.parse().map_err(|cause| {
+            // An error's line only fits if its file is read alone.
+            let mut errors =
+                files.iter().filter_map(|(name, text)| Some((*name, ConfigFile::parse(text).err()?)));
+            let (name, cause) = errors
+                .find(|(_, own)| discriminant(own) == discriminant(&cause))
+                .unwrap_or((files[0].0, cause));
+            in_file(name, cause)
+        })?;
+        read_facts(&file)
+    } else {
+        let read = |(name, text): &(&str, &str)| match SetupFile::read(name, text) {
+            Ok(file)
+                if file.needs_values()
+                    && let Err(cause) = ConfigFile::parse(text) =>
+            {
+                Err(in_file(name, cause))
+            }
+            result => result.map_err(|cause| in_file(name, cause)),
+        };
+        read_setup(&files.iter().map(read).collect::<Result<Vec<_>, _>>()?).facts
+    };
+    facts.ok_or(LayersError::NoLoki)
 }
 
 /// What only a guessed link makes urgent isn't proven.
@@ -213,7 +346,7 @@ fn find_config(files: &[SetupFile], launcher: usize, service: &LokiService) -> O
             Role::LokiConfig => 1,
             // Both are often called config.yaml, so only the whole path shows that the wrong one is mounted.
             Role::ClientConfig => path.len(),
-            Role::Launcher | Role::Other => return None,
+            Role::Launcher | Role::ReleaseFile | Role::Other => return None,
         };
         let likeness = file.likeness(&path);
         (likeness >= min_likeness).then_some((likeness, index))
@@ -230,18 +363,6 @@ fn is_in_another_folder(config: &SetupFile, launcher: &SetupFile, service: &Loki
     let Some(mount) = &service.mounted_config else { return false };
     let expected = [None, folder_of(&launcher.name), folder_of(&format!("{}/../{mount}", launcher.name))];
     mount.starts_with('.') && !expected.contains(&folder_of(&config.name))
-}
-
-fn segments(path: &str) -> Vec<&str> {
-    let mut segments = Vec::new();
-    for segment in path.split(['/', '\\']) {
-        match segment {
-            "" | "." => {}
-            ".." => _ = segments.pop(),
-            name => segments.push(name),
-        }
-    }
-    segments
 }
 
 /// Says so if the configuration of a service wasn't given, or may be another file.

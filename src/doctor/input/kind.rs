@@ -8,6 +8,7 @@ use crate::cluster::endpoints::response::SavedResponse;
 use crate::cluster::endpoints::{memberlist, metrics, ready, response};
 use crate::cluster::{pasted, pod_list, recording};
 use crate::doctor::config;
+use crate::doctor::config::release::grouping::Part;
 use crate::doctor::config::{ConfigError, MAX_BYTES};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -92,7 +93,7 @@ pub fn detect(prefix: &[u8], is_whole: bool) -> InputKind {
 
 /// Like `detect`, but returns an error for an input that isn't a log, a config or an endpoint response.
 pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedInput> {
-    use ConfigError::{Named, OldChart, Wrapped};
+    use ConfigError::{Named, Wrapped};
 
     let bytes = &*archive::decode_text(prefix, DETECTION_BYTES);
     let is_whole = is_whole && bytes.len() < DETECTION_BYTES;
@@ -117,9 +118,13 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
         return Ok(InputKind::Config);
     }
     let is_config = whole_text.is_some_and(|text| match config::examine(text) {
-        Ok(_) | Err(Wrapped { .. } | Named { .. } | OldChart { .. }) => true,
+        Ok(_) | Err(Wrapped { .. } | Named { .. }) => true,
         // This also catches a config with a mistake, however it is quoted or indented.
-        Err(_) => config::has_known_section(text) || !config::find_services(text).is_empty(),
+        Err(_) => {
+            config::has_known_section(text)
+                || !config::find_services(text).is_empty()
+                || Part::read(text).is_some()
+        }
     });
     Ok(if is_config {
         InputKind::Config

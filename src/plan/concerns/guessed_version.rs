@@ -27,7 +27,7 @@ pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Opt
     let mut compared = vec![behaviour(old, new, comparison.effects.clone())];
     let versions = ChartValues::parse(&old.text)?.possible_chart_versions();
     for version in comparison.effects.versions_to_compare(new, &versions) {
-        let deploy = |cluster: &DeployedCluster| cluster.redeploy(&cluster.text, Some(&version.to_string()));
+        let deploy = |cluster: &DeployedCluster| cluster.redeploy(&cluster.text, Some(version));
         // The old values are deployed, so the chart isn't one that refuses them.
         let is_accepted = |old: &DeployedCluster| {
             old.blocking_findings().all(|finding| !finding.rule.starts_with("CHART-"))

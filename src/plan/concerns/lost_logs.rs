@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
-use super::concern::{Concern, regression};
-use crate::base::text::{format_short_list, join_sentences};
+use super::concern::{Concern, open_question, regression};
+use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
+use crate::base::text::{capitalize, format_short_list, join_sentences};
 use crate::base::time::DurationStyle;
 use crate::change::route::step::Wait;
+use crate::cluster::facts::{Judgement, Reason};
 use crate::dskit::ring::push_quorum;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::RolloutStrategy;
@@ -16,6 +18,14 @@ use crate::plan::report::format::describe_share;
 pub(in crate::plan) const FLUSH_STEP: &str = "POST /flush to every ingester, and wait until loki_ingester_flush_queue_length \
     is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and repair the object store. Otherwise, POST \
     /ingester/prepare_shutdown to each, so that it flushes the rest when it stops.";
+
+/// The same for a Loki that lacks `prepare_shutdown`.
+const OLD_FLUSH_STEP: &str = "Stop the clients, POST /flush to every ingester, and check that no flush fails. Then wait 20 \
+    minutes for the index.";
+
+pub(in crate::plan) fn flush_step(comparison: &ClusterComparison) -> &'static str {
+    if comparison.current().is_outdated() { OLD_FLUSH_STEP } else { FLUSH_STEP }
+}
 
 /// How to flush an ingester, and how to know that it worked. It is followed by the ingesters' names.
 pub(super) const DRAIN_REQUEST: &str = "POST /ingester/shutdown?flush=true&terminate=false to";
@@ -31,11 +41,37 @@ pub(in crate::plan) fn describe_removal() -> String {
     )
 }
 
+/// Like `describe_removal`, but only with endpoints that the cluster's Loki has.
+pub(in crate::plan) fn describe_removal_from(comparison: &ClusterComparison) -> String {
+    if comparison.current().is_outdated() {
+        format!("Flush first. {OLD_FLUSH_STEP}")
+    } else {
+        describe_removal()
+    }
+}
+
 /// Unflushed logs are lost, because the ingesters that hold them lose their volumes or are removed.
 pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
     // A flush to the pod's own disk saves nothing.
     if comparison.transition.loses_chunks() {
         return None;
+    }
+    if let Some(Judgement::Depends { best, worst, reason }) = comparison.judge_lines()
+        && comparison.restarts_pods()
+        && worst.is_loss()
+        && !best.is_loss()
+    {
+        let summary = "a restart may lose logs";
+        let outcomes = format!(
+            "{}. At best, it {}. At worst, it {}.",
+            capitalize(&reason.to_string()),
+            best.predicate(),
+            worst.predicate()
+        );
+        let is_version = reason == Reason::Chart;
+        let question = open_question(UNREAD_SETTING_KEY, summary, outcomes)
+            .usual_if(is_version, "restart-chart-version");
+        return Some(question.with_step(if is_version { WITH_VERSION } else { WITH_MANIFESTS }));
     }
     if comparison.restarts_pods() && comparison.loses_volumes() {
         let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
@@ -43,7 +79,8 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         let volumes_sentence =
             "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
-        let concern = regression("lost-logs", summary, explanation).with_steps(&[FLUSH_STEP, "Merge."]);
+        let concern =
+            regression("lost-logs", summary, explanation).with_steps(&[flush_step(comparison), "Merge."]);
         return Some(concern.usual_if(!comparison.current().is_persistent, "restart-loses-logs"));
     }
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
@@ -60,7 +97,11 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         1 => ("goes away without flushing its logs", ""),
         _ => ("go away without flushing their logs", ", one after the other"),
     };
-    let flush_step = format!("{DRAIN_REQUEST} {names}{order}. {DRAIN_PROOF}");
+    let flush_step = if comparison.current().is_outdated() {
+        OLD_FLUSH_STEP.to_owned()
+    } else {
+        format!("{DRAIN_REQUEST} {names}{order}. {DRAIN_PROOF}")
+    };
     let (logs, reason) = match rings.share_stored_only_on(is_removed) {
         0.0 => ("can be".to_owned(), "a push succeeds once they alone have it"),
         share => {

@@ -12,7 +12,7 @@ pub(super) mod values_alone;
 
 pub(super) use concern::{Concern, open_question, regression};
 use lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, flush_cut_short, unflushed_logs_lost};
-pub(super) use lost_logs::{FLUSH_STEP, describe_removal};
+pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
@@ -26,6 +26,7 @@ use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
 use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
 use crate::change::route::step::Wait;
+use crate::cluster::facts::Judgement;
 use crate::doctor::config::{ConfigFinding, compare};
 
 pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
@@ -91,7 +92,7 @@ fn kubernetes_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Co
                 "Copy the pod’s data before you replace it: its disk has the only copy of all logs.".into(),
             ];
         } else if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
-            concern.steps.insert(1, FLUSH_STEP.into());
+            concern.steps.insert(1, flush_step(comparison).into());
         }
         concern
     })
@@ -302,7 +303,13 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
 fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let difference = comparison.unanalyzed_change.as_ref()?;
     let explanation = "That change may affect the ingesters.";
-    let summary = format!("the files differ in {difference}, which the plan doesn’t read");
+    let mut summary = format!("the files differ in {difference}, which the plan doesn’t read");
+    if let Some(Judgement::Known(harm)) = comparison.judge_lines()
+        && harm.is_loss()
+        && !comparison.restarts_pods()
+    {
+        summary += &format!(", and a restart {}", harm.predicate());
+    }
     Some(open_question("unread", summary, explanation).with_step(questions::WITH_MANIFESTS))
 }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::concern::{Concern, regression};
-use super::lost_logs::describe_removal;
+use super::lost_logs::describe_removal_from;
 use crate::base::text::{capitalize, join_sentences};
 use crate::base::time::DurationStyle;
 use crate::cluster::platform::safe_name_or;
@@ -64,7 +64,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         is_unavoidable,
         steps: removed_set.map_or_else(Vec::new, |set| {
             let name = safe_name_or(&set.name, "the old ingesters");
-            let removal = describe_removal();
+            let removal = describe_removal_from(comparison);
             vec![
                 Step::Words(format!("Scale {name} down by 1 pod at a time. {removal} Keep the last pod as long as pushes are sent to it.")),
                 "Merge.".into(),
@@ -94,6 +94,10 @@ fn describe_interruption(
         if query_share >= 0.99 && stream_share >= 0.99 && query_secs.abs_diff(stream_secs) <= 5 {
             let time = duration_phrase(query_secs.max(stream_secs));
             return (format!("all pushes and queries{time}"), String::new());
+        }
+        // The plan for a single file has no room for a note.
+        if comparison.old.is_none() && stream_share >= 0.99 {
+            return (format!("{queries}{query_time} and all pushes{stream_time}"), String::new());
         }
         let stream_note = match stream_share {
             0.99.. => format!(" No stream can be written{stream_time}."),

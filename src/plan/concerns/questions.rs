@@ -21,6 +21,10 @@ const WITH_LAYERS: Step = Step::run(
     "ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION -f FILE",
     ", with -f for each other values file.",
 );
+pub(super) const WITH_VERSION: Step = Step::run(
+    "ringside plan OLD NEW --set chart=VERSION",
+    ", with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
+);
 pub(super) const WITH_MANIFESTS: Step = Step::Command {
     before: "Render both sides (helm template, helmfile template, kustomize build or flux build), and run",
     command: Cow::Borrowed("ringside plan old-manifests.yaml new-manifests.yaml"),
@@ -96,10 +100,7 @@ pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
             "chart-version",
             format!("the files don’t name the chart version, and the answer is different for {version}"),
             "The versions have different defaults, and some refuse values that others take.",
-            Step::run(
-                "ringside plan OLD NEW --set chart=VERSION",
-                ", with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
-            ),
+            WITH_VERSION,
         ),
         Doubt::ChartUpgrade => (
             "chart-upgrade",

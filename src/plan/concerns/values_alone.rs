@@ -1,6 +1,7 @@
 //! Finds what a comparison of values can't know. Without these doubts, the plan would take what it doesn't
 //! understand for harmless.
 
+use crate::cluster::facts::Reason;
 use crate::doctor::config::{
     BlindSpot, CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
 };
@@ -11,7 +12,8 @@ use crate::plan::values::facts::Effect;
 
 pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
     if comparison.old.is_none() {
-        return Vec::from_iter(unread_strategy(comparison));
+        let unread = comparison.new.facts.as_ref().and_then(|facts| facts.unread.first().cloned());
+        return Vec::from_iter(unread_strategy(comparison).or(unread.map(Doubt::UnreadSetting)));
     }
     let differs = !comparison.transition.changes.is_empty() || comparison.unanalyzed_change.is_some();
     let Some(old) = comparison.old_values().filter(|_| differs) else { return Vec::new() };
@@ -37,7 +39,7 @@ pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt>
             sides[0].as_ref().and_then(|values| recreate_job(comparison, values)),
             unknown_keys(comparison),
             chart_upgrade(comparison),
-            sides[0].as_ref().and_then(|values| unread_setting(comparison, values)),
+            unread_strategy(comparison),
         ]);
     }
     doubts.into_iter().flatten().collect()
@@ -97,42 +99,10 @@ fn recreate_job(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Opt
     keys.into_iter().find(|key| values.is_truthy(key)).map(Doubt::RecreateJob)
 }
 
-/// The doubt about a single file of values, which is about how its ingesters restart.
-fn unread_strategy(comparison: &ClusterComparison) -> Option<Doubt> {
-    let cluster = comparison.restarts_pods().then_some(&comparison.new)?;
-    if cluster.installation.is_some() || cluster.report.flavour != ConfigFlavour::Helm {
-        return None;
-    }
-    let values = ChartValues::parse(&cluster.text)?;
-    let differs = |(key, value): &(String, &str)| values.text_at(key).is_some_and(|actual| actual != *value);
-    simulated_strategy(comparison).into_iter().find(differs).map(|(key, _)| Doubt::UnreadSetting(key))
-}
-
-/// The keys that decide how the ingesters restart, with the values that the simulation assumes.
-fn simulated_strategy(comparison: &ClusterComparison) -> Vec<(String, &'static str)> {
-    let own = |key: &str| format!("{}.{key}", comparison.new.component);
-    let mut simulated = vec![(own("kind"), "StatefulSet")];
-    if comparison.strategy == RolloutStrategy::Rolling {
-        for section in [own("strategy"), own("updateStrategy"), "defaults.strategy".to_owned()] {
-            simulated.push((format!("{section}.type"), "RollingUpdate"));
-            simulated.push((format!("{section}.rollingUpdate.partition"), "0"));
-            simulated.push((format!("{section}.rollingUpdate.maxUnavailable"), "1"));
-        }
-    }
-    simulated
-}
-
 /// A value that makes the ingesters restart in another way than the simulation has it.
-fn unread_setting(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Option<Doubt> {
-    let new = comparison.restarts_pods().then_some(&comparison.new)?;
-    let own = |key: &str| format!("{}.{key}", new.component);
-    let mut simulated = simulated_strategy(comparison);
-    if !new.flushes_on_shutdown() && new.is_persistent {
-        simulated.extend([(own("persistence.type"), "pvc"), (own("persistence.inMemory"), "false")]);
+fn unread_strategy(comparison: &ClusterComparison) -> Option<Doubt> {
+    match comparison.new.facts.as_ref()?.update.reason()? {
+        Reason::Key(key) if comparison.restarts_pods() => Some(Doubt::UnreadSetting(key.clone())),
+        _ => None,
     }
-    let differs = |(key, value): &(String, &str)| values.text_at(key).is_some_and(|actual| actual != *value);
-    // A hook may flush the logs, and the chart adds one to autoscaled write pods.
-    let mut savers = ["lifecycle", "autoscaling.enabled", "persistence.enabled"].into_iter().map(own);
-    let saver = savers.find(|key| !new.is_persistent && !new.flushes_on_shutdown() && values.is_truthy(key));
-    simulated.into_iter().find(differs).map(|(key, _)| key).or(saver).map(Doubt::UnreadSetting)
 }

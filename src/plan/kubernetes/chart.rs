@@ -6,6 +6,9 @@ use std::collections::BTreeSet;
 use super::object::{ObjectId, file_content};
 use super::yaml::{Node, parse_documents};
 use crate::doctor::config::ConfigError;
+use crate::doctor::config::release::installer::{
+    Installer, Layer, ObjectSource, Tool, Yaml, is_loki, read_oci_repository,
+};
 
 /// One side of a change, as arguments for Helm.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -49,16 +52,40 @@ pub enum MissingInput {
     Patches(&'static str),
 }
 
-fn is_loki(name: &str) -> bool {
-    name.rsplit('/').next().is_some_and(|name| name.starts_with("loki"))
+impl<'a> Yaml<'a> for &'a Node {
+    type Handle = Self;
+
+    fn handle(self) -> Self {
+        self
+    }
+
+    fn at(self, path: &str) -> Self {
+        Node::at(self, path)
+    }
+
+    fn text(self) -> Option<&'a str> {
+        Node::text(self)
+    }
+
+    fn list(self) -> Vec<Self> {
+        self.items().iter().collect()
+    }
+
+    fn pairs(self) -> Vec<(&'a str, Self)> {
+        self.entries().collect()
+    }
+
+    fn is_null(self) -> bool {
+        Node::is_null(self)
+    }
+
+    fn is_template(self) -> bool {
+        false
+    }
 }
 
 fn to_document(node: &Node) -> String {
     format!("\n---\n{}\n", node.to_yaml())
-}
-
-fn text_of(node: &Node) -> Option<String> {
-    node.text().filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
 /// The documents of all inputs, with a record of those that were used.
@@ -115,31 +142,47 @@ impl<'a> Reader<'a> {
         if used.any(|(other_index, other)| other_index == index && other.text_at("kind") == kind) {
             return None;
         }
-        match kind {
-            "HelmRelease" => self.read_flux(document),
-            "OCIRepository" => self.read_oci_repository(document),
-            "Application" => self.read_argo(index, document),
-            "HelmChartInflationGenerator" => self.read_kustomize(index, document),
-            _ => {
-                let charts = document.get("helmCharts").items();
-                charts.iter().find_map(|chart| self.read_kustomize(index, chart))?;
-                let fields = [
-                    "patches",
-                    "patchesStrategicMerge",
-                    "patchesJson6902",
-                    "transformers",
-                    "replicas",
-                    "images",
-                    "components",
-                ];
-                let patches = fields.into_iter().filter(|field| !document.get(field).items().is_empty());
-                self.input.missing.extend(patches.map(MissingInput::Patches));
-                // The other fields aren't applied, so a change in them must show as one that isn't understood.
-                let mut rest = document.clone();
-                rest.take("helmCharts");
-                self.input.other_objects.extend(rest.entries().next().map(|_| to_document(&rest)));
-                Some(())
+        if let Some((url, version)) = read_oci_repository(document) {
+            self.input.version = None;
+            self.set_chart(&url, None, version);
+            return Some(());
+        }
+        let installer = Installer::read(document)?;
+        let repository = match installer.tool {
+            Tool::Flux => {
+                let source = self.take("HelmRepository", document.text_at("spec.chart.spec.sourceRef.name"));
+                source.and_then(|source| source.string("spec.url"))
             }
+            Tool::Argo | Tool::Kustomize | Tool::K3s if installer.chart.is_some() => installer.repository,
+            _ => return None,
+        };
+        if let Some(chart) = &installer.chart {
+            self.set_chart(chart, repository.as_deref(), installer.version);
+        }
+        self.input.release_name = installer.release_name;
+        self.input.namespace = installer.namespace;
+        installer.layers.into_iter().for_each(|layer| self.add_layer(index, layer));
+        self.input.missing.extend(installer.patches.into_iter().map(MissingInput::Patches));
+
+        // A kustomization's other fields aren't applied, so a change in them must show as one that isn't understood.
+        let mut rest = document.clone();
+        if rest.take("helmCharts").is_some() && rest.entries().next().is_some() {
+            self.input.other_objects += &to_document(&rest);
+        }
+        Some(())
+    }
+
+    fn add_layer(&mut self, index: usize, layer: Layer<&Node>) {
+        match layer {
+            Layer::Inline { values, .. } => self.add_values(values, values.text()),
+            Layer::File { path, .. } => self.add_named_file(path.text().unwrap_or_default(), index),
+            Layer::Object(source) => self.read_values_from(source),
+            Layer::Set { path, value, is_string } => {
+                let assignment = format!("{path}={}", value.text().unwrap_or_default().replace(',', "\\,"));
+                let layer = if is_string { ValuesLayer::SetString } else { ValuesLayer::Set };
+                self.input.layers.push(layer(assignment));
+            }
+            Layer::Unread(field) => self.input.missing.push(MissingInput::Values(field.to_owned())),
         }
     }
 
@@ -153,7 +196,7 @@ impl<'a> Reader<'a> {
         Some(self.documents[position].1)
     }
 
-    fn set_chart(&mut self, name: &str, repository: Option<&str>, version: &Node) {
+    fn set_chart(&mut self, name: &str, repository: Option<&str>, version: Option<String>) {
         let (chart, repository) = match repository.filter(|url| !url.is_empty()) {
             Some(url) if url.starts_with("http") => (name.to_owned(), Some(url.to_owned())),
             // Argo CD leaves out the scheme of a registry.
@@ -163,7 +206,7 @@ impl<'a> Reader<'a> {
             None => (name.to_owned(), None),
         };
         (self.input.chart, self.input.repository) = (Some(chart), repository);
-        self.input.version = text_of(version).or(self.input.version.take());
+        self.input.version = version.or(self.input.version.take());
     }
 
     fn add_values(&mut self, values: &Node, text: Option<&str>) {
@@ -218,9 +261,9 @@ impl<'a> Reader<'a> {
         self.set_chart(
             dependency.text_at("name"),
             dependency.get("repository").text(),
-            dependency.get("version"),
+            dependency.string("version"),
         );
-        self.subchart = text_of(dependency.get("alias")).or(text_of(dependency.get("name")));
+        self.subchart = dependency.string("alias").or(dependency.string("name"));
         self.used.insert(position);
         let mut switches = dependency.text_at("condition").split(',').filter(|path| !path.is_empty());
         let last_value =
@@ -230,50 +273,10 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn read_oci_repository(&mut self, repository: &Node) -> Option<()> {
-        let url = Some(repository.text_at("spec.url")).filter(|url| is_loki(url))?;
-        let version =
-            ["spec.ref.semver", "spec.ref.tag"].into_iter().find_map(|path| repository.at(path).text());
-        (self.input.chart, self.input.repository) = (Some(url.to_owned()), None);
-        self.input.version = version.and_then(|version| version.split('@').next()).map(str::to_owned);
-        Some(())
-    }
-
-    fn read_flux(&mut self, release: &'a Node) -> Option<()> {
-        let (spec, chart) = (release.get("spec"), release.at("spec.chart.spec"));
-        let name = chart.get("chart").text().or(spec.at("chartRef.name").text());
-        name.or(release.at("metadata.name").text()).filter(|name| is_loki(name))?;
-        if let Some(name) = chart.get("chart").text() {
-            let repository = self.take("HelmRepository", chart.text_at("sourceRef.name"));
-            self.set_chart(
-                name,
-                repository.map(|repository| repository.text_at("spec.url")),
-                chart.get("version"),
-            );
-        }
-        let own_name = release.text_at("metadata.name");
-        let prefixed_name =
-            spec.get("targetNamespace").text().map(|namespace| format!("{namespace}-{own_name}"));
-        self.input.release_name =
-            text_of(spec.get("releaseName")).or(prefixed_name).or(text_of(release.at("metadata.name")));
-        self.input.namespace =
-            text_of(spec.get("targetNamespace")).or(text_of(release.at("metadata.namespace")));
-        for source in spec.get("valuesFrom").items() {
-            self.read_values_from(source);
-        }
-        self.add_values(spec.get("values"), None);
-        if !spec.get("postRenderers").items().is_empty() {
-            self.input.missing.push(MissingInput::Patches("postRenderers"));
-        }
-        Some(())
-    }
-
-    fn read_values_from(&mut self, source: &Node) {
-        let (kind, name) = (source.text_at("kind"), source.text_at("name"));
-        let id = ObjectId { name: name.to_owned(), kind: kind.to_owned(), namespace: String::new() };
-        let key = source.get("valuesKey").text().unwrap_or("values.yaml");
-        let content = self.take(kind, name).and_then(|object| file_content(&id, object, key));
-        match (content, source.get("targetPath").text()) {
+    fn read_values_from(&mut self, ObjectSource { kind, name, key, target_path }: ObjectSource) {
+        let id = ObjectId { name: name.clone(), kind, namespace: String::new() };
+        let content = self.take(&id.kind, &name).and_then(|object| file_content(&id, object, &key));
+        match (content, target_path) {
             (Some((text, _)), Some(path)) => {
                 self.input.layers.push(ValuesLayer::Set(format!("{path}={text}")))
             }
@@ -284,61 +287,5 @@ impl<'a> Reader<'a> {
             }
             (None, _) => self.add_missing_values(id.to_string()),
         }
-    }
-
-    fn read_argo(&mut self, index: usize, application: &Node) -> Option<()> {
-        let mut sources =
-            application.at("spec.sources").items().iter().chain([application.at("spec.source")]);
-        let source = sources.find(|source| is_loki(source.text_at("chart")))?;
-        self.set_chart(source.text_at("chart"), source.get("repoURL").text(), source.get("targetRevision"));
-        let helm = source.get("helm");
-        self.input.release_name =
-            text_of(helm.get("releaseName")).or(text_of(application.at("metadata.name")));
-        self.input.namespace = text_of(application.at("spec.destination.namespace"));
-        let files = helm.get("valueFiles").items();
-        // Beside files from another source, this one is the chart's own.
-        let is_defaults =
-            |path: &&str| *path == "values.yaml" && helm.get("valueFiles").to_yaml().contains('$');
-        for path in files.iter().filter_map(Node::text).skip_while(is_defaults) {
-            self.add_named_file(path, index);
-        }
-        match helm.get("values").text() {
-            Some(text) if helm.get("valuesObject").is_null() => {
-                self.input.layers.push(ValuesLayer::Yaml(text.to_owned()))
-            }
-            _ => self.add_values(helm.get("valuesObject"), None),
-        }
-        for parameter in helm.get("parameters").items() {
-            let assignment =
-                format!("{}={}", parameter.text_at("name"), parameter.text_at("value").replace(',', "\\,"));
-            let is_string = parameter.text_at("forceString") == "true";
-            let layer = if is_string { ValuesLayer::SetString } else { ValuesLayer::Set };
-            self.input.layers.push(layer(assignment));
-        }
-        if !helm.get("fileParameters").items().is_empty() {
-            self.input.missing.push(MissingInput::Values("fileParameters".to_owned()));
-        }
-        Some(())
-    }
-
-    fn read_kustomize(&mut self, index: usize, chart: &Node) -> Option<()> {
-        let name = Some(chart.text_at("name")).filter(|name| is_loki(name))?;
-        self.set_chart(name, chart.get("repo").text(), chart.get("version"));
-        (self.input.release_name, self.input.namespace) =
-            (text_of(chart.get("releaseName")), text_of(chart.get("namespace")));
-        let (inline, merge) = (chart.get("valuesInline"), chart.text_at("valuesMerge"));
-        if merge == "merge" {
-            self.add_values(inline, None);
-        }
-        if let Some(path) = chart.get("valuesFile").text().filter(|_| merge != "replace") {
-            self.add_named_file(path, index);
-        }
-        if merge != "merge" {
-            self.add_values(inline, None);
-        }
-        for path in chart.get("additionalValuesFiles").items().iter().filter_map(Node::text) {
-            self.add_named_file(path, index);
-        }
-        Some(())
     }
 }

@@ -2,6 +2,7 @@
 
 use super::installation::Installation;
 use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload, has_frontend};
+use crate::cluster::facts::{ChunkStore, Durability, Fact, Wal};
 use crate::cluster::platform::safe_name_or;
 use crate::doctor::config::{
     ConfigReport, ConfigValue, EffectiveValue, RequestPath, ServingComponent, ValueOrigin, ZoneMigration,
@@ -35,6 +36,8 @@ impl Installation {
             |set: &&Workload| set.zone().is_none() && set.main_target() == Some(Target::Ingester);
         let strategy = self.rollout_strategy();
         let name = if strategy == RolloutStrategy::Rolling { "RollingUpdate" } else { "OnDelete" };
+        let mut base = DeployedCluster::with_settings(self.to_report(), self.to_request_path())?;
+        self.set_pods(&mut base.options);
         let mut cluster = DeployedCluster {
             has_replica_count: self.ingesters().all(|set| set.pod_count() == set.max_pod_count()),
             component: [(Target::All, "singleBinary"), (Target::Ingester, "ingester")]
@@ -50,17 +53,39 @@ impl Installation {
                 }
             }),
             is_persistent: self.ingesters().all(|set| self.wal_volume(set).is_some()),
+            durability: Some(self.durability(&base.options)),
             strategy,
             strategy_source: Some(self.field("spec.updateStrategy.type", ConfigValue::Text(name.into()))),
             batch_percent: self.ingesters().map(batch_percent).max().unwrap_or(0),
-            ..DeployedCluster::with_settings(self.to_report(), self.to_request_path())?
+            ..base
         };
-        self.set_pods(&mut cluster.options);
         if !cluster.options.groups.is_empty() {
             cluster.options.check()?;
         }
         cluster.assume_ingesters(ingesters);
         Ok(DeployedCluster { installation: Some(self.into()), ..cluster })
+    }
+
+    fn durability(&self, options: &Options) -> Durability {
+        let wal = if !options.ingester.wal {
+            Wal::Off
+        } else if self.ingesters().all(|set| self.wal_volume(set).is_some()) {
+            Wal::Persistent
+        } else {
+            Wal::Ephemeral
+        };
+        let chunks = if !self.uses_filesystem() {
+            ChunkStore::ObjectStore
+        } else if self.ingesters().any(|set| self.stores_chunks_in_pod(set)) {
+            ChunkStore::Ephemeral
+        } else {
+            ChunkStore::OnVolume
+        };
+        Durability {
+            wal: Fact::Stated(wal, None),
+            chunks: Fact::Stated(chunks, None),
+            flush_on_shutdown: Fact::Stated(options.ingester.flush_on_shutdown, None),
+        }
     }
 
     pub(super) fn is_zone_aware(&self, workload: &Workload) -> bool {

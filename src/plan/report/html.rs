@@ -260,9 +260,9 @@ fn after_cell_class(row: &PlanRow) -> Option<&'static str> {
 fn render_cause_cell(row: &PlanRow) -> Markup {
     let cause = match row.line {
         Some(line) => line_number_button(line, Some(&row.because)),
+        None if row.because.is_empty() => html! {},
         // A default's key is too long for the column, so it goes into the tooltip.
-        None if row.is_from_default() => html! { span title=(row.because) { "default" } },
-        None => html! { (row.because) },
+        None => html! { span title=(row.because) { "implied" } },
     };
     html! {
         (cause)
@@ -408,7 +408,7 @@ mod tests {
             "Pushes fail for 38\u{a0}s.",
             "<td>–</td><td class=\"bad\">76 s</td>",
             "title=\"enabled: false\">line 7</button> · <a href=\"../#/simulate?s=abc\"",
-            "<td><span title=\"heartbeat_timeout: 1m0s, by default\">default</span></td>",
+            "<td><span title=\"heartbeat_timeout: 1m0s, by default\">implied</span></td>",
             ">2 min<",
             "value=\"https://x.example/whatif/plan.html#eJx\"",
         ] {

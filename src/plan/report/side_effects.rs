@@ -4,6 +4,7 @@
 use super::format::describe_share;
 use crate::base::text::{format_list, join_sentences};
 use crate::base::time::DurationStyle;
+use crate::cluster::facts::LineHarm;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::rollout::service_gaps::{self, ServiceGap};
 use crate::sim::experiment::rolling_update::RequestKind;
@@ -85,9 +86,7 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
 /// Whether restarted ingesters come back empty after they have flushed. Queriers then only find those logs
 /// after their next download of the index (`resync_interval`, 5 minutes by default).
 fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
-    let current = comparison.current();
     comparison.restarts_pods()
-        && current.flushes_on_shutdown()
-        && !current.is_persistent
+        && comparison.judge_lines().is_some_and(|it| it.worst() == LineHarm::EarlierHidden)
         && !comparison.transition.loses_chunks()
 }

@@ -12,8 +12,8 @@ use crate::base::time::DurationStyle;
 use crate::doctor::config::EffectiveValue;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::{
-    DEFAULT_ORIGIN, DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY,
-    RolloutStrategy, ZONE_AWARENESS_KEY, describe_origin,
+    DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
+    ZONE_AWARENESS_KEY, describe_origin,
 };
 use crate::plan::example_runs;
 use crate::plan::rollout::service_gaps;
@@ -40,20 +40,10 @@ pub struct PlanRow {
     pub watch: Option<String>,
 }
 
-/// The value of the row `moved` if all logs stay with their ingesters.
-const NOTHING_MOVES: &str = "none";
-
-// `PlanRow` was released with only public fields, so it can't get one for these two facts.
 impl PlanRow {
-    /// Whether the row's value comes from a default.
-    pub(super) fn is_from_default(&self) -> bool {
-        self.because.ends_with(DEFAULT_ORIGIN)
-    }
-
     /// Whether the change leaves this property as it is.
     pub(crate) fn is_unchanged(&self) -> bool {
-        let nothing_moves = self.key == "moved" && self.after.as_deref() == Some(NOTHING_MOVES);
-        !self.is_worse && (self.now == self.after || self.after.is_none() || nothing_moves)
+        !self.is_worse && (self.now == self.after || self.after.is_none())
     }
 }
 
@@ -240,7 +230,12 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let cause = comparison.first_changed_value(&[comparison.replicas_key(), REPLICATION_FACTOR_KEY]);
     let moves = comparison.old.is_some() && moved_copies >= 0.005;
     let mut moved = new_row("moved", "New logs that go to other ingesters", cause);
-    moved.after = Some(if moves { format_whole_percent(moved_copies * 100.0) } else { NOTHING_MOVES.into() });
+    if moves {
+        moved.after = Some(format_whole_percent(moved_copies * 100.0));
+    } else {
+        moved.after = Some("none".into());
+        moved.now.clone_from(&moved.after);
+    }
     if moves && comparison.regenerates_tokens && !comparison.is_resized() {
         (moved.line, moved.because) = (None, "new tokens after the restart".to_owned());
     }

@@ -10,7 +10,7 @@ use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::concerns::questions::UNREAD_SETTING_KEY;
-use crate::plan::concerns::{Concern, describe_removal};
+use crate::plan::concerns::{Concern, describe_removal_from};
 use crate::plan::context::MissingOld;
 use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
 use crate::plan::gate::{Gate, Scope, worst_verdict};
@@ -101,7 +101,7 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
     let gain = describe_tolerance_gain(comparison);
     let unaffected = if transition.restarts_any_pod { "ingester" } else { "pod" };
     let changes_replicas = transition.changes.iter().any(|change| change.key == comparison.replicas_key());
-    let removal_advice = describe_removal();
+    let removal_advice = describe_removal_from(comparison);
     let (summary, reason) = match comparison.strategy {
         RolloutStrategy::NoRestart if new_count > old_count => {
             let share = format_whole_percent(comparison.load_change().moved_copies * 100.0);
@@ -187,7 +187,11 @@ fn evaluate_single_file(
     }
     let tolerances = comparison.rings_after.push_tolerance().zip(comparison.rings_after.query_tolerance());
     let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {
+        _ if new.facts.as_ref().is_some_and(|facts| facts.replication_factor.as_read().is_none()) => {
+            "What you may lose depends on the replication factor".to_owned()
+        }
         None => "Every push or query fails".to_owned(),
+        Some(0) if new.ingester_count() == 1 => "Requests fail whenever its pod is down".to_owned(),
         Some(0) => "Losing 1 of them makes requests fail".to_owned(),
         Some(_) if new.is_zoned() => "You may lose a whole zone and nothing fails".to_owned(),
         Some(tolerated) => format!("You may lose {tolerated} and nothing fails"),
@@ -198,8 +202,13 @@ fn evaluate_single_file(
         ""
     };
     let headline = format!("{repair}{}. {tolerance_text}.", new.describe_ingesters());
-    let summaries =
-        concerns.iter().map(|concern| format!("{}.", capitalize(concern.summary.trim_end_matches('.'))));
+    let summaries = concerns.iter().map(|concern| {
+        let summary = capitalize(concern.summary.trim_end_matches('.'));
+        match concern.key {
+            UNREAD_SETTING_KEY | "template" => format!("{summary}. {}", concern.explanation),
+            _ => format!("{summary}."),
+        }
+    });
     let reason = summaries.take(2).collect::<Vec<_>>().join(" ");
     (worst_verdict(fatal.iter().map(|concern| concern.verdict)), headline, reason)
 }

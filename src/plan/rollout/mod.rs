@@ -6,11 +6,14 @@ pub(super) mod service_gaps;
 
 use std::time::Duration;
 
+use ringside_engine::internal::ChunkStorage;
+
 use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::{RolloutStrategy, simulation_options};
 use super::example_runs::link_with_clients;
 use crate::change::cluster::{Cluster, POD_REPLACEMENT};
 use crate::change::upgrade::{MAX_PODS_PER_SET, Upgrade};
+use crate::cluster::facts::{Judgement, LineHarm};
 use crate::sim::experiment::rolling_update::RequestKind;
 use crate::sim::{GoDuration, PodGroup};
 use crate::simulator::setup::shape::Strategy;
@@ -53,6 +56,10 @@ impl ClusterComparison {
         };
         let mut from = Cluster::new(options, strategy);
         from.settings.volumes = old.is_persistent;
+        if old.judge_restart() == Some(Judgement::Known(LineHarm::AllLost)) {
+            from.settings.volumes = false;
+            from.settings.chunks = ChunkStorage::Filesystem;
+        }
         // The query frontend of a single binary stops with its ingester.
         let keeps_frontend = new.options.groups.iter().any(|group| !group.target.has_ingester())
             || count_before.min(count_after) > 1;

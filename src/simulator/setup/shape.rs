@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::cluster::facts::{ChunkStore, LineHarm, Update, Wal};
 use crate::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
 use crate::sim::LifecyclerOptions;
 
@@ -16,6 +17,33 @@ pub(crate) struct ClusterShape {
     pub(crate) strategy: Strategy,
     pub(crate) has_volumes: bool,
     pub(crate) flushes_on_shutdown: bool,
+    pub(crate) storage: Storage,
+}
+
+/// Where the chunks go.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Storage {
+    ObjectStore,
+    /// The pod's disk, which also has the WAL.
+    Filesystem,
+    /// A volume, even if the WAL has none.
+    OwnVolume,
+    /// An emptyDir, even if the WAL has a volume.
+    EmptyDir,
+}
+
+impl Storage {
+    /// The values of the parameter `storage`: one for a storage that isn't known, and then those of `ALL`.
+    pub(crate) const NAMES: &[&str] = &["unknown", "object-store", "filesystem", "own-volume", "empty-dir"];
+    const ALL: [Self; 4] = [Self::ObjectStore, Self::Filesystem, Self::OwnVolume, Self::EmptyDir];
+
+    pub(crate) const fn name(self) -> &'static str {
+        Self::NAMES[self as usize + 1]
+    }
+
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|storage| storage.name() == name)
+    }
 }
 
 impl ClusterShape {
@@ -30,6 +58,27 @@ impl ClusterShape {
             strategy: Strategy::Rolling,
             has_volumes: true,
             flushes_on_shutdown: false,
+            storage: Storage::ObjectStore,
+        }
+    }
+
+    /// The cluster that the settings of What if describe. An empty one has its default.
+    pub(crate) fn from_settings<'a>(text: &dyn Fn(&str) -> &'a str) -> Self {
+        let defaults = Self::new(1, 1)
+            .resized(text("ingesters").parse().unwrap_or(1), text("zones").parse().unwrap_or(1));
+        Self {
+            replication_factor: text("replication_factor").parse().unwrap_or(defaults.replication_factor),
+            heartbeat_timeout_secs: text("heartbeat_timeout")
+                .parse()
+                .unwrap_or(defaults.heartbeat_timeout_secs),
+            strategy: match (Strategy::named(text("how")), text("zone_percent").parse()) {
+                (Strategy::OPERATOR_DEFAULT, Ok(percent)) => Strategy::ZoneAfterZone { percent },
+                (strategy, _) => strategy,
+            },
+            has_volumes: text("volumes") != "off",
+            flushes_on_shutdown: text("flush_on_shutdown") == "on",
+            storage: Storage::named(text("storage")).unwrap_or(defaults.storage),
+            ..defaults
         }
     }
 
@@ -82,12 +131,17 @@ impl ClusterShape {
         Some(self.heartbeat_timeout_secs.saturating_sub(period)).filter(|pause| *pause < 2 * period)
     }
 
-    pub(crate) const fn loses_lines_in_restart(self) -> bool {
-        !self.has_volumes && !self.flushes_on_shutdown
+    pub(crate) const fn chunks(self) -> ChunkStore {
+        match (self.storage, self.has_volumes) {
+            (Storage::ObjectStore, _) => ChunkStore::ObjectStore,
+            (Storage::OwnVolume, _) | (Storage::Filesystem, true) => ChunkStore::OnVolume,
+            (Storage::EmptyDir, _) | (Storage::Filesystem, false) => ChunkStore::Ephemeral,
+        }
     }
 
-    pub(crate) const fn hides_lines_in_restart(self) -> bool {
-        !self.has_volumes && self.flushes_on_shutdown
+    pub(crate) const fn restart_lines(self) -> LineHarm {
+        let wal = if self.has_volumes { Wal::Persistent } else { Wal::Ephemeral };
+        LineHarm::of_restart(wal, self.chunks(), self.flushes_on_shutdown)
     }
 }
 
@@ -106,6 +160,15 @@ impl Strategy {
     pub(crate) const NAMES: &[&str] = &["one-in-each-zone", "zone-after-zone", "one-at-a-time"];
     pub(crate) const ALL: [Self; 3] =
         [Self::Rolling, Self::OPERATOR_DEFAULT, Self::ZoneAfterZone { percent: 0 }];
+
+    /// Pods that are deleted by hand are taken to go one at a time.
+    pub(crate) const fn of_update(update: Update) -> Self {
+        match update {
+            Update::Rolling => Self::Rolling,
+            Update::Operator { percent } => Self::ZoneAfterZone { percent },
+            Update::Manual => Self::ZoneAfterZone { percent: 0 },
+        }
+    }
 
     pub(crate) fn named(name: &str) -> Self {
         Self::ALL.into_iter().find(|strategy| strategy.name() == name).unwrap_or(Self::Rolling)

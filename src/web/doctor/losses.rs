@@ -134,7 +134,7 @@ fn observe(session: ClusterSession, diagnosis: DiagnosisMemo) -> Memo<Observed> 
     let settings = Memo::new(move |_| {
         let configs = session.configs.get();
         let reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
-        let mut settings = RealSettings::new(&assumptions.get()?, &reports)?;
+        let mut settings = RealSettings::new(&assumptions.get()?, &reports, session.facts.read().as_ref())?;
         settings.is_awareness_known |= session.confirmed.get().zone_awareness;
         Some(settings)
     });

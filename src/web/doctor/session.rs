@@ -21,6 +21,7 @@ use crate::base::time::{Instant, WallTime};
 use crate::cluster::access::address::is_relayed;
 use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
 use crate::cluster::access::served_configs::ServedConfigs;
+use crate::cluster::facts::ClusterFacts;
 use crate::cluster::follow::{FollowedCluster, contemporaries};
 use crate::cluster::history::RingFrame;
 use crate::cluster::poller::Poller;
@@ -29,7 +30,7 @@ use crate::cluster::settings::RingSettings;
 use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use crate::doctor::case::config_causes::render_with_configs;
 use crate::doctor::case::report::NamedConfigReport;
-use crate::doctor::config::setup::{SetupFile, examine_setup};
+use crate::doctor::config::setup::{Setup, SetupFile, read_setup};
 use crate::doctor::input::excerpt::Excerpt;
 use crate::doctor::input::file::{UnusableInput, is_named_like_dump, is_named_like_log};
 use crate::doctor::input::kind::InputKind;
@@ -175,6 +176,7 @@ pub(crate) struct ClusterSession {
     pub(super) input_error: RwSignal<Option<String>>,
     /// The configurations that could be parsed.
     pub(super) configs: Memo<Arc<Vec<NamedConfigReport>>>,
+    pub(super) facts: Memo<Option<ClusterFacts>>,
 
     pub(super) log_state: RwSignal<LogReadState>,
     pub(super) log_job: StoredValue<Option<LogJob>, LocalStorage>,
@@ -230,12 +232,11 @@ impl ClusterSession {
         let relayed_configs = relayed_configs(watched_configs);
         // A memo of its own, so that a new log or ring doesn't have the configurations examined again.
         let setup = Memo::new(move |_| files.with(|files| setup_files(files)));
+        let setups = [Memo::new(move |_| read_setup(&setup.read())), followed_config, relayed_configs];
         let configs = Memo::new(move |_| {
-            let mut configs = setup.with(|setup| examine_setup(setup));
-            configs.extend(followed_config.get());
-            configs.extend(relayed_configs.get());
-            Arc::new(configs)
+            Arc::new(setups.iter().flat_map(|setup| setup.get().reports).collect::<Vec<_>>())
         });
+        let facts = Memo::new(move |_| setups.iter().find_map(|setup| setup.read().facts.clone()));
         let raw_log_report = RwSignal::new(None::<DraftReport>);
         let saved_pages = RwSignal::<SavedPages>::default();
         let environment = Memo::new(move |_| {
@@ -260,6 +261,7 @@ impl ClusterSession {
             paste_count: StoredValue::new(0),
             input_error: RwSignal::new(None),
             configs,
+            facts,
             log_state: RwSignal::new(LogReadState::Idle),
             log_job: StoredValue::new_local(None),
             last_read_log_ids: StoredValue::new(Vec::new()),
@@ -414,15 +416,15 @@ pub(super) fn split_followed(sources: &[TrackedSource]) -> (Vec<&Source>, Vec<&T
 }
 
 /// The report on the followed cluster's configuration, which is only examined again when its text changes.
-fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Option<NamedConfigReport>> {
+fn followed_config(followed: RwSignal<Option<FollowedCluster>>) -> Memo<Setup> {
     let text = Memo::new(move |_| {
         followed.with(|cluster| {
             cluster.as_ref().filter(|cluster| cluster.live_at().is_some())?.config().map(str::to_owned)
         })
     });
     Memo::new(move |_| {
-        let file = SetupFile::read(FOLLOWED_CONFIG_NAME, &text.get()?).ok()?;
-        examine_setup(&[file]).pop()
+        let file = text.get().and_then(|text| SetupFile::read(FOLLOWED_CONFIG_NAME, &text).ok());
+        read_setup(file.as_slice())
     })
 }
 
@@ -438,12 +440,12 @@ fn watched_configs(
 }
 
 /// The reports on what the relayed processes run.
-fn relayed_configs(texts: Memo<ServedConfigs>) -> Memo<Vec<NamedConfigReport>> {
+fn relayed_configs(texts: Memo<ServedConfigs>) -> Memo<Setup> {
     Memo::new(move |_| {
         let texts = texts.read();
         let dumps = texts.iter().filter(|(name, _)| is_named_like_dump(name));
         let files: Vec<_> = dumps.filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
-        examine_setup(&files)
+        read_setup(&files)
     })
 }
 

@@ -19,7 +19,7 @@ use crate::simulator::setup::from_ring::{
     Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
 };
-use crate::simulator::setup::shape::{Strategy, switch_name};
+use crate::simulator::setup::shape::Strategy;
 use crate::simulator::share::RunLink;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
@@ -158,16 +158,14 @@ impl RealCluster {
     pub(crate) fn comparison_link(&self) -> String {
         let options = &self.settings.options;
         format!(
-            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&how={}&flush_on_shutdown={}&volumes={}&not_active={}",
+            "whatif/compare.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&{}&not_active={}",
             self.ingesters.len(),
             Some(self.zones().len())
                 .filter(|count| *count > 1 && options.zone_awareness_enabled)
                 .unwrap_or(0),
             options.replication_factor,
             options.lifecycler.heartbeat_timeout.0.as_secs(),
-            self.settings.strategy.unwrap_or(Strategy::Rolling).name(),
-            switch_name(options.ingester.flush_on_shutdown || !options.ingester.wal),
-            switch_name(self.settings.has_volumes != Some(false) && options.ingester.wal),
+            self.settings.deployment,
             self.lost().len(),
         )
     }

@@ -9,7 +9,7 @@ mod pod_loss;
 mod restart;
 mod settings;
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;
 
 pub(crate) use cluster::{Doubt, RealCluster};
 pub(crate) use effects::Effect;

@@ -10,23 +10,20 @@ use super::losses::impact_with;
 use crate::base::text::{capitalize, plural};
 use crate::base::time::DurationStyle;
 use crate::change::cluster::Cluster;
+use crate::change::harm::Harm;
 use crate::change::upgrade::Upgrade;
+use crate::cluster::facts::{Judgement, LineHarm, Reason};
 use crate::plan::tolerance::Rings;
 use crate::sim::GoDuration;
-use crate::sim::experiment::rolling_update::RequestKind;
 use crate::simulator::setup::from_ring::by_group;
 use crate::simulator::setup::shape::Strategy;
 
 /// What a rollout costs the whole cluster.
 struct Cost {
-    is_stuck: bool,
+    harm: Harm,
     lasts: Duration,
-    pushes_fail: Duration,
-    queries_fail: Duration,
     /// For how long queries only succeed because the query frontend retries them.
     queries_are_slow: Duration,
-    /// The largest share of streams that couldn't be written in the sample.
-    unwritable_share: f64,
     /// A moment early in the first failure, since the first restart.
     first_failure: Option<Duration>,
 }
@@ -34,35 +31,47 @@ struct Cost {
 /// Lost logs matter more than failed requests, so they take the answer's place.
 pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
     let line = judge_requests(cluster, rings);
-    let ingester = &cluster.settings.options.ingester;
-    let flushes = ingester.flush_on_shutdown || !ingester.wal;
     let with_loss = |answer: &str, reason: &str| Line {
         answer: answer.into(),
         detail: format!("{reason} {}. {}", capitalize(&line.answer), line.detail),
         outlook: Outlook::Breaks,
         fault: line.fault.clone(),
     };
-    match cluster.settings.has_volumes {
+    let with_note = |note: &str| Line { detail: format!("{} {note}", line.detail), ..line.clone() };
+    match (&cluster.settings.restart_lines, &cluster.settings.own_strategy) {
         _ if line.outlook == Outlook::Broken => line,
-        Some(true) => line,
-        Some(false) if !flushes => with_loss(
+        (Judgement::Known(LineHarm::AllLost), _) => {
+            with_loss("all stored logs are lost", "The chunks are in a folder that is deleted with the pod.")
+        }
+        (Judgement::Known(LineHarm::UnflushedLost), _) => with_loss(
             "all unflushed logs are lost",
             "The ingesters have no volumes, and don’t flush on shutdown.",
         ),
-        Some(false) if line.outlook == Outlook::Holds => with_loss(
-            "queries lack recent logs for minutes",
-            "The ingesters have no volumes, so their logs are lost unless the flush to an object store works.",
+        (Judgement::Depends { reason: Reason::NotInFiles, .. }, _) => {
+            with_note("Logs can be lost if the ingesters have no volumes, which only Helm values show.")
+        }
+        (Judgement::Depends { best, worst, reason }, _) => with_loss(
+            if worst.is_loss() { "logs may be lost" } else { "logs may be hidden" },
+            &format!(
+                "At best, a restart {}. At worst, it {}: {reason}.",
+                best.predicate(),
+                worst.predicate()
+            ),
         ),
-        Some(false) => Line {
-            detail: line.detail
-                + " Without volumes, logs are lost unless the flush to an object store works.",
-            ..line
-        },
-        None => Line {
-            detail: line.detail
-                + " Logs can be lost if the ingesters have no volumes, which only Helm values show.",
-            ..line
-        },
+        (Judgement::AsRead(harm), _) => with_loss(
+            "it depends on values that weren’t read",
+            &format!("If they change nothing, a restart {}.", harm.predicate()),
+        ),
+        (_, Some(reason)) => with_loss(
+            "the cost is unknown",
+            &format!("{}. The rest assumes a plain rolling update.", capitalize(&reason.to_string())),
+        ),
+        (Judgement::Known(LineHarm::None), None) => line,
+        _ if line.outlook == Outlook::Holds => with_loss(
+            "queries lack recent logs for minutes",
+            "No WAL outlives its pod, so logs are lost unless the flush on shutdown works.",
+        ),
+        _ => with_note("No WAL outlives its pod, so logs are lost unless the flush on shutdown works."),
     }
 }
 
@@ -74,7 +83,7 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     let mut fault =
         Fault { title: "restarts".into(), commands, opens_after: OPENS_AFTER, ..Fault::default() };
     let present = impact_with(cluster, rings, &[]);
-    let cost = if fails(present) { None } else { simulate(&upgrade) };
+    let cost = if fails(present) { None } else { simulate(cluster, &upgrade) };
     let Some(cost) = cost else {
         let (answer, detail, outlook) = if fails(present) {
             (
@@ -91,7 +100,7 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     fault.opens_after = cost.first_failure.map_or(fault.opens_after, GoDuration);
     let batch = first_batch(cluster, &upgrade.from);
     let impact = impact_with(cluster, rings, &batch);
-    if cost.is_stuck {
+    if cost.harm.is_incomplete {
         let reason = if cluster.lost().is_empty() {
             "With these settings".to_owned()
         } else {
@@ -113,9 +122,14 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
         cluster.settings.options.lifecycler.unregister_on_shutdown && cluster.ingesters.len() > batch.len();
     let missing_share =
         if unregisters { rings.share_stored_only_on(|name| batch.contains(&name)) } else { 0.0 };
-    let share = if impact.unwritable_share > 0.0 { impact.unwritable_share } else { cost.unwritable_share };
+    let share =
+        if impact.unwritable_share > 0.0 { impact.unwritable_share } else { cost.harm.unwritable_share };
     let failures = describe_failures(&cost, share, missing_share);
-    let mut detail = describe_pace(&upgrade.from);
+    let mut detail = if cluster.settings.is_manual {
+        "An upgrade restarts none, so this assumes that you delete 1 pod at a time.".to_owned()
+    } else {
+        describe_pace(&upgrade.from)
+    };
     let duration = describe_estimate(cost.lasts);
     let Some(answer) = failures else {
         if !cost.queries_are_slow.is_zero() {
@@ -139,14 +153,15 @@ fn is_safe_zone_after_zone(cluster: &RealCluster, rings: &Rings) -> bool {
     let upgrade = Upgrade::restart(cluster.to_cluster(Strategy::OPERATOR_DEFAULT));
     let batch = first_batch(cluster, &upgrade.from);
     !fails(impact_with(cluster, rings, &batch))
-        && simulate(&upgrade).is_some_and(|cost| !cost.is_stuck && cost.first_failure.is_none())
+        && simulate(cluster, &upgrade)
+            .is_some_and(|cost| !cost.harm.is_incomplete && cost.first_failure.is_none())
 }
 
 /// For example, `queries fail for 50 seconds, and all pushes for 70 seconds`. `None` if nothing fails.
 fn describe_failures(cost: &Cost, unwritable_share: f64, missing_share: f64) -> Option<String> {
     let time = |duration: Duration| (!duration.is_zero()).then(|| describe_estimate(duration));
     let pushes = describe_pushes(unwritable_share);
-    let failures = match (time(cost.queries_fail), time(cost.pushes_fail)) {
+    let failures = match (time(cost.harm.queries_fail), time(cost.harm.pushes_fail)) {
         (Some(queries), Some(time)) => Some(format!("queries fail for {queries}, and {pushes} for {time}")),
         (Some(queries), None) => Some(format!("queries fail for {queries}")),
         (None, Some(time)) => Some(format!("{pushes} fail for {time}")),
@@ -171,18 +186,13 @@ fn describe_estimate(time: Duration) -> String {
 }
 
 /// `None` if the simulator rejects the cluster.
-fn simulate(upgrade: &Upgrade) -> Option<Cost> {
-    let run = upgrade.estimate(1).ok()?;
-    let outcome = &run.outcome;
+fn simulate(cluster: &RealCluster, upgrade: &Upgrade) -> Option<Cost> {
+    let (harm, run) = upgrade.judge(cluster.settings.restart_lines.worst()).ok()?;
     let first_gap = run.first_tries.failing.first();
-    let push_failures = outcome.failing.iter().filter(|period| period.what == RequestKind::Pushes);
     Some(Cost {
-        is_stuck: !outcome.finished,
-        lasts: outcome.lasts,
-        pushes_fail: outcome.failure_duration(RequestKind::Pushes),
-        queries_fail: outcome.failure_duration(RequestKind::Queries),
+        harm,
+        lasts: run.outcome.lasts,
         queries_are_slow: run.slow_queries(),
-        unwritable_share: push_failures.map(|period| period.share).fold(0.0, f64::max),
         first_failure: first_gap.map(|period| period.from + OPENS_AFTER.0.min((period.to - period.from) / 2)),
     })
 }

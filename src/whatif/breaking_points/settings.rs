@@ -2,13 +2,16 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::base::query;
 use crate::change::cluster::with_assumed_times;
+use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
 use crate::doctor::config::target::RingUser;
 use crate::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, ValueOrigin, build_scenario};
 use crate::doctor::rings::RingAssumptions;
 use crate::doctor::rings::facts::background::KafkaUse;
 use crate::sim::{GoDuration, MemberlistOptions, Options, StoreKind};
 use crate::simulator::setup::shape::Strategy;
+use crate::whatif::cluster::settings::ClusterSettings;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct RealSettings {
@@ -16,8 +19,13 @@ pub(crate) struct RealSettings {
     pub(crate) options: Options,
     /// `None` if no Helm values say how pods are updated.
     pub(super) strategy: Option<Strategy>,
-    /// Whether the WAL outlives its pod. `None` if no Helm values say it.
-    pub(super) has_volumes: Option<bool>,
+    /// What a restart does to log lines.
+    pub(super) restart_lines: Judgement,
+    /// The settings for What if that no ring shows, as a query string.
+    pub(super) deployment: String,
+    /// Why the update strategy isn't simulated, if the values have one of their own.
+    pub(super) own_strategy: Option<Reason>,
+    pub(super) is_manual: bool,
     pub(super) source: SettingsSource,
     pub(crate) is_factor_known: bool,
     pub(crate) is_awareness_known: bool,
@@ -32,22 +40,13 @@ pub(super) enum SettingsSource {
     Rejected,
 }
 
-impl Strategy {
-    pub(crate) fn from_values(config: &ConfigReport) -> Option<Self> {
-        let updates = &config.topology.as_ref()?.updates;
-        if updates.strategy.value.as_text() != Some("OnDelete") {
-            return Some(Self::Rolling);
-        }
-        let percent = updates.percent_at_once.value.as_int().and_then(|percent| percent.try_into().ok());
-        let strategy = percent.map_or(Self::OPERATOR_DEFAULT, |percent| Self::ZoneAfterZone { percent });
-        // Without the operator, pods are deleted by hand, in an order that no file shows.
-        (updates.operator.value.as_bool() == Some(true)).then_some(strategy)
-    }
-}
-
 impl RealSettings {
     /// `None` if requests go through Kafka, because the ingesters' ring doesn't decide what fails then.
-    pub(crate) fn new(assumptions: &RingAssumptions, configs: &[&ConfigReport]) -> Option<Self> {
+    pub(crate) fn new(
+        assumptions: &RingAssumptions,
+        configs: &[&ConfigReport],
+        facts: Option<&ClusterFacts>,
+    ) -> Option<Self> {
         let bypasses_ring = |kafka: KafkaUse| !kafka.do_pushes_use_ring || kafka.do_queries_use_partitions;
         if KafkaUse::from_configs(configs).is_some_and(bypasses_ring) {
             return None;
@@ -77,11 +76,31 @@ impl RealSettings {
                 setting.origin != ValueOrigin::Default && setting.value != ConfigValue::Unknown
             })
         };
+        let mut durability = facts.map_or_else(Durability::unknown, |facts| facts.durability.clone());
+        if let Some(running) =
+            configs.iter().find(|config| config.is_of_dump() && config.may_run(RingUser::Ingester))
+        {
+            apply_running_config(&mut durability, running);
+        }
+        let mut deployment = ClusterSettings::default();
+        match facts {
+            Some(facts) => {
+                deployment.add_deployment(&ClusterFacts { durability: durability.clone(), ..facts.clone() })
+            }
+            None => deployment.add_durability(&durability),
+        }
+        let update = facts.and_then(|facts| facts.update.as_read());
         Some(Self {
-            strategy: configs.iter().find_map(|config| Strategy::from_values(config)),
-            has_volumes: configs
-                .iter()
-                .find_map(|config| config.topology.as_ref()?.updates.persistence.value.as_bool()),
+            strategy: update.map(Strategy::of_update),
+            is_manual: update == Some(Update::Manual),
+            own_strategy: facts
+                .and_then(|facts| facts.update.reason())
+                .filter(|it| matches!(it, Reason::Key(_)))
+                .cloned(),
+            restart_lines: durability.judge_restart(),
+            deployment: query::encode(
+                deployment.into_settings().iter().map(|(name, value)| (&**name, &**value)),
+            ),
             source,
             is_factor_known: assumptions.is_factor_known,
             is_awareness_known: assumptions.is_awareness_known
@@ -97,6 +116,17 @@ impl RealSettings {
                 }),
             options: with_assumed_times(options),
         })
+    }
+}
+
+/// What an ingester runs with counts more than its values.
+fn apply_running_config(durability: &mut Durability, running: &ConfigReport) {
+    let switch = |key| running.value(key).and_then(ConfigValue::as_bool);
+    if let Some(flushes) = switch("ingester.wal.flush_on_shutdown") {
+        durability.flush_on_shutdown = Fact::Stated(flushes, None);
+    }
+    if switch("ingester.wal.enabled") == Some(false) {
+        durability.wal = Fact::Stated(Wal::Off, None);
     }
 }
 

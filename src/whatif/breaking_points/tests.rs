@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
+use crate::doctor::config::setup::read_layers;
 use crate::doctor::config::{build_scenario, examine};
 use crate::doctor::rings::RingAssumptions;
 use crate::draw::snapshot::ProcessState;
@@ -75,9 +76,21 @@ impl Shape {
     }
 }
 
+/// The card's line on a restart, for a healthy ring.
+pub(in crate::whatif) fn restart_line(ingesters: usize, zones: usize, settings: RealSettings) -> String {
+    let ring = shape(ingesters, zones, 0).ring(NOW);
+    let cluster = RealCluster::new(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new(), settings).unwrap();
+    restart::restart_all(&cluster, &cluster.rings()).answer
+}
+
 fn settings(config: &str) -> Option<RealSettings> {
     let report = (!config.is_empty()).then(|| examine(config).unwrap());
-    RealSettings::new(&RingAssumptions::from_evidence(report.iter(), &[]), &Vec::from_iter(&report))
+    let facts = read_layers(&[("values.yaml", config)]).ok();
+    RealSettings::new(
+        &RingAssumptions::from_evidence(report.iter(), &[]),
+        &Vec::from_iter(&report),
+        facts.as_ref(),
+    )
 }
 
 /// Whether pushes and whether queries fail in the simulator, from its start until shortly after it opens.
@@ -359,10 +372,10 @@ fn only_an_ingester_shows_whether_ingesters_unregister() {
             examine(&format!("target: {target}\n{ONE_COPY}\n{lifecycler}")).unwrap()
         });
     let assumptions = RingAssumptions::default();
-    assert!(!RealSettings::new(&assumptions, &[&distributor]).unwrap().is_unregister_known);
+    assert!(!RealSettings::new(&assumptions, &[&distributor], None).unwrap().is_unregister_known);
 
     for configs in [[&distributor, &ingester], [&ingester, &distributor]] {
-        let settings = RealSettings::new(&assumptions, &configs).unwrap();
+        let settings = RealSettings::new(&assumptions, &configs, None).unwrap();
         assert!(settings.is_unregister_known && !settings.options.lifecycler.unregister_on_shutdown);
     }
 }

@@ -19,6 +19,9 @@ impl Comparison {
             Mode::SingleBinary => "single binaries",
         };
         let keys = match deployment.chart {
+            _ if deployment.is_retired => {
+                "Your chart is retired and has keys of its own, so these steps name none.".to_owned()
+            }
             _ if !self.fits_chart() => {
                 "Loki’s Helm chart only has zones in Distributed mode, and then exactly 3, so these \
                                         steps have no keys. They assume separate distributors and queriers."
@@ -59,22 +62,32 @@ impl Comparison {
     }
 
     pub(super) fn describe_obstacle(&self) -> Option<String> {
+        let deployment = self.assumptions.deployment;
         let reason = match self.obstacle? {
+            Obstacle::OldLoki => {
+                return Some(
+                    "Without a way to drain its ingesters, this change can lose logs. The Loki of your retired chart may lack \
+                     the endpoints for that, so there are no steps.".into());
+            }
             Obstacle::ChunksInPod => {
                 "all logs are on the pod’s emptyDir, and any restart deletes them, even after a flush. Don’t upgrade or \
-                 delete the pod until you have copied `/var/loki` out of it."
+                 delete the pod until you have copied its chunks and its index out of it."
             }
             Obstacle::VolumeRemoved => {
                 "all logs are on the pod’s volume. Without it, you lose them, and every restart deletes the new ones."
             }
             Obstacle::ChunksNotShared => {
-                "each pod only reads its own logs, and the chart refuses more than one pod. An object store takes a new \
+                "each pod only reads its own logs, so further pods give incomplete results. An object store takes a new \
                  schema period, and the old logs stay on the first pod’s volume."
             }
         };
-        let advice = match self.assumptions.deployment.storage {
+        let advice = match deployment.storage {
             None => "If you have an object store, choose that as your storage to get the steps.".to_owned(),
-            Some(_) if self.shapes[0].has_volumes => {
+            Some(_)
+                if self.shapes[0].has_volumes
+                    && !deployment.is_retired
+                    && deployment.deletes_claims != Some(false) =>
+            {
                 format!(
                     "Set `{AUTO_DELETE_KEY}: false` before any other change, or the chart may delete that volume."
                 )
@@ -115,6 +128,10 @@ impl Comparison {
             return None;
         }
         let charts = match deployment.chart {
+            _ if deployment.is_retired || deployment.deletes_claims == Some(false) => return None,
+            _ if deployment.deletes_claims == Some(true) => {
+                "With your values, the chart deletes a volume claim when its pod is removed. Set"
+            }
             Some(Chart::Community) => return None,
             Some(Chart::Grafana) => {
                 "Grafana’s chart deletes a single binary’s volume claim when its pod is removed. Set"

@@ -4,6 +4,7 @@ use super::model::{Comparison, Metric};
 use crate::base::text::{format_list, join_sentences};
 use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
 use crate::change::route::ChangeRoute;
+use crate::cluster::facts::LineHarm;
 use crate::doctor::config::publishes_unready_pods;
 use crate::sim::Target;
 use crate::simulator::setup::shape::Strategy;
@@ -153,7 +154,7 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
         values.push("singleBinary.extraVolumeMounts: [{name: data, mountPath: /var/loki}]".into());
     }
     // The chart gives single binaries 30 s, and other ingesters this.
-    if mode == Mode::SingleBinary && shape.hides_lines_in_restart() {
+    if mode == Mode::SingleBinary && shape.restart_lines() == LineHarm::EarlierHidden {
         values.push("singleBinary.terminationGracePeriodSeconds: 300".into());
     }
     values

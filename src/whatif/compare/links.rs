@@ -20,8 +20,6 @@ pub(super) fn question_behind(
         Metric::SpareIngesters | Metric::SpareZones | Metric::FailedPushes | Metric::FailedQueries => {
             ("replication-factor", after.ingesters)
         }
-        // That question assumes an object store.
-        Metric::LostLines if comparison.assumptions.deployment.uses_filesystem() => return None,
         Metric::RestartFailures | Metric::RestartTime | Metric::LostLines | Metric::HiddenLines => {
             ("restart", after.ingesters)
         }
@@ -44,6 +42,12 @@ pub(super) fn question_behind(
             other => asked.setting(other).map_or(parameter.default, |(_, value)| value).into(),
         };
         query.set(parameter.name, &value).ok()?;
+    }
+    query.sources = asked.sources.clone();
+    for (parameter, value) in query.clone().settings() {
+        if value != asked.text_value(parameter.name) {
+            query.sources.settle(parameter.name);
+        }
     }
     Some(query)
 }

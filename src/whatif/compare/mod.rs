@@ -9,7 +9,6 @@ mod links;
 mod model;
 pub(super) mod ring_state;
 mod size;
-pub(super) mod source;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -19,7 +18,7 @@ mod words;
 
 use std::time::Duration;
 
-use deployment::{CHART, Deployment, MODE, STORAGE};
+use deployment::{CHART, Deployment, MODE};
 use model::{Assumptions, Comparison, Metric};
 use ring_state::NOT_ACTIVE;
 use serde_json::{Value, json};
@@ -28,8 +27,8 @@ use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
 use super::notes::text;
 use super::parameter::{
-    DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STREAM_LIMIT,
-    STREAMS, VOLUMES,
+    DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STORAGE,
+    STREAM_LIMIT, STREAMS, VOLUMES, ZONE_PERCENT,
 };
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 use crate::change::release::{Mode, Release};
@@ -71,6 +70,7 @@ pub(super) static COMPARE: Question = Question {
         CHART,
         STORAGE,
         NOT_ACTIVE,
+        ZONE_PERCENT,
     ],
     runs: 0,
     supplement: |_| Supplement::default(),
@@ -88,7 +88,7 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         deployment: Deployment::of(query),
     };
     let comparison = Comparison::new([query.shape(""), query.shape("after_")], assumptions);
-    Comparison { inactive: ring_state::describe_inactive(query), ..comparison }
+    Comparison { inactive: ring_state::describe_inactive(query), condition: query.condition(), ..comparison }
 }
 
 /// The name in JSON and CSV.

@@ -9,7 +9,8 @@ use super::deployment::{Deployment, Obstacle};
 use crate::change::driver::RecordedRun;
 use crate::change::route::ChangeRoute;
 use crate::change::upgrade::SampleCache;
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::cluster::facts::LineHarm;
+use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::independent_failures::DowntimeModel;
 use crate::whatif::counting::zone_sizes::even_zone_sizes;
 use crate::whatif::load::streams::{LimitOutlook, Tenant};
@@ -77,6 +78,8 @@ pub(super) struct Comparison {
     pub(super) obstacle: Option<Obstacle>,
     /// Sentences about the ingesters that aren't ACTIVE now. All numbers are for a ring without any.
     pub(super) inactive: Option<String>,
+    /// What the headline begins with, if it rests on something unknown.
+    pub(super) condition: String,
     pub(super) limit: LimitOutlook,
     /// `None` until it is simulated.
     pub(super) runs: Option<Runs>,
@@ -98,12 +101,6 @@ impl ClusterShape {
             replication_factor: self.replication_factor,
             down_probability: down_minutes as f64 / MINUTES_PER_MONTH,
         })
-    }
-
-    /// Whether a restart takes down more than the cluster can spare.
-    pub(super) fn restart_breaks_quorum(self) -> bool {
-        let down = if self.strategy == Strategy::Rolling { self.zones } else { 1 };
-        self.spare() < Some(down)
     }
 }
 
@@ -188,9 +185,9 @@ impl Comparison {
                 ),
             });
         }
-        let loses_lines = shapes.map(|shape| deployment.loses_lines_in_restart(shape));
+        let loses_lines = shapes.map(|shape| shape.restart_lines().is_loss());
         rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
-        let hides_lines = shapes.map(|shape| deployment.hides_lines_in_restart(shape));
+        let hides_lines = shapes.map(|shape| shape.restart_lines() == LineHarm::EarlierHidden);
         if hides_lines.contains(&true) {
             let minutes = IndexIntervals::default().max_download_delay().as_secs_f64() / 60.0;
             let values = hides_lines.map(|hides| if hides { minutes } else { 0.0 });
@@ -218,6 +215,7 @@ impl Comparison {
             route,
             obstacle,
             inactive: None,
+            condition: String::new(),
             runs: None,
         }
     }
@@ -226,7 +224,7 @@ impl Comparison {
         let mut cache = SampleCache::default();
         let costs = self.shapes.map(|shape| {
             shape.spare()?;
-            typical_restart(shape, &mut cache)
+            typical_restart(shape, self.assumptions.deployment.mode, &mut cache)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {

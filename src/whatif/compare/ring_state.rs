@@ -19,7 +19,7 @@ pub(in crate::whatif) fn inactive_entries(page: &RingPage) -> Vec<(&str, Display
 }
 
 /// A sentence about them. `None` if there are none.
-pub(super) fn describe_inactive(query: &WhatIfQuery) -> Option<String> {
+pub(in crate::whatif) fn describe_inactive(query: &WhatIfQuery) -> Option<String> {
     let count = query.number_value(NOT_ACTIVE.name);
     if count == 0 {
         return None;

@@ -32,6 +32,7 @@ impl Comparison {
     /// The chart has three zones or none, and only in Distributed mode.
     pub(super) fn fits_chart(&self) -> bool {
         self.route.start.mode == self.assumptions.deployment.mode
+            && !self.assumptions.deployment.is_retired
             && self.shapes.iter().all(|shape| matches!(shape.zones, 1 | 3))
     }
 

@@ -1,6 +1,5 @@
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::ChunkStorage;
 use serde_json::json;
 
 use super::deployment::Obstacle;
@@ -8,15 +7,17 @@ use super::model::{Metric, Trend};
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
-use crate::change::release::Chart;
+use crate::change::release::{Chart, Release};
 use crate::change::route::step::{Action, Farewell, Purpose, Step};
 use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
+use crate::cluster::facts::LineHarm;
 use crate::plan::PlanRequest;
-use crate::simulator::setup::shape::ClusterShape;
+use crate::simulator::setup::shape::{ClusterShape, Storage};
 use crate::simulator::share::{Permalink, RunLink};
 use crate::snapshots::assert_snapshots;
 use crate::sweep;
+use crate::whatif::cluster::reading::read_cluster;
 use crate::whatif::load::streams::Tenant;
 use crate::whatif::respond;
 
@@ -25,7 +26,13 @@ const ASSUMED: Assumptions = Assumptions {
     tenant: Tenant { streams: 4_000, limit: 5_000 },
     streams_per_push: 1,
     down_minutes: 60,
-    deployment: Deployment { mode: Mode::Distributed, chart: None, storage: None },
+    deployment: Deployment {
+        mode: Mode::Distributed,
+        chart: None,
+        storage: None,
+        is_retired: false,
+        deletes_claims: None,
+    },
 };
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
@@ -87,15 +94,26 @@ fn the_link_of_a_route_plays_and_skips_its_waits() {
 
 #[test]
 fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
-    for (has_volumes, flushes_on_shutdown) in [(true, true), (true, false), (false, true), (false, false)] {
-        let shape = ClusterShape { has_volumes, flushes_on_shutdown, ..ClusterShape::new(3, 1) };
-        let mut script = Upgrade::restart(shape.cluster()).script();
-        script.cluster.settings.index.worst_case = true;
-        let harm = script.record(&mut |_| {}).unwrap().harm;
+    for (ingesters, storage) in
+        [(3, Storage::ObjectStore), (1, Storage::ObjectStore), (1, Storage::Filesystem)]
+    {
+        for (has_volumes, flushes_on_shutdown) in [(true, true), (true, false), (false, true), (false, false)]
+        {
+            let shape = ClusterShape {
+                has_volumes,
+                flushes_on_shutdown,
+                storage,
+                ..ClusterShape::replicated(ingesters, 1, ingesters)
+            };
+            let mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
+            let mut script = Upgrade::restart(Release::new(shape, mode).cluster(1)).script();
+            script.cluster.settings.index.worst_case = true;
+            let harm = script.record(&mut |_| {}).unwrap().harm;
 
-        assert_eq!(harm.lost_share, f64::from(shape.loses_lines_in_restart()));
-        let only_hides = harm.lost_share == 0.0 && harm.hidden.is_some_and(|hidden| hidden.has_earlier);
-        assert_eq!(only_hides, shape.hides_lines_in_restart(), "{shape:?}");
+            assert_eq!(harm.lost_share, f64::from(shape.restart_lines().is_loss()), "{shape:?}");
+            let only_hides = harm.lost_share == 0.0 && harm.hidden.is_some_and(|hidden| hidden.has_earlier);
+            assert_eq!(only_hides, shape.restart_lines() == LineHarm::EarlierHidden, "{shape:?}");
+        }
     }
 }
 
@@ -287,7 +305,8 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
         let deployment = Deployment {
             mode: Mode::ALL[prng.index(3)],
             chart: Some([Chart::Grafana, Chart::Community][prng.index(2)]),
-            storage: Some(ChunkStorage::ObjectStore),
+            storage: Some(Storage::ObjectStore),
+            ..ASSUMED.deployment
         };
         let shapes = [(); 2].map(|()| random_shape(&mut prng, 6));
         let comparison = Comparison::new(shapes, Assumptions { deployment, ..ASSUMED });
@@ -358,7 +377,7 @@ fn entries_that_are_not_active_are_named_before_any_step_but_not_in_links() {
         json!({ "id": format!("acme-{index}"), "state": state, "tokens": [index * 600_000_000] })
     };
     let ring = json!({ "shards": (0..6).map(entry).collect::<Vec<_>>() });
-    let read = source::read_cluster(&ring.to_string()).unwrap();
+    let read = read_cluster(&ring.to_string()).unwrap();
     let mut settings = read["settings"].clone();
     settings["after_ingesters"] = 4.into();
     let request = json!({ "name": "compare", "settings": settings, "ring": read["ring"] });
@@ -393,7 +412,7 @@ fn pasted_values_only_decide_the_chart_and_the_storage_that_they_state() {
         let values = format!(
             "{comment}\ndeploymentMode: SingleBinary\nsingleBinary: {{replicas: 1}}\nloki: {{{loki}}}"
         );
-        let read = source::read_cluster(&values).unwrap();
+        let read = read_cluster(&values).unwrap();
 
         assert_eq!(["chart", "storage"].map(|key| read["settings"][key].clone()), expected, "{values}");
     }
@@ -415,7 +434,7 @@ fn pasted_values_have_the_volumes_and_the_flush_of_their_charts_version() {
         ("6.46.0", "deploymentMode: SimpleScalable\nwrite: {replicas: 3}", ["simple-scalable", "on", "off"]),
         ("18.11.0", "deploymentMode: Monolithic\nsingleBinary: {replicas: 3}", ["single-binary", "on", "on"]),
     ] {
-        let read = source::read_cluster(&format!("# helm.sh/chart: loki-{version}\n{values}")).unwrap();
+        let read = read_cluster(&format!("# helm.sh/chart: loki-{version}\n{values}")).unwrap();
         assert_eq!(
             ["mode", "volumes", "flush_on_shutdown"].map(|key| read["settings"][key].clone()),
             expected
@@ -471,27 +490,23 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
     let read =
         |text: &str| serde_json::from_str::<Value>(&respond(&json!({ "read": text }).to_string())).unwrap();
     for (text, expected, assumed) in [
-        (
-            "ingester:\n  replicas: 4",
-            json!([6, 3, 3]),
-            "deploymentMode Distributed, 3 zones, replication factor 3",
-        ),
+        ("ingester:\n  replicas: 4", json!([null, null, null]), "or of the retired loki-distributed"),
         (
             "write: {replicas: 5}\nloki: {commonConfig: {replication_factor: 2}}",
             json!([5, 0, 2]),
-            "SimpleScalable",
+            "simple scalable",
         ),
         (
             "deploymentMode: Distributed\ningester: {replicas: 4, zoneAwareReplication: {enabled: false}}",
             json!([4, 0, 3]),
-            "Assumed: replication factor 3",
+            "By default: replication factor 3",
         ),
         ("loki:\n  commonConfig:\n    replication_factor: 1", json!([null, 0, 1]), "number of ingesters"),
-        ("ingester:\n  zoneAwareReplication:\n    enabled: true", json!([null, 3, 3]), "Distributed"),
+        ("ingester:\n  zoneAwareReplication:\n    enabled: true", json!([null, 3, 3]), "distributed"),
         (
             "loki:\n  loki:\n    auth_enabled: false\n  write:\n    replicas: 5\n  singleBinary:\n    replicas: 0",
             json!([5, 0, 3]),
-            "SimpleScalable",
+            "simple scalable",
         ),
         ("common:\n  replication_factor: 2", json!([null, 0, 2]), "number of ingesters"),
         (
@@ -501,8 +516,9 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
         ),
     ] {
         let answer = read(text);
-        let settings =
-            ["ingesters", "zones", "replication_factor"].map(|key| answer["settings"][key].clone());
+        let is_asked = |key| answer["unknown"].as_array().unwrap().iter().any(|it| it["setting"] == key);
+        let settings = ["ingesters", "zones", "replication_factor"]
+            .map(|key| (!is_asked(key)).then(|| &answer["settings"][key]));
         assert_eq!(json!(settings), expected, "{answer}");
         assert!(answer["note"].as_str().unwrap().contains(assumed), "{answer}");
     }
@@ -513,6 +529,6 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
 
 #[test]
 fn an_excerpt_may_have_lost_its_first_indent() {
-    let read = source::read_cluster("deploymentMode: Distributed\n  ingester:\n    replicas: 9\n").unwrap();
+    let read = read_cluster("deploymentMode: Distributed\n  ingester:\n    replicas: 9\n").unwrap();
     assert_eq!(read["settings"]["ingesters"], 9);
 }

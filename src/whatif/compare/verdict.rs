@@ -9,6 +9,7 @@ use crate::change::driver::RecordedRun;
 use crate::change::harm::{Harm, HiddenLines};
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::{Action, Purpose, Wait};
+use crate::cluster::facts::LineHarm;
 use crate::whatif::notes::{REFUSED_LINES, describe_streams};
 
 /// Texts that don't apply are empty.
@@ -104,10 +105,11 @@ fn describe_harm(opening: &str, harm: &Harm, route: &ChangeRoute) -> String {
         (false, false) => "no request fails in the simulation".into(),
     };
     let lines = match harm.hidden {
-        _ if harm.lost_share > 0.0 => {
+        _ if harm.lines == LineHarm::AllLost => "the logs on the pods’ disks are lost".into(),
+        _ if harm.lines == LineHarm::UnflushedLost => {
             format!("recent logs of {} are lost", describe_streams(harm.lost_share))
         }
-        _ if harm.is_incomplete => "the simulator couldn’t follow it to its end".into(),
+        _ if harm.lines == LineHarm::Unknown => "the simulator couldn’t follow it to its end".into(),
         Some(hidden) if hidden.is_lasting => format!(
             "queries lack recent logs of {}, and some of those are lost if you delete the volumes",
             describe_streams(hidden.share)

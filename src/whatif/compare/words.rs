@@ -2,10 +2,12 @@
 
 use ringside_engine::internal::format_short_number;
 
+use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Row, Trend};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
 use crate::change::release::Mode;
 use crate::change::route::step::{Action, Step};
+use crate::cluster::facts::LineHarm;
 use crate::draw::timeline::format_share;
 use crate::dskit::ring::push_quorum;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
@@ -115,6 +117,10 @@ pub(super) const fn describe_strategy(strategy: Strategy) -> &'static str {
 
 impl Comparison {
     pub(super) fn headline(&self) -> String {
+        self.condition.clone() + &self.describe_change()
+    }
+
+    fn describe_change(&self) -> String {
         let [now, after] = self.shapes;
         let is_factor_changed = now.replication_factor != after.replication_factor;
         let subject = match (now.ingesters != after.ingesters, now.zones != after.zones, is_factor_changed) {
@@ -125,7 +131,9 @@ impl Comparison {
             _ => "Afterwards".into(),
         };
         match after.spare() {
-            _ if self.obstacle.is_some() => "This change can cost you the logs on the pod’s disk.".into(),
+            _ if self.obstacle.is_some_and(|obstacle| obstacle != Obstacle::OldLoki) => {
+                "This change can cost you the logs on the pod’s disk.".into()
+            }
             None if now == after => "This cluster fails every push.".into(),
             None => format!("{subject}, every push fails."),
             _ if now != after => format!("{subject}, {}.", self.describe_row(&self.rows[0])),
@@ -144,7 +152,7 @@ impl Comparison {
             (_, Trend::Same, _) => "little changes".into(),
             (Metric::LostLines, Trend::Worse, _) => "every restart loses the recent logs".into(),
             (Metric::LostLines, ..) => "a restart no longer loses logs".into(),
-            (Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
+            (Metric::HiddenLines, ..) if after.restart_lines() == LineHarm::EarlierHidden => {
                 "a restart hides the recent logs".into()
             }
             (Metric::HiddenLines, ..) => "no logs stay hidden after a restart".into(),
@@ -184,7 +192,7 @@ impl Comparison {
             .inactive
             .as_ref()
             .map(|inactive| format!("{inactive} Repair that before you change anything."));
-        let loses_all_logs = self.assumptions.deployment.uses_filesystem() && !self.shapes[0].has_volumes;
+        let loses_all_logs = self.shapes[0].restart_lines() == LineHarm::AllLost;
         let storage = match self.describe_obstacle() {
             None if loses_all_logs => {
                 Some("With `filesystem` storage and no volume, any restart deletes all logs.".into())
@@ -215,7 +223,10 @@ impl Comparison {
             _ if now == after && self.asked[0].strategy != self.asked[1].strategy => {
                 "Without zones, ingesters always restart one at a time.".into()
             }
-            _ if now == after => "Change a number under After.".into(),
+            _ if now == after && now.restart_lines().is_loss() => {
+format!("Each restart {}. Change a setting under After.", now.restart_lines().predicate())
+}
+_ if now == after => "Change a number under After.".into(),
             (Metric::SpareIngesters, Trend::Worse, Some([from, to])) if spare == 0 => {
                 format!("One lost ingester is enough, so failed pushes go from {from} to {to} a month.")
             }
@@ -223,7 +234,7 @@ impl Comparison {
                 "The rollout operator avoids that: it restarts zone after zone. Choose it for After to get its steps.".into()
             }
             (Metric::LostLines, Trend::Worse, _) => "Ingesters need volumes, or a flush on shutdown.".into(),
-            (Metric::LostLines | Metric::HiddenLines, ..) if after.hides_lines_in_restart() => {
+            (Metric::LostLines | Metric::HiddenLines, ..) if after.restart_lines() == LineHarm::EarlierHidden => {
                 "Without volumes, flushed lines are hidden until their index arrives.".into()
             }
             _ => String::new(),
@@ -234,7 +245,7 @@ impl Comparison {
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
-            _ if self.route.start.mode == Mode::SingleBinary && after.hides_lines_in_restart() => {
+            _ if self.route.start.mode == Mode::SingleBinary && !self.assumptions.deployment.is_retired && after.restart_lines() == LineHarm::EarlierHidden => {
                 "The table assumes that each flush finishes, but the chart kills single binaries after 30\u{202f}s: raise \
                  `terminationGracePeriodSeconds`, or the rest is lost."
                     .into()
@@ -246,6 +257,7 @@ impl Comparison {
             Some(gain) if deciding.trend == Trend::Worse => {
                 format!("What you gain: {}.", self.describe_row(gain))
             }
+            _ if after.ingesters == 1 => "Requests fail whenever its one pod is away.".into(),
             _ if spare == 0 => "The cluster can’t lose any ingester.".into(),
             _ if now != after && now.spare() == after.spare() && now.zones == after.zones => {
                 survives("still survives")

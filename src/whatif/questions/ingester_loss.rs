@@ -18,6 +18,7 @@ use crate::whatif::counting::{loss_cases, zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
 use crate::whatif::notes::describe_lost_lines;
 use crate::whatif::parameter::FACTOR;
+use crate::whatif::parameter::STORAGE;
 use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
@@ -50,6 +51,7 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
         STREAMS_PER_PUSH,
         Parameter::new("which", "exactly these ingesters", AllowedValues::Text { offers: Vec::new }, ""),
         ZONE_SIZES,
+        STORAGE,
     ],
     runs: 0,
     supplement,
@@ -172,20 +174,21 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let model = LossModel::new(query);
     let map = &model.replica_map;
     let count = model.selected_lost_count;
+    let storage = query.shape("").storage;
     if !model.is_generic_loss {
-        return describe_lost_lines(map, model.evaluate(count).worst_loss, None).into();
+        return describe_lost_lines(map, model.evaluate(count).worst_loss, None, storage).into();
     }
     // The first pods take turns among the zones.
     let lost = (1 << count) - 1;
     if !model.is_zone_aware {
         let mean = share_without_replicas(map.ingester_count, count, map.replicas_per_stream());
-        return describe_lost_lines(map, lost, Some(mean)).into();
+        return describe_lost_lines(map, lost, Some(mean), storage).into();
     }
 
     let lost_share = |zone: &u128| f64::from((zone & lost).count_ones()) / f64::from(zone.count_ones());
     let has_copy_in_each_zone = map.replicas_per_stream() == map.zones.len();
     let mean = has_copy_in_each_zone.then(|| map.zones.iter().map(lost_share).product());
-    let mut notes = describe_lost_lines(map, lost, mean);
+    let mut notes = describe_lost_lines(map, lost, mean, storage);
     if count > 1
         && let Some(last) = notes.last_mut()
     {

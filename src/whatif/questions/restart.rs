@@ -13,18 +13,22 @@ use crate::base::time::DurationStyle;
 use crate::change::cluster::{Cluster, DISK_WORK, PodSet};
 use crate::change::driver::{ChangeRun, ChangeScript, RecordedRun};
 use crate::change::harm::Harm;
+use crate::change::release::{Mode, Release};
 use crate::change::stage::{Stage, StageEnd};
 use crate::change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
+use crate::cluster::facts::LineHarm;
 use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use crate::sim::{Command, GoDuration, SimulationError};
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
+use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
 use crate::whatif::breaking_points::describe_pushes;
 use crate::whatif::counting::replica_sets::share_without_replicas;
 use crate::whatif::counting::zone_sizes::ZONES;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
 use crate::whatif::notes::{AnswerNote, REFUSED_LINES, describe_streams};
-use crate::whatif::parameter::{FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, VOLUMES};
+use crate::whatif::parameter::{
+    FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, STORAGE, VOLUMES, ZONE_PERCENT,
+};
 use crate::whatif::supplement::Supplement;
 use crate::whatif::unit::describe_share;
 use crate::whatif::{
@@ -35,6 +39,8 @@ use crate::whatif::{
 /// The values of the `pace` parameter. The next pods restart as soon as the previous ones are Ready, or after
 /// a fixed number of seconds.
 const PACES: &[&str] = &["ready", "10", "20", "30", "45", "60", "90"];
+/// By default, one ingester is a single binary, and several run in Distributed mode.
+const MODES: &[&str] = &["default", Mode::NAMES[0], Mode::NAMES[1], Mode::NAMES[2]];
 const ZONE_COUNTS: &[&str] = &["0", "2", "3"];
 
 /// The number of seconds from a process's SIGTERM until its replacement starts, without a flush. In that time,
@@ -60,6 +66,9 @@ pub(crate) static RESTART: Question = Question {
         VOLUMES,
         FLUSH_ON_SHUTDOWN,
         HEARTBEAT_TIMEOUT,
+        STORAGE,
+        Parameter::new("mode", "mode", AllowedValues::OneOf(MODES), MODES[0]),
+        ZONE_PERCENT,
     ],
     runs: 5,
     supplement,
@@ -84,6 +93,7 @@ pub(crate) static RESTART: Question = Question {
 /// The name, the label and the values of the parameter that the chart compares.
 fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'static str]) {
     match query.text_value("pace") {
+        _ if query.shape("").deployed().ingesters == 1 => ("volumes", "volumes", &["off", "on"]),
         "ready" if query.number_value("zones") <= 1 => ("zones", "zones", ZONE_COUNTS),
         "ready" => ("how", "how they restart", Strategy::NAMES),
         _ => ("pace", "seconds to the next one", PACES),
@@ -190,12 +200,21 @@ impl RestartPlan {
 }
 
 /// What this question answers for `shape`, with the defaults for all else.
-pub(crate) fn typical_restart(shape: ClusterShape, cache: &mut SampleCache) -> Option<DataPoint> {
-    let plan = RestartPlan { shape, cluster: shape.cluster(), interval_secs: None, down_secs: 0 };
+pub(crate) fn typical_restart(shape: ClusterShape, mode: Mode, cache: &mut SampleCache) -> Option<DataPoint> {
+    let plan = RestartPlan { shape, cluster: deploy(shape, mode), interval_secs: None, down_secs: 0 };
     let runs = (1..=RESTART.runs)
         .map(|seed| Some(plan.measure(seed.into(), cache).ok()?.encode()))
         .collect::<Option<_>>()?;
     Some(DataPoint { at: String::new(), metrics: rollout_metrics(&runs) })
+}
+
+/// Only Distributed mode has zones. The last flush is assumed to finish, as in the rule for log lines.
+fn deploy(shape: ClusterShape, mode: Mode) -> Cluster {
+    let mut cluster = Release::new(shape, if shape.zones > 1 { Mode::Distributed } else { mode }).cluster(1);
+    if shape.restart_lines() == LineHarm::EarlierHidden {
+        cluster.options.deployment.termination_grace_period = GoDuration::secs(300);
+    }
+    cluster
 }
 
 /// The time is scaled up from a few pods, so seconds would look too exact.
@@ -244,18 +263,18 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
 }
 
 fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
-    let accepted = match harm.hidden {
+    let accepted = match harm.lines.max(shape.restart_lines()) {
         _ if shape.spare().is_none() => return "This cluster accepts none.".into(),
-        _ if harm.lost_share > 0.0 => format!(
-            "The unflushed lines of {} are lost. In Distributed mode, the Helm chart has no volumes by default.",
-            describe_streams(harm.lost_share)
-        ),
-        _ if harm.is_incomplete => "The simulator couldn’t follow them to the end.".into(),
-        _ if shape.hides_lines_in_restart() => format!(
-            "No accepted line is lost, but queries lack recent lines until their index arrives, up to {} after the last flush.",
+        LineHarm::AllLost => "All lines are lost, even the flushed ones, because their chunks are deleted with the pod.".into(),
+        LineHarm::UnflushedLost => format!("The unflushed lines of {} are lost.", describe_streams(harm.lost_share)),
+        LineHarm::Unknown => "The simulator couldn’t follow them to the end.".into(),
+        LineHarm::EarlierHidden if !shape.has_volumes => format!(
+            "No accepted line is lost if the flush ends within the grace period, but queries can lack recent lines until their index arrives, up to {} later.",
             DurationStyle::Short.format(IndexIntervals::default().max_download_delay())
         ),
-        Some(hidden) if hidden.has_earlier => "No accepted line is lost, but queries can lack recent lines while pods are out of the ring.".into(),
+        _ if shape.storage != Storage::ObjectStore && shape.ingesters > 1 => "No accepted line is lost, but unless the pods share one disk, queries can lack flushed lines.".into(),
+        LineHarm::EarlierHidden => "No accepted line is lost, but queries can lack recent lines while pods are out of the ring.".into(),
+        _ if shape.ingesters == 1 => "No accepted line is lost: the pod replays its WAL.".into(),
         _ => "No accepted line is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
     };
     if harm.pushes_fail.is_zero() { accepted } else { format!("{accepted} {REFUSED_LINES}") }
@@ -282,17 +301,19 @@ impl RestartPlan {
     fn from_query(query: &WhatIfQuery, axis_value: &str) -> Self {
         let axis = choose_axis(query).0;
         let value = |name: &str| if name == axis { axis_value } else { query.text_value(name) };
-        let asked = query.shape("");
+        let mut shape = ClusterShape::from_settings(&value);
         // A chart of zones shows what Kubernetes does by itself.
-        let strategy = if axis == "zones" { Strategy::Rolling } else { Strategy::named(value("how")) };
-        let shape =
-            ClusterShape { strategy, ..asked.resized(asked.ingesters, value("zones").parse().unwrap_or(0)) };
+        if axis == "zones" {
+            shape.strategy = Strategy::Rolling;
+        }
         Self::new(query, shape, value("pace"))
     }
 
     fn new(query: &WhatIfQuery, shape: ClusterShape, pace: &str) -> Self {
         let shape = shape.deployed();
-        let mut cluster = shape.cluster();
+        let usual_mode = if shape.ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
+        let mode = query.choice_index("mode").checked_sub(1).map_or(usual_mode, |index| Mode::ALL[index]);
+        let mut cluster = deploy(shape, mode);
         let replay_secs = if shape.has_volumes { query.number_value("wal_replay") as u64 } else { 0 };
         let options = &mut cluster.options;
         options.ingester.wal_replay = GoDuration::secs(replay_secs);
@@ -303,7 +324,7 @@ impl RestartPlan {
         Self {
             shape,
             cluster,
-            interval_secs: pace.parse().ok(),
+            interval_secs: if shape.ingesters == 1 { None } else { pace.parse().ok() },
             down_secs: replacement_secs(shape) + replay_secs,
         }
     }
@@ -326,6 +347,8 @@ impl RestartPlan {
             self.cluster.ingester_sets().map(|set| down_in(set) / shape.set_size() as f64).product()
         };
         match shape.aware_zones() {
+            // Without any ingester, queries fail.
+            _ if shape.ingesters == 1 => 0.0,
             _ if !self.cluster.options.lifecycler.unregister_on_shutdown => 0.0,
             0 => share_without_replicas(shape.ingesters, overlap, shape.replica_count()),
             _ => self.cluster.batches().windows(overlap).map(missing_share).fold(0.0, f64::max),
@@ -365,7 +388,10 @@ impl RestartPlan {
         let until =
             FIRST_STEP_AT.as_secs() + self.cluster.batches().len() as u64 * batch_secs + self.down_secs + 60;
         let mut spec = self.script().opening();
-        spec.title = format!("{} ingesters restart", self.shape.ingesters);
+        spec.title = match self.shape.ingesters {
+            1 => "The only pod restarts".into(),
+            count => format!("{count} ingesters restart"),
+        };
         spec.until = GoDuration::secs(until);
         // The link opens at the first try that fails.
         spec.settings.query_tries = 1;
@@ -375,8 +401,11 @@ impl RestartPlan {
     /// For example, `Restart one ingester every 30 s`.
     fn describe(&self) -> String {
         let batch = match self.shape.strategy {
+            _ if self.shape.ingesters == 1 => return "Restart the only pod".into(),
             Strategy::Rolling if self.shape.is_zone_aware => "one ingester in each zone",
             Strategy::OPERATOR_DEFAULT => "a third of a zone",
+            Strategy::ZoneAfterZone { percent: 100 } => "a whole zone",
+            Strategy::ZoneAfterZone { percent: percent @ 1.. } => &format!("{percent}\u{202f}% of a zone"),
             _ => "one ingester",
         };
         let pace =
@@ -417,9 +446,11 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
+    let lines = plan.shape.restart_lines();
     let missing_logs_note = match selected_point.value("streams_missing") {
-        _ if plan.shape.loses_lines_in_restart() => ". All unflushed logs are lost".into(),
-        _ if plan.shape.hides_lines_in_restart() => ". Recent logs are hidden for minutes".into(),
+        _ if lines == LineHarm::AllLost => ". All stored logs are lost".into(),
+        _ if lines == LineHarm::UnflushedLost => ". All unflushed logs are lost".into(),
+        _ if lines == LineHarm::EarlierHidden => ". Recent logs are hidden for minutes".into(),
         0.0 if plan.interval_secs.is_some()
             && selected_point.value("runs_with_failures") == 0.0
             && !is_safe(&samples[selected_index]) =>
@@ -440,6 +471,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
     let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
+        _ if plan.shape.ingesters == 1 => "No other pod takes over.".into(),
         (Some(_), ..) => describe_safe_interval(&points, samples),
         (None, 0, _) => {
             format!("With 3 zones, Kubernetes restarts one in each at once, and {}.", outcome_of(2))
@@ -450,10 +482,11 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         (None, ..) => format!("Without the rollout operator and OnDelete, {}.", outcome_of(0)),
     };
     let other_failure = other_failure.map(|failure| format!("{failure}, and ")).unwrap_or_default();
-    let detail = capitalize(&format!(
-        "{other_failure}all {} ingesters take {duration}. {alternative}",
-        plan.shape.ingesters
-    ));
+    let subject = match plan.shape.ingesters {
+        1 => "the restart takes".into(),
+        count => format!("all {count} ingesters take"),
+    };
+    let detail = capitalize(&format!("{other_failure}{subject} {duration}. {alternative}"));
     let interval_secs = plan.interval_secs.unwrap_or_default();
     // The time at which the most pods are down.
     let peak_secs = FIRST_STEP_AT.as_secs() + interval_secs * (plan.overlapping_batches() as u64 - 1) + 4;

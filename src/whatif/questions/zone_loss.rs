@@ -14,6 +14,7 @@ use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::example_runs::LinkedCluster;
 use crate::whatif::notes::{AnswerNote, describe_lost_lines};
 use crate::whatif::parameter::FACTOR;
+use crate::whatif::parameter::STORAGE;
 use crate::whatif::supplement::Supplement;
 use crate::whatif::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
@@ -33,6 +34,7 @@ pub(crate) static LOSE_A_ZONE: Question = Question {
         STREAMS_PER_PUSH,
         ZONE_SIZES,
         FACTOR,
+        STORAGE,
     ],
     runs: 0,
     supplement,
@@ -126,7 +128,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let (mut lost, others): (Vec<_>, Vec<_>) =
         (0..zone_of.len()).partition(|ingester| zone_of[*ingester] == 0);
     lost.extend(others.into_iter().take(extra_pods));
-    let mut notes = describe_lost_lines(&map, to_bit_set(&lost), None);
+    let mut notes = describe_lost_lines(&map, to_bit_set(&lost), None, query.shape("").storage);
     let text =
         "In Loki’s Helm chart, all three can run in one cloud zone, unless each has a `nodeSelector`.".into();
     notes.push(AnswerNote { title: "Zones are only names", text });

@@ -70,7 +70,7 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     page.navigate("whatif/lose-a-zone.html");
     page.click("#more");
     page.fill("#knobs [name=zone_sizes]", "4");
-    assert_eq!(field_value(&page, "#knobs [name=ingesters]"), "12");
+    page.wait_until("the sum of the zones", |page| field_value(page, "#knobs [name=ingesters]") == "12");
     page.click("#nav-simulate");
     page.wait_for_text("[data-testid=arrival]", "from What if: 12 ingesters · 3 zones · RF 3.");
 

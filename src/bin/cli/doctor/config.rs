@@ -90,6 +90,13 @@ impl ConfigCommand {
                 {
                     return Err(InputError::unusable(input::display_name(path), error));
                 }
+                Ok(file)
+                    if self.paths.len() == 1
+                        && file.needs_values()
+                        && let Err(error) = config::examine(&text) =>
+                {
+                    return Err(InputError::unusable(input::display_name(path), error));
+                }
                 Ok(file) => files.push(file.decoded_from(&bytes)),
                 Err(error) => {
                     let name = input::display_name(path);

@@ -21,6 +21,8 @@ const MAX_CONTEXT_LINES: usize = 2;
 pub struct Fix {
     hunks: String,
     edits: Vec<Edit>,
+    /// An unknown key that the diff may show.
+    shown_key: String,
 }
 
 /// A range of whole lines, and the text that replaces it.
@@ -72,7 +74,26 @@ impl Fix {
             hunks += &format_hunk(&lines, change, context_len, line_shift);
             line_shift += change.replacement.lines().count() as isize - (change.to - change.from) as isize;
         }
-        (!hunks.is_empty()).then_some(Self { hunks, edits })
+        (!hunks.is_empty()).then_some(Self { hunks, edits, shown_key: key.to_owned() })
+    }
+
+    /// The same fix for a part of `text`. `None` if it also edits the rest.
+    pub(crate) fn within(mut self, text: &str, part: Range<usize>) -> Option<Self> {
+        for Edit { range, .. } in &mut self.edits {
+            *range = range.start.checked_sub(part.start)?..range.end - part.start;
+        }
+        Self::new(&text[part], self.edits, &self.shown_key)
+    }
+
+    /// Where a part of the text is once the fix is applied.
+    pub(crate) fn moved(&self, part: &Range<usize>) -> Range<usize> {
+        let moved = |offset: usize, limit: usize| {
+            let earlier = self.edits.iter().filter(|edit| edit.range.start < limit);
+            earlier.fold(offset, |offset, edit| {
+                (offset + edit.replacement.len()).saturating_sub(edit.range.len())
+            })
+        };
+        moved(part.start, part.start)..moved(part.end, part.end + 1)
     }
 
     /// The unified diff for a file with this name.

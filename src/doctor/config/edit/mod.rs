@@ -84,6 +84,9 @@ impl YamlEditor<'_> {
 
     /// Removes a key and its value.
     pub(super) fn delete_entry(self, entry: &MapEntry) -> Option<Edit> {
+        if entry.span.is_empty() {
+            return None;
+        }
         let start = entry.span.start - self.indent_of(entry).filter(|_| !entry.value.is_alias)?.len();
         let end = self.tree.entry_end(entry);
         let end = self.next_line_start(end.max(1) - usize::from(self.text.get(..end)?.ends_with('\n')));

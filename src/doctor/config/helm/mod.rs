@@ -4,6 +4,8 @@
 //! Follows the chart's `templates/_helpers.tpl`, `_workload.tpl` and `validate.yaml`. Differences between
 //! chart versions, and the defaults of missing values, are in `releases.json`.
 
+pub(super) mod constraint;
+pub(super) mod retired;
 pub(super) mod updates;
 pub(super) mod versions;
 
@@ -74,9 +76,40 @@ pub(super) const LAST_WITHOUT_MODES: Version = Version::new(5, 48, 0);
 /// From this chart version on, `enabled: false` removes the pods of any component.
 const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
 
+/// Before this chart version, only the type of storage decides the mode.
+const MODE_BY_REPLICAS_SINCE: Version = Version::new(4, 5, 0);
+
+pub(super) const OBJECT_STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
+
+/// Whether the values have a key that `loki-distributed` lacks.
+pub(super) fn has_current_keys(values: Subtree<'_>) -> bool {
+    const KEYS: [&str; 11] = [
+        "deploymentMode",
+        "singleBinary",
+        "write",
+        "minio",
+        "chunksCache",
+        "rollout_operator",
+        "ingester.zoneAwareReplication",
+        "loki.commonConfig",
+        "loki.storage",
+        "loki.ingester",
+        "loki.limits_config",
+    ];
+
+    KEYS.iter().any(|key| values.entry_at(key).is_some())
+}
+
 /// Works out what the values deploy with the given chart version.
 pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> Topology {
-    let configured_mode = mode_name(values, chart_version);
+    topology_in_mode(values, chart_version, mode_name(values, chart_version))
+}
+
+pub(super) fn topology_in_mode(
+    values: Subtree<'_>,
+    chart_version: Version,
+    configured_mode: Option<&str>,
+) -> Topology {
     let mode_spec = configured_mode.and_then(|name| versions::find_mode(chart_version, name));
     let component_names = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
     let deploys = |name: &str| component_names.iter().any(|component| component == name);
@@ -111,7 +144,7 @@ pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> T
         DeploymentMode::Distributed => "ingester.replicas",
         DeploymentMode::SimpleScalable | DeploymentMode::Between => "write.replicas",
     };
-    let ingester_component = ingesters_key.trim_end_matches(".replicas");
+    let ingester_component = if has_zones { "ingester" } else { ingesters_key.trim_end_matches(".replicas") };
     Topology {
         mode,
         mode_line: values.entry_at("deploymentMode").map(|entry| entry.line),
@@ -148,7 +181,9 @@ pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Opti
         // In chart versions without `deploymentMode`, the mode follows from the replica count and the storage
         // type.
         (_, None) => {
-            let is_single = configured_replicas(values, "singleBinary")? > 0 || !has_object_store(values)?;
+            let has_replicas =
+                chart_version >= MODE_BY_REPLICAS_SINCE && configured_replicas(values, "singleBinary")? > 0;
+            let is_single = has_replicas || !has_object_store(values)?;
             Some(if is_single { "SingleBinary" } else { "SimpleScalable" })
         }
     }
@@ -157,7 +192,6 @@ pub(super) fn mode_name<'a>(values: Subtree<'a>, chart_version: Version) -> Opti
 /// Whether the storage type is an object store, which several pods can share; `None` if the type is a
 /// template.
 pub(super) fn has_object_store(values: Subtree<'_>) -> Option<bool> {
-    const OBJECT_STORES: [&str; 7] = ["s3", "gcs", "azure", "swift", "alibabacloud", "cos", "bos"];
     match get_scalar(values, "loki.storage.type") {
         Some(node) if node.is_template => None,
         Some(node) => Some(node.text().is_some_and(|store| OBJECT_STORES.contains(&store))),
@@ -209,7 +243,12 @@ pub(super) fn get_scalar<'a>(values: Subtree<'a>, path: &str) -> Option<&'a Node
 /// Returns the boolean at `path` in the Helm values, or `default` if it isn't set. `None` for a template or
 /// an invalid value.
 pub(super) fn get_bool(values: Subtree<'_>, path: &str, default: bool) -> Option<bool> {
-    get_scalar(values, path).map_or(Some(default), |node| parse_bool(node.literal()?))
+    match values.node_at(path) {
+        None => Some(default),
+        // A null removes the chart's default.
+        Some(node) if node.is_null() => Some(false),
+        Some(node) => parse_bool(node.literal()?),
+    }
 }
 
 /// Returns the paths in the values that can set a key of Loki's configuration, highest precedence first.
@@ -226,11 +265,18 @@ pub(super) fn candidate_paths(values: Subtree<'_>, key: &str) -> Vec<String> {
         "memberlist" if rest == "join_members" && !overrides_memberlist(values) => {}
         "memberlist" if overrides_memberlist(values) => paths.push(path_under("memberlistConfig")),
         "memberlist" => paths.push(path_under("extraMemberlistConfig")),
-        "common" => paths.push(path_under("commonConfig")),
-        "ruler" => paths.push(path_under("rulerConfig")),
-        _ => paths.push(path_under(section)),
+        _ => paths.push(path_under(section_name(section))),
     }
     paths
+}
+
+/// The key below `loki` that fills a section of Loki's configuration.
+pub(super) fn section_name(section: &str) -> &str {
+    match section {
+        "common" => "commonConfig",
+        "ruler" => "rulerConfig",
+        other => other,
+    }
 }
 
 /// Whether `loki.memberlistConfig` replaces the chart's own memberlist settings.

@@ -44,9 +44,6 @@ pub struct ZoneMigration {
     pub queries: bool,
 }
 
-/// From this chart version on, every component has a `strategy` value.
-const STRATEGY_KEY_SINCE: Version = Version::new(18, 5, 0);
-
 impl RolloutSettings {
     /// Reads the settings for a component, such as `write`.
     pub(crate) fn from_values(
@@ -55,22 +52,13 @@ impl RolloutSettings {
         component: &str,
         is_zoned: bool,
     ) -> Self {
-        let default_strategy = "RollingUpdate";
-        let zone_strategy = versions::zone_update_strategy(chart_version).filter(|_| component == "ingester");
-        let (strategy_key, strategy_default) = match zone_strategy {
-            _ if chart_version >= STRATEGY_KEY_SINCE => {
-                (format!("{component}.strategy.type"), default_strategy)
-            }
-            Some(strategy) if is_zoned || !strategy.value.is_empty() => {
-                (strategy.value.clone(), strategy.is.as_str())
-            }
-            _ => (String::new(), default_strategy),
-        };
+        let (section, strategy_default) = versions::strategy_key(chart_version, component, is_zoned);
+        let strategy_key = section.map(|section| format!("{section}.type")).unwrap_or_default();
         let persistence_key = match component {
             "write" => "write.persistence.volumeClaimsEnabled".to_owned(),
             other => format!("{other}.persistence.enabled"),
         };
-        let default_grace_seconds = if component == "singleBinary" { 30 } else { 300 };
+        let default_grace_seconds = versions::default_grace_secs(component) as i64;
         let read_setting = |key: &str, default: ConfigValue| chart_setting(values, key, default);
         let migration_flag = |name: &str| {
             get_bool(values, &format!("ingester.zoneAwareReplication.migration.{name}"), false) == Some(true)

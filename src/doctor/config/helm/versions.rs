@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
+use super::constraint::VersionRange;
 use crate::cluster::version::Version;
 use crate::sim::Target;
 
@@ -15,6 +16,8 @@ use crate::sim::Target;
 struct ChartTables {
     /// The newest chart version that the tables cover.
     newest: Version,
+    /// Further versions that changed a cluster's facts, and the last of Grafana's major versions.
+    milestones: Vec<Version>,
     /// The Loki version that each chart version deploys by default, oldest first.
     loki: Vec<BundledLoki>,
     /// Helm values that older chart versions ignore.
@@ -218,10 +221,39 @@ pub(crate) fn config_default(chart_version: Version, key: &str) -> Option<&'stat
     lookup_default(&TABLES.configuration, chart_version, key)
 }
 
-/// Returns the Helm value that decides how an upgrade restarts zoned ingesters, with its default. The key is
-/// empty in chart versions where it can't be set.
-pub(crate) fn zone_update_strategy(chart_version: Version) -> Option<&'static ChartDefault> {
-    TABLES.zone_updates.iter().rfind(|entry| entry.from <= chart_version)
+/// The Helm value with a component's update strategy, if this chart version has one, and its default type.
+pub(crate) fn strategy_key(
+    chart_version: Version,
+    component: &str,
+    is_zoned: bool,
+) -> (Option<String>, &'static str) {
+    const STRATEGY_KEY_SINCE: Version = Version::new(18, 5, 0);
+
+    match TABLES.zone_updates.iter().rfind(|entry| entry.from <= chart_version) {
+        _ if chart_version >= STRATEGY_KEY_SINCE => (Some(format!("{component}.strategy")), "RollingUpdate"),
+        Some(entry) if component == "ingester" && (is_zoned || !entry.value.is_empty()) => {
+            (entry.value.strip_suffix(".type").map(str::to_owned), &entry.is)
+        }
+        _ => (None, "RollingUpdate"),
+    }
+}
+
+pub(crate) fn default_grace_secs(component: &str) -> usize {
+    if component == "singleBinary" { 30 } else { 300 }
+}
+
+/// The chart versions that stand for all those in `range` which have the keys that are set, oldest first.
+pub(crate) fn candidates(range: VersionRange, is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
+    let (lower_bound, _) = version_bounds(is_set, mode);
+    let min = if range.contains(lower_bound) { lower_bound } else { range.min };
+    let mut versions: Vec<_> =
+        versions_with_changes().chain(TABLES.milestones.clone()).chain([TABLES.newest]).collect();
+    versions.retain(|version| min < *version && *version <= range.max);
+    if min > Version::default() || versions.is_empty() {
+        versions.push(min);
+    }
+    versions.sort();
+    versions
 }
 
 /// Whether a chart version rejects values for the given reason.

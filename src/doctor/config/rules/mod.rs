@@ -8,6 +8,7 @@
 mod addresses;
 mod chart;
 pub(super) mod chart_doubts;
+pub(super) mod cluster;
 pub(super) mod health;
 mod heartbeat;
 mod join;

@@ -14,7 +14,9 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     if context.file.has_config_template {
         findings.push(context.finding_for("CONFIG-TEXT", "loki.config", &[]));
     }
-    if let count @ 2.. = context.file.tree.non_empty_documents().len() {
+    if let count @ 2.. = context.file.tree.non_empty_documents().len()
+        && context.file.startup.files.len() <= 1
+    {
         findings.push(build_finding("DOCUMENTS", None, &[("count", &count)]));
     }
 }

@@ -35,9 +35,9 @@ pub(crate) fn qualify(context: &RuleContext<'_>, findings: &mut Vec<ConfigFindin
     }
 }
 
-/// Reports a setup that starts fewer processes than a push needs.
+/// Reports a setup that starts fewer ingesters than a push needs.
 pub(super) fn check_process_count(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    let count = context.file.startup.process_count?;
+    let count = context.file.startup.ingester_count.filter(|count| *count > 0)?;
     let is_too_few = count < push_quorum(context.replication_factor()?);
     (is_too_few && joins_only_own_setup(context))
         .then(|| context.finding_for("RF-REPLICAS/processes", super::FACTOR_KEY, &[("found", &count)]))

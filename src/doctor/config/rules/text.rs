@@ -11,7 +11,8 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     if let ConfigFlavour::Sibling(product) = file.flavour {
         findings.push(build_finding("OTHER-PRODUCT", None, &[("name", &product.name())]));
     }
-    findings.extend(file.legacy_chart.map(|name| build_finding("CHART-OLD", None, &[("name", &name)])));
+    findings
+        .extend(file.retired_chart.map(|chart| build_finding("CHART-OLD", None, &[("name", &chart.name)])));
     findings
         .extend(file.excerpt_section.map(|name| build_finding("CONFIG-PART", None, &[("section", &name)])));
     findings.extend(check_redacted_lines(context));

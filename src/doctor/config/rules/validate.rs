@@ -13,14 +13,15 @@ pub(super) const VALIDATE_YAML_URL: &str =
 /// error, under its name in `CHECKS`.
 type ValidationCheck = fn(&RuleContext<'_>) -> Option<ConfigFinding>;
 
-const CHECKS: [(&str, ValidationCheck); 8] = [
+const CHECKS: [(&str, ValidationCheck); 9] = [
     ("config", check_top_level_config),
     ("disk", check_object_store),
     ("modes", check_conflicting_modes),
     ("scalers", check_autoscalers),
     ("two schemas", check_conflicting_schemas),
     ("no schema", check_missing_schema),
-    ("buckets", check_bucket_names),
+    ("buckets", check_bucket_section),
+    ("bucket names", check_bucket_names),
     ("budgets", check_max_unavailable),
 ];
 
@@ -173,6 +174,14 @@ fn check_missing_schema(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         .then(|| build_finding("CHART-SCHEMA/none", None, &[]))
 }
 
+/// Older charts take any names, and only fail if there are none.
+fn check_bucket_section(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    if helm::get_scalar(context.file.values(), "loki.storage.bucketNames").is_some() {
+        return None;
+    }
+    check_bucket_names(context)
+}
+
 fn check_bucket_names(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let file = context.file;
     let needs_no_buckets = file.has_config_template
@@ -225,7 +234,7 @@ mod tests {
         for (reason, _) in CHECKS {
             assert!(
                 versions::rejects(versions::newest_chart_version(), reason)
-                    || versions::rejects(Version::new(6, 55, 0), reason),
+                    || [44, 55].into_iter().any(|minor| versions::rejects(Version::new(6, minor, 0), reason)),
                 "{reason}"
             );
         }

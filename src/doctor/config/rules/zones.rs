@@ -2,7 +2,7 @@
 
 use super::{RuleContext, TemplateArgs};
 
-use crate::doctor::config::{ConfigFinding, RolloutSettings};
+use crate::doctor::config::ConfigFinding;
 
 /// The number of zones that the Helm chart deploys.
 const CHART_ZONE_COUNT: usize = 3;
@@ -31,9 +31,7 @@ fn check_zone_routing(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 /// Reports an update strategy with which an upgrade restarts one ingester in every zone at once, or never
 /// restarts any.
 fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
-    context.topology().filter(|topology| topology.has_zones)?;
-    let rollout =
-        RolloutSettings::from_values(context.file.values(), context.file.chart_version, "ingester", true);
+    let rollout = &context.topology().filter(|topology| topology.has_zones)?.updates;
     let (key, strategy) = (rollout.strategy.key.as_str(), rollout.strategy.value.as_text()?);
     let has_operator = rollout.operator.value.as_bool();
     let line_key = context.key_with_line("ingester.replicas", "deploymentMode");
@@ -52,13 +50,6 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             // A push fails if two of its three replicas are on restarting pods.
             Some(count) => format!("pushes fail for {} of the streams", format_failing_share(count)),
         };
-    let keeps_logs = context.is_true("ingester.wal.flush_on_shutdown")
-        || rollout.persistence.value.as_bool() != Some(false);
-    let data_loss_note = if keeps_logs {
-        ""
-    } else {
-        " Logs that they haven’t flushed are lost, because their volumes are deleted with the pods."
-    };
     let operator_note = if has_operator {
         " The rollout operator doesn’t help here: it only handles OnDelete."
     } else {
@@ -72,7 +63,6 @@ fn check_rollout_strategy(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let args: &TemplateArgs<'_> = &[
         ("key", &key),
         ("streams", &push_failure_text),
-        ("lost", &data_loss_note),
         ("skips", &operator_note),
         ("ignored", &ignored_note),
     ];

@@ -1,11 +1,10 @@
 //! Finds out when a text is not all that Helm gets, so that the cluster can't be derived from it.
 
 use super::file::ConfigFile;
-use super::product::LEGACY_CHARTS;
 use crate::cluster::version::Version;
-use crate::doctor::config::edit::changes::may_be_secret;
+use crate::doctor::config::helm::retired::RETIRED_CHARTS;
 use crate::doctor::config::helm::{self, versions};
-use crate::doctor::config::syntax::yaml::{MapEntry, Node};
+use crate::doctor::config::syntax::yaml::Node;
 use crate::doctor::config::value::parse_bool;
 use crate::doctor::config::{ConfigError, ConfigFlavour};
 
@@ -24,19 +23,6 @@ pub(crate) enum BlindSpot {
     Template,
 }
 
-/// The keys with which Flux, Argo CD, Kustomize and K3s add values from elsewhere.
-const LAYER_KEYS: [&str; 9] = [
-    "valuesFrom",
-    "valuesFiles",
-    "valueFiles",
-    "parameters",
-    "fileParameters",
-    "valuesFile",
-    "additionalValuesFiles",
-    "valuesSecrets",
-    "set",
-];
-
 /// From this chart version on, values must have a schema.
 const SCHEMA_REQUIRED_SINCE: Version = Version::new(6, 0, 0);
 
@@ -49,13 +35,17 @@ impl BlindSpot {
         };
         let is_about_loki = text.to_lowercase().contains("loki");
         let is_other_chart =
-            text.contains("LokiStack") || LEGACY_CHARTS.iter().any(|chart| text.contains(chart));
+            text.contains("LokiStack") || RETIRED_CHARTS.iter().any(|chart| text.contains(chart.name));
         let names_chart = match error {
-            ConfigError::OldChart { .. } => return Some(Self::OtherChart),
             ConfigError::Wrapped { .. } => true,
-            ConfigError::Other { .. } => {
-                has_line(&["dependencies:", "chart:", "helmCharts:", "resource \"helm_release\""])
-            }
+            ConfigError::Other { .. } | ConfigError::Named { .. } => has_line(&[
+                "dependencies:",
+                "chart:",
+                "chartRef:",
+                "helm:",
+                "helmCharts:",
+                "resource \"helm_release\"",
+            ]),
             _ if !error.is_syntax() => return None,
             _ if has_line(&["resource \"helm_release\""]) => true,
             _ => return has_line(&["{{", "{%", "%{"]).then_some(Self::Template),
@@ -99,11 +89,6 @@ impl<'a> ChartValues<'a> {
             && self.text_at(path) != Some("0")
     }
 
-    /// The line of a key, counted from 1.
-    pub(crate) fn line_of(&self, path: &str) -> Option<usize> {
-        self.0.entry_at(path).map(|entry| entry.line)
-    }
-
     /// Whether a key of Loki's configuration is set to anything but `false`, wherever the text has it.
     pub(crate) fn is_switched_on(&self, key: &str) -> bool {
         self.0.explicit_node(key).and_then(Node::text).is_some_and(|text| parse_bool(text) != Some(false))
@@ -124,7 +109,7 @@ impl<'a> ChartValues<'a> {
         } else if self.0.tree.has_template_branches {
             Some(BlindSpot::Template)
         } else {
-            self.named_layer().map(BlindSpot::NamedLayer)
+            self.0.layering.unread.iter().find_map(|unread| unread.field).map(BlindSpot::NamedLayer)
         }
     }
 
@@ -148,54 +133,10 @@ impl<'a> ChartValues<'a> {
         let is_object = has_top_key("kind") || has_top_key("services");
         let is_loki_stack = documents().any(|root| file.tree.own_text(root, "kind") == Some("LokiStack"));
         let is_other_wrapper = match file.flavour {
-            ConfigFlavour::Helm => file.chart.name.as_ref().is_some_and(|name| !name.contains("loki")),
+            ConfigFlavour::Helm => file.chart.is_foreign(),
             // Loki's own configuration is only nested in values if they are for another chart.
             _ => !file.root_path.is_empty() && (!is_object || file.root_path.contains("values")),
         };
-        file.legacy_chart.is_some() || is_loki_stack || is_other_wrapper
-    }
-
-    /// The first key that adds values from elsewhere, in a mapping that leads to the values.
-    fn named_layer(&self) -> Option<&'static str> {
-        let tree = &self.0.tree;
-        let is_terraform_set =
-            |line: &str| ["set {", "set = ["].iter().any(|start| line.trim_start().starts_with(start));
-        let outside =
-            [self.0.text.get(..self.0.parsed_range.start), self.0.text.get(self.0.parsed_range.end..)];
-        for line in outside.into_iter().flatten().flat_map(str::lines) {
-            if is_terraform_set(line) {
-                return Some("set");
-            } else if line.contains("file(") {
-                return Some("values");
-            }
-        }
-        let mut inner = self.0.root;
-        // The values may be those of a subchart, so the wrapper can be two levels up.
-        for _ in 0..2 {
-            let holds_inner = |entry: &MapEntry| entry.value.node == inner && !entry.value.is_alias;
-            let wrapper = (0..tree.len()).find(|map| tree.node(*map).entries().iter().any(holds_inner))?;
-            let adds_values =
-                |key: &&str| tree.own_entry(wrapper, key).is_some_and(|entry| self.adds_values(entry));
-            if let Some(key) = LAYER_KEYS.into_iter().find(adds_values) {
-                return Some(key);
-            }
-            inner = wrapper;
-        }
-        None
-    }
-
-    fn adds_values(&self, layer: &MapEntry) -> bool {
-        let tree = &self.0.tree;
-        let node = tree.node(layer.value.node);
-        // Flux can fill in single values. Credentials and bucket names don't shape the cluster.
-        let is_credential = |item: usize| {
-            let path = tree.own_text(item, "targetPath");
-            path.is_some_and(|path| {
-                may_be_secret(path) || path.contains(".storage") && !path.ends_with(".type")
-            })
-        };
-        let has_only_credentials =
-            !node.items().is_empty() && node.items().iter().all(|item| is_credential(item.node));
-        node.is_filled() && !has_only_credentials && self.0.applied_parameters != Some(layer.value.node)
+        file.retired_chart.is_some() || is_loki_stack || is_other_wrapper
     }
 }

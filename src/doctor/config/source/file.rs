@@ -4,18 +4,20 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use super::product::{CHART_BEFORE_V3, LEGACY_CHARTS};
 use super::startup::Startup;
 use super::wrapper::{ChartRef, ConfigLocation};
-use super::{layers, product, recognise, wrapper};
+use super::{product, recognise, wrapper};
 use crate::base::redact::redact;
 use crate::base::text::format_list;
 use crate::cluster::version::Version;
+use crate::doctor::config::helm::retired::{self, RETIRED_CHARTS, RetiredChart};
 use crate::doctor::config::helm::{Topology, versions};
+use crate::doctor::config::release::documents::{Documents, SourceFile};
+use crate::doctor::config::release::layers::{Layering, Unread};
 use crate::doctor::config::syntax::error::MAX_BYTES;
-use crate::doctor::config::syntax::paste;
 use crate::doctor::config::syntax::repair::{self, Repair};
 use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, Subtree, YamlTree};
+use crate::doctor::config::syntax::{paste, terraform};
 use crate::doctor::config::{ConfigError, ConfigFlavour, helm};
 
 #[derive(Debug)]
@@ -39,8 +41,10 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) has_config_template: bool,
     /// Whether the rest of the configuration is in another file.
     pub(crate) is_partial: bool,
-    /// The list of Argo CD's `parameters`, if they were merged into the values.
-    pub(crate) applied_parameters: Option<NodeId>,
+    /// The merged values of a Helm chart. For the current chart, that is `root`.
+    pub(crate) chart_values: Option<NodeId>,
+    pub(crate) layering: Layering,
+    pub(crate) own_config: Option<OwnConfig<'a>>,
     /// The dotted path to `root`, if it is nested in another document.
     pub(crate) root_path: String,
     /// The chart and its version, if the text names them.
@@ -49,15 +53,26 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) chart_version: Version,
     /// Loki's version, if the text reveals it: in the values, or in an image or label around the configuration.
     pub(crate) loki_version: Option<(u32, u32)>,
-    /// The legacy chart that the values are for, if any. Only Loki's configuration in such values is
-    /// examined.
-    pub(crate) legacy_chart: Option<&'static str>,
+    /// With one, `root` is Loki's configuration within the values, so that no rule names the current chart's keys.
+    pub(crate) retired_chart: Option<&'static RetiredChart>,
     /// The section that the text is an excerpt of, if it is not a whole configuration.
     pub(crate) excerpt_section: Option<&'static str>,
 }
 
+/// A `loki.config` that replaces the chart's template.
+#[derive(Debug)]
+pub(crate) struct OwnConfig<'a> {
+    pub(crate) source: &'a str,
+    /// Its literal lines. `None` if they can't be read.
+    pub(crate) root: Option<NodeId>,
+}
+
 impl<'a> ConfigFile<'a> {
     pub(crate) fn parse(text: &'a str) -> Result<Self, ConfigError> {
+        Self::read(text, &Startup::default())
+    }
+
+    pub(crate) fn read(text: &'a str, startup: &Startup) -> Result<Self, ConfigError> {
         let start = text.trim_start_matches('\u{feff}').trim_start();
         let starts_with =
             |prefix: &str| start.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
@@ -68,18 +83,23 @@ impl<'a> ConfigFile<'a> {
             return Err(ConfigError::TooLarge { bytes: text.len() });
         }
         let clean_text = paste::strip_markup(text);
-        Self::parse_blocks(text, &clean_text).or_else(|error| match paste::strip_prose(&clean_text) {
-            Some(stripped) if error.is_syntax() => Self::parse_blocks(text, &stripped)
-                .map(|file| Self { has_prose: true, ..file })
-                .map_err(|_| error),
-            _ => Err(error),
+        if startup.files.len() > 1 || terraform::has_release(text) {
+            return Self::parse_range(text, &clean_text, 0..text.len(), startup);
+        }
+        Self::parse_blocks(text, &clean_text, startup).or_else(|error| {
+            match paste::strip_prose(&clean_text) {
+                Some(stripped) if error.is_syntax() => Self::parse_blocks(text, &stripped, startup)
+                    .map(|file| Self { has_prose: true, ..file })
+                    .map_err(|_| error),
+                _ => Err(error),
+            }
         })
     }
 
-    fn parse_blocks(text: &'a str, clean_text: &str) -> Result<Self, ConfigError> {
+    fn parse_blocks(text: &'a str, clean_text: &str, startup: &Startup) -> Result<Self, ConfigError> {
         let mut errors = Vec::new();
         for range in paste::candidate_blocks(clean_text) {
-            match Self::parse_range(text, clean_text, range) {
+            match Self::parse_range(text, clean_text, range, startup) {
                 Ok(file) => return Ok(file),
                 Err(error) => errors.push(error),
             }
@@ -90,70 +110,124 @@ impl<'a> ConfigFile<'a> {
         Err(errors.into_iter().min_by_key(is_no_config).unwrap_or(ConfigError::Empty))
     }
 
-    fn parse_range(text: &'a str, clean_text: &str, range: Range<usize>) -> Result<Self, ConfigError> {
-        let mut tree = YamlTree::parse(clean_text, range.clone())?;
-        let first_document = *tree.non_empty_documents().first().ok_or(ConfigError::Empty)?;
-        let embedded_error = wrapper::expand_embedded_yaml(&mut tree, clean_text);
+    fn parse_range(
+        text: &'a str,
+        clean_text: &str,
+        range: Range<usize>,
+        startup: &Startup,
+    ) -> Result<Self, ConfigError> {
+        let whole = [SourceFile { name: String::new(), range: range.clone() }];
+        let files = if startup.files.len() > 1 { &startup.files[..] } else { &whole };
+        let mut documents = Documents::parse(clean_text, files)?;
+        let named_chart = startup.chart.clone().unwrap_or_else(|| ChartRef::from_text(text));
+        let release = locate_release(&mut documents, clean_text, files, &named_chart)?;
+        let Documents { mut tree, embedded_error, .. } = documents;
+
         let mut excerpt_section = None;
-        let location = wrapper::find_config(&tree).or_else(|| {
-            excerpt_section = recognise::detect_excerpt_section(&tree, first_document);
-            let root = tree.wrap_in_path(first_document, excerpt_section?);
-            Some(ConfigLocation::unwrapped(root, ConfigFlavour::Loki))
-        });
-        let Some(ConfigLocation { mut root, mut flavour, path, mut chart }) = location else {
-            return Err(embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first_document)));
-        };
-        let chart_from_text =
-            ChartRef::from_oci_repository(&tree).unwrap_or_else(|| ChartRef::from_text(text));
-        chart.name = chart.name.or(chart_from_text.name);
-        chart.version = chart.version.or(chart_from_text.version);
-        let has_top_key = |key| tree.own_entry(first_document, key).is_some();
-        let is_chart_before_v3 = path == "config" && (has_top_key("persistence") || has_top_key("image"));
-        let named_legacy_chart = LEGACY_CHARTS.into_iter().find(|name| chart.name.as_deref() == Some(*name));
-        let mut legacy_chart = if is_chart_before_v3 { Some(CHART_BEFORE_V3) } else { named_legacy_chart };
-        let mut applied_parameters = None;
-        if flavour == ConfigFlavour::Helm {
-            layers::merge_documents(&mut tree, root);
-            applied_parameters = layers::apply_parameters(&mut tree, root);
-            root = subchart_values(&tree, root).unwrap_or(root);
-            legacy_chart = legacy_chart.or_else(|| product::detect_legacy_chart(&tree, root));
-            if let Some(name) = legacy_chart {
-                root = config_in_legacy_values(&tree, root).ok_or(ConfigError::OldChart { name })?;
-                flavour = ConfigFlavour::Loki;
+        let (location, layering) = match release {
+            Some(release) => release,
+            None if let Some(location) = wrapper::find_config(&tree) => {
+                let unread = wrapper::find_layer_key(&tree, location.root).map(Unread::of_field);
+                (location, Layering { unread: Vec::from_iter(unread), ..Layering::default() })
             }
-        }
-        // These charts merge the settings into a configuration of their own.
-        let is_merged =
-            legacy_chart.is_some_and(|name| name != "loki-distributed" || tree.get(root, "server").is_none());
+            None => {
+                let first = *tree.non_empty_documents().first().ok_or(ConfigError::Empty)?;
+                excerpt_section = recognise::detect_excerpt_section(&tree, first);
+                let error = || embedded_error.unwrap_or_else(|| unrecognised_error(&tree, first));
+                let section = excerpt_section.ok_or_else(error)?;
+                (
+                    ConfigLocation::unwrapped(tree.wrap_in_path(first, section), ConfigFlavour::Loki),
+                    Layering::default(),
+                )
+            }
+        };
+        let chart = location.chart.or(named_chart);
         let mut file = Self {
             repair: find_repair(text, clean_text, range.clone()),
-            startup: Startup::default(),
+            startup: startup.clone(),
             text,
+            // Of Terraform, only a heredoc is YAML.
+            parsed_range: if terraform::has_release(text) {
+                heredoc_range(&tree, location.root, text)
+            } else {
+                range
+            },
             tree,
-            parsed_range: range,
             has_prose: false,
-            root,
-            flavour,
+            root: location.root,
+            flavour: location.flavour,
             topology: None,
             flags: super::flags::names_in_comment(text),
             has_config_template: false,
-            is_partial: excerpt_section.is_some() || is_merged,
-            applied_parameters,
-            root_path: path,
+            is_partial: excerpt_section.is_some(),
+            chart_values: None,
+            layering,
+            own_config: None,
+            root_path: location.path,
+            retired_chart: chart.name.as_ref().and_then(|name| retired::find(name, chart.version)),
             chart,
             chart_version: versions::newest_chart_version(),
             loki_version: wrapper::find_loki_version(text),
-            legacy_chart,
             excerpt_section,
         };
-        if flavour == ConfigFlavour::Helm {
-            file.read_chart_settings();
+        if file.flavour == ConfigFlavour::Helm {
+            file.find_chart();
+            match file.retired_chart {
+                Some(chart) => file.read_retired_settings(chart),
+                None => file.read_chart_settings(),
+            }
         }
+        file.loki_version = startup.version.or(file.loki_version);
         Ok(file)
     }
 
-    pub(crate) fn started_with(self, startup: &Startup) -> Self {
-        Self { loki_version: startup.version.or(self.loki_version), startup: startup.clone(), ..self }
+    /// Goes from the values of a wrapper chart to those of Loki's, and tells by their keys which chart that is.
+    fn find_chart(&mut self) {
+        // A chart that an installer names gets the values as they are, even if they were meant for another.
+        let is_named = self.retired_chart.is_some() || self.chart.name.as_deref() == Some("loki");
+        let section_of = |chart: &'static RetiredChart| Some((chart, self.entry_at(chart.name)?.value.node));
+        if let Some((chart, section)) = RETIRED_CHARTS.into_iter().find_map(section_of) {
+            self.root = section;
+            self.retired_chart = Some(chart);
+        } else {
+            self.root = subchart_values(&self.tree, self.root).unwrap_or(self.root);
+            let detected = product::detect_retired_chart(self.values());
+            if !is_named || self.chart.version.is_none() && detected == Some(&retired::LOKI_2) {
+                self.retired_chart = self.retired_chart.or(detected);
+            }
+        }
+        self.chart_values = Some(self.root);
+    }
+
+    fn read_retired_settings(&mut self, chart: &RetiredChart) {
+        let own_config = if chart.sections.is_empty() { None } else { self.entry_at("loki.config") };
+        let own_config =
+            own_config.map(|entry| entry.value.node).filter(|id| self.tree.node(*id).is_filled());
+        let settings = self.entry_at(chart.settings).map(|entry| entry.value.node);
+        let sections = [own_config, settings].into_iter().flatten();
+        let mut sections = sections.filter(|section| !self.tree.node(*section).entries().is_empty());
+        let section = sections.next();
+
+        // The chart merges all else into a configuration of its own.
+        self.is_partial = section.is_none() || section != own_config || sections.next().is_some();
+        self.root = section.unwrap_or_else(|| self.tree.push(Node::empty_map(1)));
+        self.flavour = ConfigFlavour::Loki;
+        self.own_config = own_config.map(|id| self.parse_own_config(id));
+    }
+
+    /// People copy the chart's template, and edit its literal lines.
+    fn parse_own_config(&mut self, id: NodeId) -> OwnConfig<'a> {
+        let node = self.tree.node(id).clone();
+        let source = self.text.get(node.span.clone()).unwrap_or_default();
+        let range = wrapper::block_range(&node, self.text);
+        let copy = self.tree.push(node);
+        if let Some(range) = range {
+            let had_branches = self.tree.has_template_branches;
+            // What doesn't parse stays a text.
+            let _ = self.tree.graft(copy, self.text, range);
+            self.tree.has_template_branches = had_branches;
+        }
+        OwnConfig { source, root: self.tree.node(copy).is_map().then_some(copy) }
     }
 
     /// Whether the values began as a copy of the chart's own values.yaml.
@@ -175,7 +249,19 @@ impl<'a> ConfigFile<'a> {
             config.filter(|node| node.text().is_some()).and_then(|node| self.text.get(node.span.clone()));
         let is_copy_of_defaults = source.is_some_and(is_charts_own_template);
         self.has_config_template = source.is_some() && !is_copy_of_defaults;
-        let guess = || helm::guess_chart_version(self.values(), is_copy_of_defaults);
+        let literal = self
+            .entry_at("loki.config")
+            .map(|entry| entry.value.node)
+            .filter(|id| self.tree.node(*id).is_map());
+        if self.has_config_template || literal.is_some() {
+            self.own_config = Some(OwnConfig { source: "", root: literal });
+        }
+        if let Some(version) = self.startup.chart_version {
+            self.chart = self.chart.clone().or(ChartRef::default().with_version(version));
+        }
+        let range = self.chart.range;
+        let guess =
+            || helm::guess_chart_version(self.values(), is_copy_of_defaults).clamp(range.min, range.max);
         self.set_chart_version(self.chart.version.unwrap_or_else(guess));
         self.flags = helm::extra_arg_names(self.values());
     }
@@ -269,10 +355,59 @@ fn subchart_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
     (has_mode || has_any(nested, &["loki"])).then_some(nested)
 }
 
-fn config_in_legacy_values(tree: &YamlTree, root: NodeId) -> Option<NodeId> {
-    let paths = ["loki.config", "config", "loki.structuredConfig"];
-    let entries = paths.iter().filter_map(|path| tree.find(root, path));
-    entries.map(|entry| entry.value.node).find(|node| recognise::detect_flavour(tree, *node).is_some())
+/// Merges the layers of values. `None` if the text has neither plain values nor an installer of Loki's chart.
+fn locate_release(
+    documents: &mut Documents,
+    text: &str,
+    files: &[SourceFile],
+    named_chart: &ChartRef,
+) -> Result<Option<(ConfigLocation, Layering)>, ConfigError> {
+    if files.len() == 1 {
+        let tree = &documents.tree;
+        let first = documents.first_values();
+        // Values for these charts may have no key that gives them away.
+        let is_retired =
+            named_chart.name.as_ref().is_some_and(|name| retired::find(name, named_chart.version).is_some());
+        let is_values = |tree: &YamlTree, root| {
+            recognise::is_chart_values(tree, root)
+                || is_retired && recognise::detect_flavour(tree, root).is_none()
+        };
+        if !documents.has_installer() && !first.is_some_and(|root| is_values(tree, root)) {
+            if terraform::has_release(text) {
+                return Err(ConfigError::Other {
+                    found: "no helm_release in it names Loki’s chart".into()
+                });
+            }
+            return Ok(None);
+        }
+        documents.retain_values(is_values);
+    }
+
+    let merged = documents.merge(text, &files.iter().map(|file| &*file.name).collect::<Vec<_>>());
+    let has_defaults =
+        merged.chart.name.as_ref().is_some_and(|name| retired::find(name, merged.chart.version).is_some());
+    let root = match (merged.root, merged.layering.unread.first()) {
+        (_, Some(_)) if let Some(error) = documents.embedded_error.take() => return Err(error),
+        (Some(root), _) => root,
+        (None, Some(unread)) => {
+            return Err(ConfigError::Named { path: unread.name.clone(), line: unread.line.unwrap_or(1) });
+        }
+        (None, None) if has_defaults || terraform::has_release(text) => {
+            documents.tree.push(Node::empty_map(1))
+        }
+        (None, None) => return Ok(None),
+    };
+    let path = if terraform::has_release(text) { String::new() } else { merged.place.to_owned() };
+    Ok(Some((
+        ConfigLocation { root, flavour: ConfigFlavour::Helm, path, chart: merged.chart },
+        merged.layering,
+    )))
+}
+
+fn heredoc_range(tree: &YamlTree, root: NodeId, text: &str) -> Range<usize> {
+    let span = &tree.node(root).span;
+    let blocks = if span.is_empty() { Vec::new() } else { paste::candidate_blocks(text) };
+    blocks.into_iter().find(|block| block.start > 0 && block.contains(&span.start)).unwrap_or_default()
 }
 
 fn unrecognised_error(tree: &YamlTree, root: NodeId) -> ConfigError {

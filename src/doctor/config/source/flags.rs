@@ -119,7 +119,7 @@ pub(super) fn uncommented_lines(text: &str) -> impl Iterator<Item = (&str, usize
 
 /// Finds anything that looks like a Go flag, `-a.b=c` or `--a.b c`, in the parts of a command. Each part comes with
 /// its line.
-pub(super) fn scan_command<'a>(parts: impl IntoIterator<Item = (&'a str, usize)>) -> Vec<Flag> {
+pub(crate) fn scan_command<'a>(parts: impl IntoIterator<Item = (&'a str, usize)>) -> Vec<Flag> {
     let is_separator = |c: char| c.is_whitespace() || matches!(c, '"' | '\'' | '[' | ']' | '`');
     let words =
         parts.into_iter().flat_map(|(part, line)| part.split(is_separator).map(move |word| (word, line)));

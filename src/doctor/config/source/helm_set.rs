@@ -1,4 +1,4 @@
-//! Reads Helm values that are passed individually: in Terraform's `set` blocks, or with `helm --set`.
+//! Reads Helm values that are passed individually, with `helm --set`.
 
 use std::collections::BTreeMap;
 
@@ -9,10 +9,8 @@ const MAX_VALUES: usize = 1000;
 
 /// Collects the values in a text and converts them to YAML.
 pub(crate) fn parse(text: &str) -> Option<CommandLine> {
-    let assignments =
-        if text.contains("helm_release") { terraform_set_blocks(text) } else { helm_set_arguments(text) };
     let mut values_by_path = BTreeMap::new();
-    for (name, value, line) in assignments.into_iter().take(MAX_VALUES) {
+    for (name, value, line) in helm_set_arguments(text).into_iter().take(MAX_VALUES) {
         // Paths with list indexes are skipped, as they are never ring settings.
         let path: Vec<_> = name.split('.').collect();
         if name.chars().all(is_name_char) && path.iter().all(|key| !key.is_empty()) {
@@ -24,23 +22,6 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     values_by_path
         .retain(|path, _| !paths.iter().any(|other| other.len() > path.len() && other.starts_with(path)));
     (!values_by_path.is_empty()).then(|| CommandLine::from_settings(&values_by_path))
-}
-
-/// Returns (name, value, line) for each `name = "a.b"` and the `value = "c"` after it.
-fn terraform_set_blocks(text: &str) -> Vec<(&str, &str, usize)> {
-    let (mut assignments, mut name) = (Vec::new(), None);
-    for (index, line) in text.lines().enumerate().filter(|(_, line)| !line.trim_start().starts_with('#')) {
-        for part in line.split([',', '{', '}', '[', ']']) {
-            let Some((key, value)) = part.split_once('=') else { continue };
-            let value = value.trim().trim_matches('"');
-            match key.trim() {
-                "name" => name = Some(value),
-                "value" => assignments.extend(name.take().map(|name| (name, value, index + 1))),
-                _ => {}
-            }
-        }
-    }
-    assignments
 }
 
 /// Returns (name, value, line) for each pair in `--set a.b=c,d=e`.
@@ -74,15 +55,8 @@ mod tests {
     #[test]
     fn individual_values_are_converted_to_yaml() {
         let expected = "loki:\n  commonConfig:\n    replication_factor: 2\nwrite:\n  replicas: 3\n";
-        for text in [
-            "resource \"helm_release\" \"loki\" {\n  chart = \"loki\"\n  set {\n    name  = \"write.replicas\"\n    value = 3\n  }\n  \
-             set {\n    name = \"loki.commonConfig.replication_factor\"\n    value = \"2\"\n  }\n}\n",
-            "resource \"helm_release\" \"loki\" {\n  set = [{ name = \"write.replicas\", value = 3 },\n    { name = \
-             \"loki.commonConfig.replication_factor\", value = 2 }]\n}\n",
-            "helm install loki grafana/loki --set write.replicas=3 \\\n  --set=loki.commonConfig.replication_factor=2\n",
-        ] {
-            assert_eq!(parse_to_yaml(text).as_deref(), Some(expected), "{text}");
-        }
+        let text = "helm install loki grafana/loki --set write.replicas=3 \\\n  --set=loki.commonConfig.replication_factor=2\n";
+        assert_eq!(parse_to_yaml(text).as_deref(), Some(expected));
         assert_eq!(parse_to_yaml("helm install loki grafana/loki --values loki.yaml"), None);
         assert_eq!(parse_to_yaml("helm install x --set 'a[0].b=1' --set a..b=2"), None);
     }

@@ -1,8 +1,10 @@
 //! Recognises configurations that resemble Loki's but have different keys: those of Grafana's other
-//! databases, and of Loki's legacy charts.
+//! databases, and of Loki's retired charts.
 
+use crate::doctor::config::helm::has_current_keys;
+use crate::doctor::config::helm::retired::{self, RetiredChart};
 use crate::doctor::config::keys::KEY_LISTS;
-use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
+use crate::doctor::config::syntax::yaml::{NodeId, Subtree, YamlTree};
 
 /// Another database that uses dskit's rings, as Loki does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,24 +74,21 @@ pub(crate) fn find_in_chart_values(tree: &YamlTree, root: NodeId) -> Option<(Pro
     tree.node(section).is_map().then_some((product, config_node.unwrap_or(section)))
 }
 
-/// Charts that deployed Loki before, or alongside, the current `loki` chart.
-pub(crate) const LEGACY_CHARTS: [&str; 3] = ["loki-distributed", "loki-stack", "loki-simple-scalable"];
-
-/// The display name for early versions of the `loki` chart, which had Loki's configuration at the top level.
-pub(crate) const CHART_BEFORE_V3: &str = "loki before release 3";
-
-/// Detects values for a legacy chart by keys that only that chart has.
-pub(crate) fn detect_legacy_chart(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
-    let has_path = |path: &str| tree.find(root, path).is_some();
-    let has_any = |paths: &[&str]| paths.iter().any(|path| has_path(path));
-    if has_path("deploymentMode") {
-        // Only the `loki` chart has `deploymentMode`. Check it first, because recent versions share keys with
-        // `loki-distributed`, such as `compactor.enabled`.
+/// Detects values for a retired chart by keys that only that chart has.
+pub(crate) fn detect_retired_chart(values: Subtree<'_>) -> Option<&'static RetiredChart> {
+    let has_any = |paths: &[&str]| paths.iter().any(|path| values.entry_at(path).is_some());
+    let has_own_ingesters = has_any(&["ingester", "distributor", "querier"])
+        && has_any(&["loki.config", "loki.structuredConfig", "loki.schemaConfig"])
+        && !has_current_keys(values);
+    if has_any(&["deploymentMode", "singleBinary", "write"]) {
+        // Recent versions of the current chart share keys with `loki-distributed`, such as `compactor.enabled`.
         None
-    } else if has_any(&KEY_LISTS.chart_loki_distributed) {
-        Some("loki-distributed")
-    } else if has_path("loki") && has_any(&KEY_LISTS.chart_loki_stack) && !has_any(&KEY_LISTS.chart_loki) {
-        Some("loki-stack")
+    } else if has_own_ingesters || has_any(&KEY_LISTS.chart_loki_distributed) {
+        Some(&retired::DISTRIBUTED)
+    } else if has_any(&["loki"]) && has_any(&KEY_LISTS.chart_loki_stack) && !has_any(&KEY_LISTS.chart_loki) {
+        Some(&retired::STACK)
+    } else if !has_any(&["loki"]) && has_any(&["persistence", "config"]) && !has_current_keys(values) {
+        Some(&retired::LOKI_2)
     } else {
         None
     }

@@ -2,7 +2,9 @@
 //! something else.
 
 use super::product::{self};
+use super::service::compose_root;
 use crate::doctor::config::ConfigFlavour;
+use crate::doctor::config::helm::retired::RETIRED_CHARTS;
 use crate::doctor::config::keys::KEY_LISTS;
 use crate::doctor::config::syntax::indent::content_lines;
 use crate::doctor::config::syntax::paste;
@@ -18,6 +20,8 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         "querier.replicas",
         "compactor.replicas",
         "ingester.zoneAwareReplication",
+        "ingester.persistence",
+        "ingester.resources",
     ];
     let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, path).is_some()).count();
     let loki_score = count_keys(tree, root, &KEY_LISTS.only_loki);
@@ -34,6 +38,19 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
     } else {
         None
     }
+}
+
+/// Whether a document is values for one of Loki's charts, or for a chart that wraps one.
+pub(crate) fn is_chart_values(tree: &YamlTree, root: NodeId) -> bool {
+    let has = |path: &str| tree.find(root, path).is_some();
+    let is_for_loki_2 = (has("persistence") || has("image"))
+        && tree.get(root, "config").is_some_and(|config| {
+            matches!(detect_nested_flavour(tree, config.value.node), Some((ConfigFlavour::Loki, _)))
+        });
+    let is_foreign =
+        product::find_in_chart_values(tree, root).is_some() || compose_root(tree, root).is_some();
+    let is_values = matches!(detect_flavour(tree, root), Some((ConfigFlavour::Helm, _)));
+    !is_foreign && (is_values || is_for_loki_2 || RETIRED_CHARTS.iter().any(|chart| has(chart.name)))
 }
 
 /// Other programs and charts also have keys such as `global` and `gateway`. So values need a key that only

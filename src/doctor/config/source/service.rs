@@ -32,6 +32,8 @@ pub(crate) struct LokiService {
     pub(crate) replicas: Option<usize>,
     /// The file on the host that is mounted as its configuration.
     pub(crate) mounted_config: Option<String>,
+    /// The paths in the container at which something is mounted.
+    pub(crate) mounts: Vec<String>,
     pub(crate) health_check: Option<HealthCheck>,
     /// Whether its command creates folders or sets their owner.
     prepares_folders: bool,
@@ -78,13 +80,15 @@ impl LokiService {
 
     /// Takes pairs of a source on the host and a target in the container.
     fn with_mounts<'a>(self, mounts: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
-        let covering = mounts.filter_map(|(source, target)| {
+        let mounts: Vec<_> = mounts.collect();
+        let covering = mounts.iter().filter_map(|(source, target)| {
             let rest = self.config_path().strip_prefix(target.trim_end_matches('/'))?;
             (rest.is_empty() || rest.starts_with('/')).then_some((source, rest))
         });
         let innermost = covering.min_by_key(|(_, rest)| rest.len());
         let mounted_config = innermost.map(|(source, rest)| [source.trim_end_matches('/'), rest].concat());
-        Self { mounted_config, ..self }
+        let mounts = mounts.iter().take(MAX_SERVICES).map(|(_, target)| (*target).to_owned()).collect();
+        Self { mounted_config, mounts, ..self }
     }
 }
 
@@ -92,7 +96,8 @@ pub(crate) fn find_services(text: &str) -> Vec<LokiService> {
     if text.len() > MAX_BYTES || !text.contains("loki") {
         return Vec::new();
     }
-    let tree = YamlTree::parse(text, 0..text.len()).unwrap_or_default();
+    let mut tree = YamlTree::parse(text, 0..text.len()).unwrap_or_default();
+    let is_complete = resolve_extends(&mut tree).is_some();
     let reader = ServiceReader { text, tree: &tree };
     let in_yaml = tree.documents.iter().flat_map(|&document| {
         let objects = tree.items_at(document, "items").chain([document]);
@@ -105,7 +110,37 @@ pub(crate) fn find_services(text: &str) -> Vec<LokiService> {
     if services.iter().any(LokiService::keeps_running) {
         services.retain(LokiService::keeps_running);
     }
+    if !is_complete {
+        services.iter_mut().for_each(|service| service.replicas = None);
+    }
     services
+}
+
+/// Gives each service of a Compose file the keys of those that it extends. `None` if one is in another file, and
+/// so may be a further Loki.
+fn resolve_extends(tree: &mut YamlTree) -> Option<()> {
+    const MAX_ANCESTORS: usize = 4;
+
+    let Some(root) = tree.documents.iter().find_map(|document| compose_root(tree, *document)) else {
+        return Some(());
+    };
+    let services: Vec<_> =
+        tree.node(root).entries().iter().map(|entry| entry.value.node).take(MAX_SERVICES).collect();
+    for service in services {
+        let mut ancestor = service;
+        for _ in 0..MAX_ANCESTORS {
+            if tree.find(ancestor, "extends.file").is_some() {
+                return None;
+            }
+            let Some(name) = tree.text_at(ancestor, "extends.service").or(tree.text_at(ancestor, "extends"))
+            else {
+                break;
+            };
+            ancestor = tree.get(root, name)?.value.node;
+            tree.inherit(service, ancestor);
+        }
+    }
+    Some(())
 }
 
 /// The mapping of services, if the document is a Compose file. The first format had them at the top.

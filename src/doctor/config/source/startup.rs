@@ -1,8 +1,12 @@
-//! What the files that start Loki add to its configuration: the version, the flags and the number of processes.
+//! What is known about a configuration besides its text: the version, the flags and the number of processes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::service::{ImageVersion, LokiService};
+use super::wrapper::ChartRef;
+use crate::cluster::version::Version;
+use crate::doctor::config::release::documents::SourceFile;
+use crate::doctor::config::target::RingUser;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Startup {
@@ -11,12 +15,23 @@ pub(crate) struct Startup {
     pub(crate) flags: BTreeMap<String, Option<Vec<String>>>,
     /// The number of Loki's processes in the setup, whichever configuration they read.
     pub(crate) process_count: Option<usize>,
+    /// How many of those run an ingester, and with which `-target`.
+    pub(crate) ingester_count: Option<usize>,
+    pub(crate) ingester_target: Option<String>,
+    /// The folders at which all ingesters have a volume.
+    pub(crate) mounts: Vec<String>,
     /// The names of their containers.
     pub(crate) hosts: BTreeSet<String>,
     /// Whether the processes are replicas or components of one Loki, and not several Lokis side by side.
     pub(crate) is_one_cluster: bool,
     /// Whether the configuration has another name than the file that the processes read.
     pub(crate) is_guess: bool,
+    /// The files of a Helm release, if the text joins several.
+    pub(crate) files: Vec<SourceFile>,
+    /// The chart of the command from which the text was generated.
+    pub(crate) chart: Option<ChartRef>,
+    /// It applies unless the text names an exact version.
+    pub(crate) chart_version: Option<Version>,
 }
 
 impl Startup {
@@ -40,6 +55,7 @@ impl Startup {
             // Two files may be alternatives, or one may override the other, so their numbers don't add up.
             let process_count = all.iter().map(|service| service.replicas).sum();
             startup.process_count = startup.process_count.max(process_count);
+            startup.add_ingesters(all);
             startup.hosts.extend(all.iter().flat_map(|service| service.hosts.clone()));
             let target = service.flag("target").map(|flag| flag.value.as_str());
             startup.is_one_cluster |= service.replicas > Some(1)
@@ -55,5 +71,21 @@ impl Startup {
             startup.flags.insert(name.to_owned(), (is_shared && !has_variable).then_some(values));
         }
         startup
+    }
+
+    fn add_ingesters(&mut self, services: &[LokiService]) {
+        let target_of = |service: &LokiService| service.flag("target").map(|flag| flag.value.clone());
+        let mut ingesters: Vec<_> = services.iter().collect();
+        if ingesters.iter().filter_map(|service| target_of(service)).any(|target| target.contains(['$', '{']))
+        {
+            return;
+        }
+        ingesters.retain(|service| target_of(service).is_none_or(|target| RingUser::Ingester.is_in(&target)));
+        self.ingester_count = self.ingester_count.max(ingesters.iter().map(|service| service.replicas).sum());
+        if let Some(first) = ingesters.first() {
+            self.ingester_target = target_of(first);
+            self.mounts.clone_from(&first.mounts);
+            self.mounts.retain(|mount| ingesters.iter().all(|service| service.mounts.contains(mount)));
+        }
     }
 }

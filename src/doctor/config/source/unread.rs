@@ -52,7 +52,7 @@ fn find_change_outside_root(
         documents.first().copied().filter(|_| file.excerpt_section.is_some()).unwrap_or(file.root)
     };
     differ.equal_pairs.insert((examined_root(old, &before), examined_root(new, &after)));
-    differ.equal_pairs.extend(old.applied_parameters.zip(new.applied_parameters));
+    differ.equal_pairs.extend(applied_parameters(old).zip(applied_parameters(new)));
     if let Some((old_version, new_version)) = chart_versions {
         differ.equal_pairs.extend(version_nodes(old, old_version).zip(version_nodes(new, new_version)));
     }
@@ -82,6 +82,15 @@ fn find_change_outside_root(
         })?;
         Some(if has_several_documents { format!("{key} in {}", name_in(new, new_root)) } else { key.clone() })
     })
+}
+
+/// The list of Argo CD's `parameters`, if all of them were merged into the values.
+fn applied_parameters(file: &ConfigFile<'_>) -> Option<NodeId> {
+    let mut sections = file.tree.all_entries().filter(|entry| entry.key == "helm");
+    let helm = sections.next()?.value.node;
+    let is_merged =
+        file.flavour == ConfigFlavour::Helm && file.layering.unread.is_empty() && sections.next().is_none();
+    is_merged.then_some(file.tree.get(helm, "parameters")?.value.node)
 }
 
 /// Of a wrapper chart's values, only its own section and `global` reach Loki. It may also need the store.

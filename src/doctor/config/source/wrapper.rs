@@ -1,14 +1,16 @@
-//! Locates Loki's configuration inside a wrapper document: a ConfigMap, an Argo CD Application, a Flux
-//! HelmRelease or a Docker Compose file.
+//! Locates Loki's configuration inside a wrapper document: a ConfigMap, a Docker Compose file, or the
+//! file of an installer that `release` doesn't know.
 //!
 //! Wrappers aren't recognised by their schema. Instead, YAML embedded in a string is parsed into the tree,
 //! and the mapping with the most Loki keys is chosen, wherever it is.
 
-use super::product::{self, LEGACY_CHARTS};
-use super::{recognise, service};
+use super::{product, recognise, service};
 use crate::cluster::version::Version;
-use crate::doctor::config::helm::versions::parse_loki_version;
-use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
+use crate::doctor::config::helm::constraint::VersionRange;
+use crate::doctor::config::helm::retired::{self, RETIRED_CHARTS};
+use crate::doctor::config::helm::versions::{self, parse_loki_version};
+use crate::doctor::config::syntax::terraform;
+use crate::doctor::config::syntax::yaml::{Node, NodeId, YamlTree};
 use crate::doctor::config::{ConfigError, ConfigFlavour};
 
 /// The maximum number of block scalars that are parsed as YAML.
@@ -16,6 +18,9 @@ const MAX_EMBEDDED_TEXTS: usize = 100;
 const MAX_VISITED_NODES: usize = 20_000;
 /// The maximum depth at which a configuration may be nested in its wrapper.
 const MAX_WRAPPER_DEPTH: usize = 12;
+
+const FIRST_COMMUNITY_VERSION: Version = Version::new(6, 56, 0);
+const LAST_GRAFANA_VERSION: Version = Version::new(7, 3, 0);
 
 #[derive(Debug)]
 pub(crate) struct ConfigLocation {
@@ -38,7 +43,9 @@ impl ConfigLocation {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct ChartRef {
     pub(crate) name: Option<String>,
+    /// The one that is named, or the newest in a range that has an upper end.
     pub(crate) version: Option<Version>,
+    pub(crate) range: VersionRange,
 }
 
 /// Parses the block scalars that look like a configuration, and grafts them into the tree. Returns the first
@@ -62,8 +69,17 @@ pub(crate) fn expand_embedded_yaml(tree: &mut YamlTree, text: &str) -> Option<Co
 /// If a node is a block scalar with configuration sections, returns its byte range.
 fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<std::ops::Range<usize>> {
     let node = tree.node(node);
-    let NodeKind::Scalar { text: inner, is_plain: false } = &node.kind else { return None };
-    if !inner.contains('\n') || !inner.lines().any(|line| recognise::opens_section(line.trim_start())) {
+    if !node.text()?.lines().any(|line| recognise::opens_section(line.trim_start())) {
+        return None;
+    }
+    // Skip a Helm template: its sections come from the Helm values, which are examined directly instead.
+    block_range(node, text)
+        .filter(|range| text.get(range.clone()).is_some_and(|block| !block.contains(".Values.")))
+}
+
+/// The byte range of a block scalar's lines.
+pub(crate) fn block_range(node: &Node, text: &str) -> Option<std::ops::Range<usize>> {
+    if !node.is_quoted() || !node.text()?.contains('\n') || node.span.is_empty() {
         return None;
     }
     let source = text.get(node.span.clone())?;
@@ -74,9 +90,7 @@ fn embedded_yaml_range(tree: &YamlTree, node: NodeId, text: &str) -> Option<std:
         None if source.starts_with(['"', '\'']) => return None,
         None => text[..node.span.start].rfind('\n').map_or(0, |end| end + 1),
     };
-    let range = start..node.span.end.max(start);
-    // Skip a Helm template: its sections come from the Helm values, which are examined directly instead.
-    (!text.get(range.clone())?.contains(".Values.")).then_some(range)
+    Some(start..node.span.end.max(start))
 }
 
 /// Finds the mapping with the most Loki keys.
@@ -138,52 +152,80 @@ fn path_segment(key: &str) -> String {
     if key.contains('.') { format!("{key:?}") } else { key }
 }
 
-/// Returns the chart that a mapping names, in the formats of Argo, Flux, Kustomize and K3s.
+/// Returns the chart that a mapping names, as in an ApplicationSet or an Ansible task.
 fn chart_in_mapping(tree: &YamlTree, map: NodeId) -> Option<ChartRef> {
     let text_at = |path: &str| tree.text_at(map, path);
-    let name = text_at("chart.spec.chart")
-        .or_else(|| text_at("chart"))
-        .or_else(|| text_at("name").filter(|_| tree.own_entry(map, "valuesInline").is_some()))?;
+    let name = ["chart.spec.chart", "chart", "chart_ref"].into_iter().find_map(text_at)?;
     let version =
-        text_at("chart.spec.version").or_else(|| text_at("targetRevision")).or_else(|| text_at("version"));
-    let name = name.rsplit('/').next().unwrap_or(name);
-    // Only use the version of the `loki` chart itself, because a parent chart has its own version numbers.
-    let version = version.filter(|_| name == "loki").and_then(Version::parse);
-    Some(ChartRef { name: Some(name.chars().take(60).collect()), version })
+        ["chart.spec.version", "targetRevision", "version", "chart_version"].into_iter().find_map(text_at);
+    Some(ChartRef::new(Some(name), version, None))
 }
 
 impl ChartRef {
-    /// Finds Loki's chart in an `OCIRepository`, which has the version for a Flux release with a `chartRef`.
-    pub(crate) fn from_oci_repository(tree: &YamlTree) -> Option<Self> {
-        tree.documents.iter().find_map(|document| {
-            let text_at = |path: &str| tree.text_at(*document, path);
-            let is_loki = text_at("kind")? == "OCIRepository" && text_at("spec.url")?.ends_with("/loki");
-            let version = text_at("spec.ref.tag").filter(|_| is_loki).and_then(Version::parse)?;
-            Some(Self { name: Some("loki".to_owned()), version: Some(version) })
-        })
+    /// `chart` may be a path or an address, and `version` a range.
+    pub(crate) fn new(chart: Option<&str>, version: Option<&str>, repository: Option<&str>) -> Self {
+        let name = chart.and_then(|chart| chart.trim_end_matches('/').rsplit('/').next());
+        if let Some((name, version)) = name.and_then(|name| name.strip_suffix(".tgz")?.rsplit_once('-')) {
+            return Self::new(Some(name), Some(version), None);
+        }
+        // A local chart may only wrap Loki's, and has version numbers of its own.
+        if chart.is_some_and(|chart| chart.starts_with('.')) && name == Some("loki") {
+            return Self::default();
+        }
+        let is_known = name.is_some_and(|name| name == "loki" || retired::find(name, None).is_some());
+        let named_range = if is_known { version.and_then(VersionRange::parse) } else { None };
+        let mut range = named_range.unwrap_or_default();
+        let is_bounded = range.max < VersionRange::default().max;
+        let is_from = |home: &str| [chart, repository].iter().flatten().any(|address| address.contains(home));
+        if !is_bounded && is_from("grafana-community") {
+            range.min = range.min.max(FIRST_COMMUNITY_VERSION);
+        } else if !is_bounded && is_from("grafana.github.io") {
+            range.max = range.min.max(LAST_GRAFANA_VERSION);
+        }
+        let version = if is_bounded { versions::candidates(range, |_| false, "").pop() } else { None };
+        Self { name: name.map(|name| name.chars().take(60).collect()), version, range }
     }
 
-    /// Finds a chart that is named outside the text's YAML: in Terraform, or in a command in a comment.
+    pub(crate) fn with_version(self, version: Version) -> Self {
+        Self { version: Some(version), range: VersionRange::exact(version), ..self }
+    }
+
+    /// Fills in what this one lacks.
+    pub(crate) fn or(self, other: Self) -> Self {
+        let is_exact = self.range.min == self.range.max;
+        let named = Self { name: self.name.or(other.name), ..self };
+        match other.version {
+            Some(_) if !is_exact => Self { name: named.name, ..other },
+            _ => named,
+        }
+    }
+
+    /// Whether it is a chart with keys of its own, such as Bitnami's.
+    pub(crate) fn is_foreign(&self) -> bool {
+        self.name.as_ref().is_some_and(|name| !name.contains("loki") || name == "grafana-loki")
+    }
+
+    /// Finds a chart that is named outside the text's YAML: in a piece of Terraform, or in a comment.
     pub(crate) fn from_text(text: &str) -> Self {
         let terraform_attribute = |key: &str| {
+            if terraform::has_release(text) {
+                return None;
+            }
             let lines =
                 text.lines().filter_map(|line| line.trim().strip_prefix(key)?.trim_start().strip_prefix('='));
             lines.map(|value| value.trim().trim_matches('"').rsplit('/').next().unwrap_or_default()).next()
         };
         if let Some((name, version)) = chart_from_label(text) {
-            return Self { name: Some(name.to_owned()), version: Some(version) };
+            return Self::new(Some(name), None, None).with_version(version);
         }
-        let legacy_chart =
-            LEGACY_CHARTS.into_iter().find(|chart_name| text.contains(&format!("grafana/{chart_name}")));
-        let name = terraform_attribute("chart")
-            .or(legacy_chart)
-            .map(|name| name.chars().take(60).collect::<String>());
-        let is_loki = name.as_deref() == Some("loki");
-        let version = terraform_attribute("version")
-            .filter(|_| is_loki)
-            .and_then(Version::parse)
-            .or_else(|| version_from_helm_command(text));
-        Self { name, version }
+        let mut retired_names = RETIRED_CHARTS.iter().map(|chart| chart.name);
+        let retired_name = retired_names.find(|name| text.contains(&format!("grafana/{name}")));
+        let chart =
+            Self::new(terraform_attribute("chart").or(retired_name), terraform_attribute("version"), None);
+        match version_from_helm_command(text) {
+            Some(version) if chart.version.is_none() => chart.with_version(version),
+            _ => chart,
+        }
     }
 }
 
@@ -199,7 +241,7 @@ fn chart_from_label(text: &str) -> Option<(&str, Version)> {
         let (name, version) =
             label.split(|c| !is_name_char(c)).find(|word| !word.is_empty())?.rsplit_once('-')?;
         // Skip the labels of other charts in the same text.
-        (name == "loki" || LEGACY_CHARTS.contains(&name)).then_some((name, Version::parse(version)?))
+        (name == "loki" || retired::find(name, None).is_some()).then_some((name, Version::parse(version)?))
     })
 }
 
@@ -224,4 +266,13 @@ pub(crate) fn find_loki_version(text: &str) -> Option<(u32, u32)> {
         .filter_map(|rest| parse_loki_version(rest.split(|c| !is_name_char(c)).next()?));
     // Only accept plausible Loki versions, because custom images have their own version numbers.
     versions.find(|(major, _)| (2..10).contains(major))
+}
+
+/// The first key that adds values from elsewhere, in a mapping that leads to the values at `root`.
+pub(super) fn find_layer_key(tree: &YamlTree, root: NodeId) -> Option<&'static str> {
+    const KEYS: [&str; 6] = ["valuesFrom", "valueFiles", "parameters", "values_files", "set_values", "set"];
+
+    let holds_values = |map: &NodeId| tree.node(*map).entries().iter().any(|entry| entry.value.node == root);
+    let wrapper = (0..tree.len()).find(holds_values)?;
+    KEYS.into_iter().find(|key| tree.node_at(wrapper, key).is_some_and(Node::is_filled))
 }

@@ -17,7 +17,7 @@ use super::template_mask::TemplateMask;
 /// Index of a node in a [`YamlTree`].
 pub(crate) type NodeId = usize;
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Node {
     pub(crate) kind: NodeKind,
     /// The byte range in the text. For a block mapping or sequence, only the start is exact.
@@ -28,7 +28,7 @@ pub(crate) struct Node {
     pub(crate) is_template: bool,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum NodeKind {
     Scalar { text: String, is_plain: bool },
     Seq { items: Vec<NodeRef>, is_flow: bool },
@@ -48,7 +48,7 @@ pub(crate) struct MapEntry {
     /// The byte range of the key.
     pub(crate) span: Range<usize>,
     pub(crate) line: usize,
-    /// Whether the key contains a template, is not a scalar, or was added by `wrap_in_path`.
+    /// Whether the key contains a template, is not a scalar, or was generated.
     pub(crate) is_template: bool,
     pub(crate) value: NodeRef,
 }
@@ -64,7 +64,37 @@ pub(crate) struct YamlTree {
     pub(crate) has_template_branches: bool,
 }
 
+impl MapEntry {
+    /// An entry that isn't in the text as YAML.
+    pub(super) fn generated(key: &str, line: usize, node: NodeId) -> Self {
+        Self {
+            key: key.to_owned(),
+            span: 0..0,
+            line,
+            is_template: true,
+            value: NodeRef { node, is_alias: false },
+        }
+    }
+}
+
 impl Node {
+    /// A node that isn't in the text as YAML. A mapping is marked as a template, so that no fix edits it.
+    pub(super) const fn generated(kind: NodeKind, line: usize) -> Self {
+        Self { is_template: matches!(kind, NodeKind::Map { .. }), kind, span: 0..0, line }
+    }
+
+    pub(crate) const fn empty_map(line: usize) -> Self {
+        Self::generated(NodeKind::Map { entries: Vec::new(), is_flow: false }, line)
+    }
+
+    pub(super) fn scalar(text: &str, line: usize) -> Self {
+        Self::generated(NodeKind::Scalar { text: text.to_owned(), is_plain: true }, line)
+    }
+
+    pub(crate) fn unknown(name: &str, line: usize) -> Self {
+        Self { is_template: true, ..Self::scalar(name, line) }
+    }
+
     /// The text of a scalar; `None` for `null`.
     pub(crate) fn text(&self) -> Option<&str> {
         match &self.kind {
@@ -162,42 +192,25 @@ impl YamlTree {
     pub(crate) fn wrap_in_path(&mut self, inner: NodeId, path: &str) -> NodeId {
         let line = self.nodes[inner].line;
         path.rsplit('.').fold(inner, |node, key| {
-            let value = NodeRef { node, is_alias: false };
-            let entry = MapEntry { key: key.to_owned(), span: 0..0, line, is_template: true, value };
-            let kind = NodeKind::Map { entries: vec![entry], is_flow: false };
-            // Marked as a template so that no fix edits a mapping that isn't in the text.
-            self.nodes.push(Node { kind, span: 0..0, line, is_template: true });
-            self.nodes.len() - 1
+            let entries = vec![MapEntry::generated(key, line, node)];
+            self.push(Node::generated(NodeKind::Map { entries, is_flow: false }, line))
         })
     }
 
-    /// Merges the mapping `layer` into `base`, as Helm merges values: mappings are combined, and any other
-    /// value replaces the earlier one.
-    pub(crate) fn overlay(&mut self, base: NodeId, layer: NodeId) {
-        let mut pending = vec![(base, layer)];
-        let mut seen = BTreeSet::new();
-        while let Some((base, layer)) = pending.pop() {
-            if base == layer || !seen.insert((base, layer)) {
-                continue;
-            }
-            for entry in self.nodes[layer].entries().to_vec() {
-                let existing = self.get(base, &entry.key).map(|existing| existing.value.node);
-                match existing
-                    .filter(|node| self.nodes[*node].is_map() && self.nodes[entry.value.node].is_map())
-                {
-                    Some(existing) => pending.push((existing, entry.value.node)),
-                    None => self.edit_entries(base, |entries| {
-                        entries.retain(|existing| existing.key != entry.key);
-                        entries.push(entry);
-                    }),
-                }
-            }
-        }
+    pub(crate) fn push(&mut self, node: Node) -> NodeId {
+        self.nodes.push(node);
+        self.nodes.len() - 1
     }
 
     /// Drops each key that a later `<<` in its mapping also supplies. YAML says that the key wins, but
     /// Helm's parser applies entries in the order in which they are written.
     pub(crate) fn let_later_merges_win(&mut self) {
+        // Each key is compared with each merged one, so a text that is larger than any real one is left as it is.
+        const MAX_CHECKED_NODES: usize = 20_000;
+
+        if self.nodes.len() > MAX_CHECKED_NODES {
+            return;
+        }
         for map in 0..self.nodes.len() {
             let entries = self.nodes[map].entries();
             let Some(merge_index) = entries.iter().rposition(|entry| entry.key == "<<") else { continue };
@@ -212,14 +225,14 @@ impl YamlTree {
         }
     }
 
-    fn edit_entries(&mut self, map: NodeId, edit: impl FnOnce(&mut Vec<MapEntry>)) {
+    pub(crate) fn edit_entries(&mut self, map: NodeId, edit: impl FnOnce(&mut Vec<MapEntry>)) {
         if let NodeKind::Map { entries, .. } = &mut self.nodes[map].kind {
             edit(entries);
         }
     }
 
     /// Parses a byte range of `text`, and adds its documents.
-    fn add_documents(&mut self, text: &str, byte_range: Range<usize>) -> Result<(), ConfigError> {
+    pub(crate) fn add_documents(&mut self, text: &str, byte_range: Range<usize>) -> Result<(), ConfigError> {
         let lines_before = memchr::memchr_iter(b'\n', &text.as_bytes()[..byte_range.start]).count();
         let mask = TemplateMask::new(text, byte_range);
         self.has_template_branches |= mask.has_template_branches;
@@ -393,7 +406,10 @@ impl TreeBuilder<'_> {
         } else if node >= MAX_NODES {
             return Err(ConfigError::TooMany { line });
         }
-        let is_template = is_scalar && self.mask.overlaps(&span);
+        // What SOPS has encrypted is as unknown as a template.
+        let is_encrypted =
+            matches!(&kind, NodeKind::Scalar { text, .. } if text.starts_with("ENC[AES256_GCM,"));
+        let is_template = is_encrypted || is_scalar && self.mask.overlaps(&span);
         self.tree.nodes.push(Node { kind, span: span.clone(), line, is_template });
         if anchor != 0 {
             self.anchors.insert(anchor, node);

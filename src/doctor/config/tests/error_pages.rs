@@ -26,7 +26,8 @@ fn new_faults(base: &str, snippet: &Value) -> Vec<&'static str> {
     let mut config = parse(base);
     merge(&mut config, snippet);
 
-    let known = triggered_rules(base, Severity::Look);
+    // As JSON, both lack the comment with the chart's version.
+    let known = triggered_rules(&format!("{:#}", parse(base)), Severity::Look);
     let mut faults = triggered_rules(&format!("{config:#}"), Severity::Look);
     faults.retain(|rule| !known.contains(rule));
     faults

@@ -33,6 +33,11 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "RF-REPLICAS",
         "deploymentMode: SimpleScalable\nwrite:\n  replicas: 2\nloki:\n  commonConfig:\n    replication_factor: 5\n",
     ),
+    ("RESTART-LOSS", "# helm.sh/chart: loki-6.55.0\ndeploymentMode: Distributed\ningester: {replicas: 3}\n"),
+    (
+        "VALUES-UNREAD",
+        "kind: HelmRelease\nspec:\n  chart: {spec: {chart: loki}}\n  valuesFrom: [{kind: Secret, name: loki}]\n  values: {deploymentMode: SimpleScalable}\n",
+    ),
     ("RF-SLACK", "deploymentMode: SimpleScalable\nwrite:\n  replicas: 2\n"),
     ("RF-EVEN", "common:\n  replication_factor: 2\nmemberlist:\n  join_members: [\"dns+loki:7946\"]\n"),
     (

@@ -9,7 +9,7 @@ use crate::doctor::config::{Severity, examine, redact_changed_config};
 use crate::sweep;
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 23] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 25] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -29,10 +29,12 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 23] = [
     "KEY-TWICE",
     "NETWORK-POLICY",
     "OTHER-PRODUCT",
+    "RESTART-LOSS",
     "SCALABLE-GONE",
     "SCHEMA-NONE",
     "TEXT-REPAIRED",
     "TEXT-TAKEN-OUT",
+    "VALUES-UNREAD",
 ];
 
 fn rule_names() -> impl Iterator<Item = &'static str> {

@@ -9,6 +9,7 @@ mod hostile;
 mod invariants;
 mod lookalikes;
 mod reference;
+mod releases;
 mod setups;
 mod shipped;
 mod simulated;

@@ -216,7 +216,7 @@ fn sibling_products_are_detected_by_their_keys() {
 }
 
 #[test]
-fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
+fn retired_charts_are_named_and_read_with_their_own_defaults() {
     let loki_stack_values = "loki:\n  enabled: true\n  config:\n    auth_enabled: false\n    common: {replication_factor: 2}\npromtail: {enabled: true}\n";
     let report = examine_ok(loki_stack_values);
     assert_eq!((effective_text(&report, REPLICATION_FACTOR_KEY).as_str(), report.topology), ("2", None));
@@ -226,9 +226,14 @@ fn legacy_charts_are_reported_and_only_their_loki_config_is_read() {
         examine_ok(pre_v3_values).findings.into_iter().map(|finding| finding.what).collect();
     assert_snapshot("doctor/wording", "values of an old chart", &headlines.join("\n"));
     let application = "kind: Application\nspec:\n  source:\n    chart: loki-distributed\n    helm:\n      valuesObject: {loki: {image: {tag: 2.9.2}}, ingester: {replicas: 2}}\n";
-    assert!(examine(application).unwrap_err().to_string().contains("loki-distributed"));
+
     let terraform = "chart = \"loki-distributed\"\nvalues = [<<EOF\ningester: {replicas: 1}\nEOF\n]\n";
-    assert!(examine(terraform).unwrap_err().to_string().contains("loki-distributed"));
+    for report in [application, terraform].map(examine_ok) {
+        assert!(
+            report.findings.iter().any(|finding| finding.what.contains("loki-distributed, which is retired"))
+        );
+        assert_eq!(effective_text(&report, "ingester.lifecycler.ring.replication_factor"), "1");
+    }
     let current_chart_values = "loki:\n  loki: {commonConfig: {replication_factor: 1}}\n  singleBinary: {replicas: 1}\npromtail: {enabled: true}\n";
     assert_eq!(examine_ok(current_chart_values).flavour, ConfigFlavour::Helm);
 }

@@ -1,0 +1,156 @@
+// Connects a page of What if to its state (src/whatif/cluster/page.rs). It sends the reader's edits, and copies the result
+// to the form, the address and the tab's storage.
+
+import { isEmbedded, preload, revealSettings } from "./answer-page.js";
+import { create, messageOf, one } from "./dom.js";
+import { ask, open } from "./workers.js";
+
+/**
+ * @typedef {object} State
+ * @property {string} name The question.
+ * @property {string} settings A query string, like `cluster` and `comparison`.
+ * @property {string} cluster What goes along to the tab's other pages.
+ * @property {string} [comparison] The settings with which Compare starts from here.
+ * @property {boolean} isExample
+ * @property {unknown} [ring]
+ * @property {string} [carried] Where the settings came from.
+ * @property {string} [ask] The HTML of an open question.
+ * @property {string} [ignored] What the link has and the question doesn't.
+ * @property {string | null} [unreadable] Why the files of the last edit couldn't be read.
+ */
+/** @typedef {{open: string} | {name: string, value: string} | {undo: true} | {files: {name?: string, text: string}[], side: string}} Edit */
+
+// Simulate has the same entry (src/web/handover.rs). Without storage, and in an iframe, each page has its own numbers.
+const CLUSTER_KEY = "ringside-cluster";
+/** @param {(storage: Storage) => string | null | void} use */
+const withStorage = (use) => {
+  try {
+    return (!isEmbedded && use(sessionStorage)) || "";
+  } catch {
+    return "";
+  }
+};
+
+/** @param {string} id */
+const element = (id) => one(document, `#${id}`, HTMLElement);
+const main = element("main");
+const form = one(main, ".settings", HTMLFormElement);
+const readForm = () => new URLSearchParams([...new FormData(form)].map(([name, value]) => [name, String(value)]));
+
+/**
+ * A value that has no button gets one, and the answer says if it isn't allowed.
+ * @param {string} name
+ * @param {string} value
+ */
+const fill = (name, value) => {
+  const field = form.elements.namedItem(name);
+  if (!field || !("value" in field) || field.value === value) return;
+  field.value = value;
+  if (field.value === value) return;
+  if (field instanceof HTMLSelectElement) field.add(new Option(value.length > 40 ? "Your run from Simulate" : value, value, true, true));
+  if (!(field instanceof RadioNodeList)) return;
+  const buttons = [...field];
+  const button = document.createElement("input");
+  for (const [key, text] of Object.entries({ type: "radio", name, value, form: form.id })) button.setAttribute(key, text);
+  const label = document.createElement("label");
+  label.append(button, create("span", { textContent: value }));
+  const next = buttons.find((button) => Number(button.value) > Number(value));
+  buttons[0].closest(".choices")?.insertBefore(label, next?.closest("label") ?? null);
+  field.value = value;
+};
+
+const link = new URLSearchParams(location.search);
+/** How the page looks in an iframe, which is part of its address but isn't a setting. */
+const looks = [...link].filter(([key]) => key === "embed" || key === "theme");
+looks.forEach(([key]) => link.delete(key));
+
+// Firefox fills in what a form had before the page was loaded again. The address has it all.
+form.reset();
+/** @type {State} */
+export let state = { name: main.dataset.question ?? "compare", settings: String(readForm()), cluster: "", isExample: true };
+export const settings = () => Object.fromEntries(new URLSearchParams(state.settings));
+link.forEach((value, name) => value && fill(name, value));
+let shown = readForm();
+
+/** @type {Promise<Worker> | undefined} It never simulates, so an edit doesn't wait for a run. */
+let worker;
+const start = () =>
+  (worker ??= open().catch((error) => {
+    worker = undefined; // The next edit tries again.
+    throw error;
+  }));
+
+const show = () => {
+  const values = new URLSearchParams(state.settings);
+  values.forEach((value, name) => value !== shown.get(name) && fill(name, value));
+  shown = readForm();
+  revealSettings();
+  element("carried").textContent = state.carried ?? "";
+  element("refused").textContent = state.ignored ?? "";
+  element("ask").innerHTML = state.ask ?? "";
+  document.querySelector("#compare")?.setAttribute("href", `compare.html?${state.comparison}`);
+  try {
+    history.replaceState(null, "", `?${new URLSearchParams([...looks, ...values])}${location.hash}`);
+  } catch {
+    // WebKit allows 100 updates in 10 seconds, which a slider can exceed. The answer mustn't depend on it.
+  }
+};
+
+/** @type {Edit[]} They stay here until the worker has applied them. */
+const pending = [];
+let applied = Promise.resolve();
+export const whenApplied = () => applied;
+let listener = { outdate() {}, update() {} };
+
+const flush = async () => {
+  if (!pending.length) return;
+  try {
+    const ready = await start();
+    const edits = [...pending];
+    const cluster = withStorage((storage) => storage.getItem(CLUSTER_KEY));
+    state = await ask(ready, { state: { ...state, cluster }, edits });
+    pending.splice(0, edits.length);
+    if (state.cluster) withStorage((storage) => storage.setItem(CLUSTER_KEY, state.cluster));
+    if (pending.length) return;
+    show();
+    listener.update();
+  } catch (error) {
+    state.unreadable = element("refused").textContent = messageOf(error);
+  }
+};
+
+/** @param {Edit[]} edits */
+export const apply = (...edits) => {
+  pending.push(...edits);
+  main.classList.add("old");
+  listener.outdate();
+  return (applied = applied.then(flush));
+};
+
+/** @param {typeof listener} page `outdate` drops the answer that is being computed, and `update` computes that of `state`. */
+export const follow = (page) => {
+  listener = page;
+  if (link.size || withStorage((storage) => storage.getItem(CLUSTER_KEY))) apply({ open: String(link) });
+  else preload(start);
+};
+
+main.addEventListener("input", ({ target }) => {
+  // A field is empty for a moment while its number is replaced.
+  if (target instanceof HTMLInputElement && target.required && !target.value) return;
+  const changed = [...readForm()].filter(([name, value]) => value !== shown.get(name));
+  shown = readForm();
+  if (changed.length) apply(...changed.map(([name, value]) => ({ name, value })));
+});
+element("ask").addEventListener("click", async ({ target }) => {
+  if (!(target instanceof HTMLButtonElement)) return;
+  await apply({ name: target.name, value: target.value });
+  (element("ask").querySelector("button") ?? main).focus({ preventScroll: true });
+});
+// The next page has to get the last edit.
+document.addEventListener("click", (event) => {
+  const anchor = event.target instanceof Element ? event.target.closest("a") : null;
+  const hasEdits = pending.some((edit) => !("open" in edit) || anchor?.id === "compare");
+  if (!anchor || !hasEdits || !event.isTrusted || isEmbedded || event.ctrlKey || event.metaKey) return;
+  event.preventDefault();
+  applied.then(() => anchor.click());
+});

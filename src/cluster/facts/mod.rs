@@ -1,0 +1,182 @@
+//! `ClusterFacts`: what a user's files say about a cluster. `doctor/config/facts/` reads them, and every page that
+//! judges the cluster starts from here.
+
+mod durability;
+mod fact;
+
+use std::fmt;
+
+pub use durability::LineHarm;
+pub(crate) use durability::{ChunkStore, Durability, Judgement, Wal};
+pub(crate) use fact::{Fact, Reason};
+use serde_json::{Value, json};
+
+use super::version::Version;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ClusterFacts {
+    /// The charts that fit the files. Empty if those aren't Helm values.
+    pub(crate) charts: Vec<ChartId>,
+    pub(crate) mode: Fact<Mode>,
+    pub(crate) ingesters: Fact<usize>,
+    /// The number of zones over which copies are spread, or 0.
+    pub(crate) zones: Fact<usize>,
+    pub(crate) replication_factor: Fact<usize>,
+    pub(crate) durability: Durability,
+    /// Whether an earlier schema period has left chunks on the pods' disks.
+    pub(crate) has_old_chunks_on_disk: bool,
+    pub(crate) claim_deletion: Fact<ClaimDeletion>,
+    pub(crate) update: Fact<Update>,
+    pub(crate) grace_secs: Fact<usize>,
+    pub(crate) heartbeat_timeout_secs: Fact<usize>,
+    pub(crate) stream_limit: Fact<usize>,
+    /// The names of the values files, in the order in which they were merged.
+    pub(crate) layers: Vec<String>,
+    /// The names of the files, Secrets and patches that also decide, but weren't read.
+    pub(crate) unread: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct ChartId {
+    pub(crate) name: &'static str,
+    pub(crate) version: Version,
+    pub(crate) is_retired: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Mode {
+    Distributed,
+    SimpleScalable,
+    SingleBinary,
+}
+
+/// How ingesters get a new pod template.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Update {
+    /// One pod of each StatefulSet at a time.
+    Rolling,
+    /// Zone after zone, with this percentage of a zone at a time.
+    Operator { percent: usize },
+    /// Only when they are deleted by hand.
+    Manual,
+}
+
+/// When Kubernetes deletes the claims of a StatefulSet's pods: its `persistentVolumeClaimRetentionPolicy`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct ClaimDeletion {
+    pub(crate) when_deleted: bool,
+    pub(crate) when_scaled: bool,
+}
+
+impl ChartId {
+    /// Whether its Loki may lack `/ingester/shutdown` or `/ingester/prepare_shutdown`, as those before 2.9 do.
+    pub(crate) fn is_outdated(self) -> bool {
+        self.is_retired || self.version < Version::new(5, 17, 0)
+    }
+}
+
+impl Mode {
+    /// In the order of `ALL`.
+    pub(crate) const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
+    pub(crate) const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
+
+    pub(crate) const fn name(self) -> &'static str {
+        Self::NAMES[self as usize]
+    }
+
+    /// The section of the chart's values for the pods with ingesters.
+    pub(crate) const fn component(self) -> &'static str {
+        match self {
+            Self::Distributed => "ingester",
+            Self::SimpleScalable => "write",
+            Self::SingleBinary => "singleBinary",
+        }
+    }
+}
+
+impl ClusterFacts {
+    /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
+    pub(crate) fn widen(&mut self, other: &Self, reason: &Reason) {
+        self.charts.extend(&other.charts);
+        self.charts.dedup();
+        self.has_old_chunks_on_disk |= other.has_old_chunks_on_disk;
+        self.mode.widen(&other.mode, reason);
+        self.ingesters.widen(&other.ingesters, reason);
+        self.zones.widen(&other.zones, reason);
+        self.replication_factor.widen(&other.replication_factor, reason);
+        self.durability.wal.widen(&other.durability.wal, reason);
+        self.durability.chunks.widen(&other.durability.chunks, reason);
+        self.durability.flush_on_shutdown.widen(&other.durability.flush_on_shutdown, reason);
+        self.claim_deletion.widen(&other.claim_deletion, reason);
+        self.update.widen(&other.update, reason);
+        self.grace_secs.widen(&other.grace_secs, reason);
+        self.heartbeat_timeout_secs.widen(&other.heartbeat_timeout_secs, reason);
+        self.stream_limit.widen(&other.stream_limit, reason);
+    }
+
+    /// Records a layer that wasn't read. If it `is_on_top` of others, it may also replace what those state.
+    pub(crate) fn add_unread(&mut self, name: String, is_on_top: bool) {
+        self.unread.push(name);
+        self.mode.doubt(is_on_top);
+        self.ingesters.doubt(is_on_top);
+        self.zones.doubt(is_on_top);
+        self.replication_factor.doubt(is_on_top);
+        self.durability.wal.doubt(is_on_top);
+        self.durability.chunks.doubt(is_on_top);
+        self.durability.flush_on_shutdown.doubt(is_on_top);
+        self.claim_deletion.doubt(is_on_top);
+        self.update.doubt(is_on_top);
+        self.grace_secs.doubt(is_on_top);
+        self.heartbeat_timeout_secs.doubt(is_on_top);
+        self.stream_limit.doubt(is_on_top);
+    }
+
+    pub fn to_json(&self) -> Value {
+        let wal = self.durability.wal.map(&|wal| match wal {
+            Wal::Off => "off",
+            Wal::Ephemeral => "ephemeral",
+            Wal::Persistent => "persistent",
+        });
+        let chunks = self.durability.chunks.map(&|chunks| match chunks {
+            ChunkStore::ObjectStore => "object-store",
+            ChunkStore::OnVolume => "volume",
+            ChunkStore::Ephemeral => "ephemeral",
+        });
+        let claims =
+            self.claim_deletion.map(&|deletion| match (deletion.when_deleted, deletion.when_scaled) {
+                (false, false) => "kept",
+                (true, false) => "deleted-with-set",
+                (false, true) => "deleted-when-scaled",
+                (true, true) => "deleted",
+            });
+        let update = self.update.map(&|update| match update {
+            Update::Rolling => "rolling".to_owned(),
+            Update::Operator { percent } => format!("operator:{percent}"),
+            Update::Manual => "manual".to_owned(),
+        });
+        json!({
+            "mode": to_json(&self.mode.map(&Mode::name)),
+            "ingesters": to_json(&self.ingesters),
+            "zones": to_json(&self.zones),
+            "replication_factor": to_json(&self.replication_factor),
+            "wal": to_json(&wal),
+            "chunks": to_json(&chunks),
+            "flush_on_shutdown": to_json(&self.durability.flush_on_shutdown),
+            "claims": to_json(&claims),
+            "update": to_json(&update),
+            "grace_seconds": to_json(&self.grace_secs),
+            "heartbeat_timeout": to_json(&self.heartbeat_timeout_secs),
+            "stream_limit": to_json(&self.stream_limit),
+        })
+    }
+}
+
+fn to_json<T: fmt::Display + Clone + PartialEq>(fact: &Fact<T>) -> Value {
+    match fact.map(&|value| value.to_string()) {
+        Fact::Stated(value, _) => json!({ "source": "stated", "value": value }),
+        Fact::Default(value) => json!({ "source": "default", "value": value }),
+        Fact::Unknown(reason, candidates) => {
+            json!({ "source": "unknown", "reason": reason.to_string(), "candidates": candidates })
+        }
+    }
+}

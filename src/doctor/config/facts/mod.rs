@@ -1,0 +1,177 @@
+//! The one reader of `ClusterFacts`. It reads the merged values for every chart that fits them. A fact on which
+//! those charts differ is unknown.
+
+mod lookup;
+mod pods;
+pub(super) mod storage;
+
+use lookup::{Deployer, Read, Reader, parse_count, to_fact};
+
+use super::helm::{self, retired, versions};
+use super::source::file::ConfigFile;
+use super::syntax::yaml::Subtree;
+use super::{ConfigFlavour, FACTOR_KEY, Topology, keys};
+use crate::base::go::duration;
+use crate::cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, Mode, Reason, Update};
+use crate::cluster::version::Version;
+use crate::dskit::ring::push_quorum;
+use crate::sim::Target;
+
+/// `None` if the file is for another product, or for a chart whose keys aren't known.
+pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
+    let mut facts = match (file.flavour, file.retired_chart) {
+        (ConfigFlavour::Sibling(_), _) => return None,
+        (ConfigFlavour::Helm, _) if file.chart.is_foreign() => return None,
+        (ConfigFlavour::Helm, _) => read_for_any_chart(file)?,
+        (_, Some(chart)) if file.chart_values.is_some() => read_retired(file, chart),
+        _ => read_configuration(file),
+    };
+    for unread in &file.layering.unread {
+        facts.add_unread(unread.name.clone(), unread.is_on_top);
+    }
+    if file.tree.has_template_branches {
+        facts.add_unread("the lines with templates".to_owned(), true);
+    }
+    Some(facts)
+}
+
+fn read_configuration(file: &ConfigFile<'_>) -> ClusterFacts {
+    let mut reader = Reader { file, deployer: Deployer::Other, mode: Mode::SingleBinary };
+    let own_target = file.tree.text_at(file.root, "target");
+    let target = file.startup.ingester_target.as_deref().or(own_target).unwrap_or("all");
+    reader.mode = match target.split(',').next() {
+        Some("all") => Mode::SingleBinary,
+        Some("read" | "write" | "backend") => Mode::SimpleScalable,
+        _ => Mode::Distributed,
+    };
+    reader.facts(None)
+}
+
+fn read_retired(file: &ConfigFile<'_>, chart: &'static retired::RetiredChart) -> ClusterFacts {
+    let version = file.chart.range.max.min(chart.last_version);
+    Reader { file, deployer: Deployer::Retired(chart, version), mode: chart.mode }.facts(None)
+}
+
+fn read_for_any_chart(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
+    let values = file.values();
+    let mode = file.tree.text_at(file.root, "deploymentMode");
+    let versions = versions::candidates(
+        file.chart.range,
+        |key| values.entry_at(key).is_some(),
+        mode.unwrap_or_default(),
+    );
+    // An excerpt often leaves out the mode, but the pods that it describes show which one is meant.
+    let is_excerpt =
+        mode.is_none() && values.entry_at("loki.schemaConfig").is_none() && file.chart.name.is_none();
+    let implied_mode = match stated_mode(values) {
+        Some(Mode::Distributed) if mode.is_none() && file.chart.name.is_none() => Some("Distributed"),
+        Some(Mode::SimpleScalable) if is_excerpt => Some("SimpleScalable"),
+        _ => None,
+    };
+    let mut readings: Vec<_> =
+        versions.into_iter().filter_map(|it| read_for_chart(file, it, implied_mode)).collect();
+    if is_excerpt && stated_mode(values) == Some(Mode::Distributed) && !helm::has_current_keys(values) {
+        readings.push(read_retired(file, &retired::DISTRIBUTED));
+    }
+
+    // The values are in use, so a chart with which they work is likelier than one with which they don't.
+    let fit = |facts: &ClusterFacts| {
+        let ingesters = facts.ingesters.known();
+        let is_meant = stated_mode(values).is_none_or(|mode| facts.mode.candidates().contains(&mode));
+        let quorum = facts.replication_factor.known().map_or(1, push_quorum);
+        (ingesters != Some(0), is_meant, ingesters.is_none_or(|count| count >= quorum))
+    };
+    let best = readings.iter().map(fit).max()?;
+    readings.retain(|facts| fit(facts) == best);
+    combine(readings, &Reason::Chart)
+}
+
+/// The mode whose pods the values ask for.
+fn stated_mode(values: Subtree<'_>) -> Option<Mode> {
+    let has_pods = |mode: &Mode| {
+        let replicas = values.node_at(&format!("{}.replicas", mode.component()));
+        replicas.is_some_and(|count| count.text() != Some("0"))
+    };
+    let has_only_zones = values.entry_at("ingester.zoneAwareReplication").is_some()
+        && ["ingester.replicas", "write", "singleBinary"].iter().all(|key| values.entry_at(key).is_none());
+    Mode::ALL.into_iter().rev().find(has_pods).or(has_only_zones.then_some(Mode::Distributed))
+}
+
+fn read_for_chart(
+    file: &ConfigFile<'_>,
+    version: Version,
+    implied_mode: Option<&str>,
+) -> Option<ClusterFacts> {
+    let mode_name = implied_mode.or(helm::mode_name(file.values(), version));
+    let topology = helm::topology_in_mode(file.values(), version, mode_name);
+    let running = topology.pods.iter().filter_map(|pods| match pods.target {
+        Target::Ingester => Some(Mode::Distributed),
+        Target::Write => Some(Mode::SimpleScalable),
+        Target::All => Some(Mode::SingleBinary),
+        _ => None,
+    });
+    let mut modes: Vec<_> = running.collect();
+    if modes.is_empty() {
+        modes = Mode::ALL.into();
+        modes.retain(|mode| mode_name.is_none() || topology.ingesters_key.starts_with(mode.component()));
+    }
+    let read = |mode| Reader { file, deployer: Deployer::Chart(version), mode }.facts(Some(&topology));
+    combine(modes.into_iter().map(read).collect(), &Reason::Key("deploymentMode".into()))
+}
+
+fn combine(readings: Vec<ClusterFacts>, reason: &Reason) -> Option<ClusterFacts> {
+    readings.into_iter().reduce(|mut combined, other| {
+        combined.widen(&other, reason);
+        combined
+    })
+}
+
+impl Reader<'_> {
+    fn facts(self, topology: Option<&Topology>) -> ClusterFacts {
+        const TIMEOUT_KEYS: [&str; 2] =
+            ["ingester.lifecycler.ring.heartbeat_timeout", "common.ring.heartbeat_timeout"];
+        const LIMIT_KEY: &str = "limits_config.max_global_streams_per_user";
+
+        let chart = match self.deployer {
+            Deployer::Chart(version) => Some(ChartId { name: "loki", version, is_retired: false }),
+            Deployer::Retired(chart, version) => {
+                Some(ChartId { name: chart.name, version, is_retired: true })
+            }
+            Deployer::Other => None,
+        };
+        let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
+        let deletions =
+            [false, true].map(|deletes| ClaimDeletion { when_deleted: deletes, when_scaled: deletes });
+        ClusterFacts {
+            charts: Vec::from_iter(chart),
+            mode: match topology.and_then(|topology| topology.mode_line) {
+                None => Fact::Default(self.mode),
+                line => Fact::Stated(self.mode, line),
+            },
+            ingesters: self.ingesters(topology),
+            zones: to_fact(self.zones(), &[0, 3]),
+            replication_factor: to_fact(self.replication_factor(), &[1, 2, 3]),
+            durability: self.durability(),
+            has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
+            claim_deletion: to_fact(self.claim_deletion(), &deletions),
+            update: to_fact::<Update>(self.update(), &[]),
+            grace_secs: to_fact(self.grace_secs(), &[]),
+            heartbeat_timeout_secs: to_fact(self.parsed_setting(&TIMEOUT_KEYS, parse_secs, 60), &[]),
+            stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
+            layers: self.file.layering.files.clone(),
+            unread: Vec::new(),
+        }
+    }
+
+    fn replication_factor(self) -> Read<usize> {
+        // Distributors and queriers each use their own, so the flag of some pods settles nothing.
+        let flag = keys::flag_name(FACTOR_KEY);
+        let values = self.file.chart_values.map(|root| Subtree { tree: &self.file.tree, root });
+        if self.mode != Mode::SingleBinary
+            && values.is_some_and(|values| helm::extra_arg_names(values).contains(&flag))
+        {
+            return Err(Reason::Key(format!("the flag -{flag}")));
+        }
+        self.parsed_setting(&[FACTOR_KEY, "common.replication_factor"], parse_count, 3)
+    }
+}

@@ -1,0 +1,147 @@
+//! Reads how many ingesters run, and how an upgrade restarts them.
+
+use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
+use crate::cluster::facts::{Fact, Mode, Reason, Update};
+use crate::cluster::version::Version;
+use crate::doctor::config::Topology;
+use crate::doctor::config::helm::versions;
+use crate::doctor::config::value::parse_bool;
+
+const CHART_ZONES: usize = 3;
+
+impl Reader<'_> {
+    pub(super) fn ingesters(self, topology: Option<&Topology>) -> Fact<usize> {
+        let replicas_key = self.pod_key("replicas");
+        let count = match (self.deployer, topology) {
+            (Deployer::Other, _) => self.process_count(),
+            _ if let Some(counts) = self.autoscaled_counts(topology) => {
+                return Fact::Unknown(Reason::Autoscaler, counts);
+            }
+            (Deployer::Retired(chart, _), _) => match self.switch(&self.pod_key("enabled"), true) {
+                Ok(off @ Located { value: false, .. }) if chart.pods == "loki." => Ok(off.with(0)),
+                _ => self.count(&replicas_key, chart.replicas),
+            },
+            (_, Some(Topology { ingesters: Some(count), updates, .. })) => {
+                self.text(&replicas_key, "").map(|text| {
+                    // Values that name their pods, and still deploy none, aren't just an excerpt.
+                    let line = if *count == 0 {
+                        self.text("singleBinary.replicas", "").ok().and_then(|it| it.line)
+                    } else {
+                        None
+                    };
+                    Located { line: text.line.or(line), ..text }
+                        .with(count + updates.migration.and_then(|migration| migration.old).unwrap_or(0))
+                })
+            }
+            _ => Err(unreadable(&replicas_key)),
+        };
+        to_fact(count, &[])
+    }
+
+    /// The fewest and the most, as far as the values state them. Each StatefulSet has its own autoscaler.
+    fn autoscaled_counts(self, topology: Option<&Topology>) -> Option<Vec<usize>> {
+        let key = |scaler: &str, name: &str| self.pod_key(&format!("{scaler}.{name}"));
+        let is_on =
+            |scaler: &&str| self.switch(&key(scaler, "enabled"), false).is_ok_and(|is_on| is_on.value);
+        let scaler = ["autoscaling", "kedaAutoscaling"].into_iter().find(is_on)?;
+        let set_count = if topology.is_some_and(|topology| topology.has_zones) { CHART_ZONES } else { 1 };
+        let limits = ["minReplicas", "maxReplicas"].into_iter().map_while(|name| {
+            let limit = self.count(&key(scaler, name), 0).ok()?.value;
+            (1..=255).contains(&limit).then(|| limit * set_count)
+        });
+        Some(limits.collect())
+    }
+
+    /// A process with its ring in memory never finds another.
+    fn process_count(self) -> Read<usize> {
+        let keys = ["ingester.lifecycler.ring.kvstore.store", "common.ring.kvstore.store"];
+        match self.parsed_setting(&keys, |store| Some(store == "inmemory"), false) {
+            Ok(is_alone @ Located { value: true, .. }) => Ok(is_alone.with(1)),
+            _ => self.file.startup.ingester_count.map(Located::default).ok_or(Reason::NotInFiles),
+        }
+    }
+
+    pub(super) fn zones(self) -> Read<usize> {
+        const KEYS: [&str; 2] =
+            ["ingester.lifecycler.ring.zone_awareness_enabled", "common.ring.zone_awareness_enabled"];
+
+        let has_chart_zones = self.has_chart_zones()?;
+        if has_chart_zones.value {
+            return Ok(has_chart_zones.with(CHART_ZONES));
+        }
+        // The pods' zones come from flags or variables then.
+        if self.parsed_setting(&KEYS, parse_bool, false)?.value {
+            return Err(Reason::NotInFiles);
+        }
+        Ok(has_chart_zones.with(0))
+    }
+
+    fn has_chart_zones(self) -> Read<bool> {
+        match (self.deployer, self.mode) {
+            (Deployer::Chart(_), Mode::Distributed) => {
+                self.switch("ingester.zoneAwareReplication.enabled", true)
+            }
+            _ => Ok(Located::default(false)),
+        }
+    }
+
+    pub(super) fn grace_secs(self) -> Read<usize> {
+        let default = match (self.deployer, self.mode) {
+            (Deployer::Other, _) => return Err(Reason::NotInFiles),
+            (Deployer::Retired(chart, _), _) => chart.grace_secs,
+            (Deployer::Chart(_), mode) => versions::default_grace_secs(mode.component()),
+        };
+        let key = self.pod_key("terminationGracePeriodSeconds");
+        match self.entry(&key)? {
+            // That is Kubernetes' default.
+            Entry::Removed(line) if !self.has_shared_template() => {
+                Ok(Located { value: 30, line: Some(line) })
+            }
+            _ => self.count(&key, default),
+        }
+    }
+
+    pub(super) fn update(self) -> Read<Update> {
+        let has_zones = self.has_chart_zones()?.value;
+        let (section, default) = match self.deployer {
+            Deployer::Other => return Err(Reason::NotInFiles),
+            Deployer::Chart(version) => versions::strategy_key(version, self.mode.component(), has_zones),
+            Deployer::Retired(chart, version) => {
+                let key = match chart.mode {
+                    Mode::SingleBinary => Some("updateStrategy"),
+                    Mode::Distributed if version >= Version::new(0, 80, 4) => Some("statefulStrategy"),
+                    _ => None,
+                };
+                (key.map(|key| self.pod_key(key)), "RollingUpdate")
+            }
+        };
+        let may_be_deployment = self.has_shared_template() || matches!(self.deployer, Deployer::Retired(..));
+        if may_be_deployment && self.text(&self.pod_key("kind"), "StatefulSet")?.value != "StatefulSet" {
+            return Err(Reason::Key(self.pod_key("kind")));
+        }
+        let field = |name: &str, default| match &section {
+            Some(section) => self.text(&format!("{section}.{name}"), default),
+            None => Ok(Located::default(default)),
+        };
+
+        let kind = field("type", default)?;
+        if kind.value == "OnDelete" {
+            if !has_zones || !self.switch("rollout_operator.enabled", false)?.value {
+                return Ok(kind.with(Update::Manual));
+            }
+            let percent = self.count("ingester.zoneAwareReplication.maxUnavailablePct", 33)?.value.min(100);
+            return Ok(kind.with(Update::Operator { percent }));
+        }
+        // Whether a limit applies depends on a feature gate of Kubernetes.
+        for (name, usual) in [
+            ("type", "RollingUpdate"),
+            ("rollingUpdate.partition", "0"),
+            ("rollingUpdate.maxUnavailable", "1"),
+        ] {
+            if !["", usual].contains(&field(name, usual)?.value) {
+                return Err(Reason::Key(format!("{}.{name}", section.unwrap_or_default())));
+            }
+        }
+        Ok(kind.with(Update::Rolling))
+    }
+}

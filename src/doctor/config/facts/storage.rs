@@ -1,0 +1,338 @@
+//! Reads where the WAL and the chunks really are: in which folder, and on which volume.
+
+use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
+use crate::cluster::facts::{ChunkStore, ClaimDeletion, Durability, Fact, Mode, Reason, Wal};
+use crate::cluster::version::Version;
+use crate::doctor::config::helm::OBJECT_STORES;
+use crate::doctor::config::release::paths::segments;
+use crate::doctor::config::syntax::yaml::NodeId;
+use crate::doctor::config::value::parse_bool;
+
+pub(crate) const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
+const FILESYSTEM: &str = "filesystem";
+
+/// From this chart version on, either of the two keys for persistence turns it on.
+const EITHER_SWITCH_SINCE: Version = Version::new(13, 0, 0);
+const AUTO_DELETE_SINCE: Version = Version::new(4, 4, 1);
+/// From this chart version on, a single binary's claim is kept by default.
+const CLAIM_KEPT_SINCE: Version = Version::new(18, 3, 0);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Volume {
+    Ephemeral,
+    /// The StatefulSet has a template for it.
+    Claimed,
+    /// A claim of the user's own, or a folder on the node or on a server.
+    External,
+}
+
+impl Reader<'_> {
+    pub(super) fn durability(self) -> Durability {
+        Durability {
+            wal: to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]),
+            chunks: self.chunks(),
+            flush_on_shutdown: to_fact(self.flush_on_shutdown(), &[true, false]),
+        }
+    }
+
+    fn flush_on_shutdown(self) -> Read<bool> {
+        let flushes = self.parsed_setting(&["ingester.wal.flush_on_shutdown"], parse_bool, false)?;
+        // A hook may ask for a flush, and the chart adds one to autoscaled write pods.
+        let mut hooks = vec![self.pod_key("lifecycle.preStop")];
+        if self.mode == Mode::SimpleScalable && self.is_chart_since(Version::new(5, 5, 6)) {
+            hooks.push(self.pod_key("autoscaling.enabled"));
+        }
+        for key in hooks {
+            if !flushes.value && self.switch(&key, false)?.value {
+                return Err(Reason::Key(key));
+            }
+        }
+        Ok(flushes)
+    }
+
+    fn wal(self) -> Read<Wal> {
+        let is_enabled = self.parsed_setting(&["ingester.wal.enabled"], parse_bool, true)?;
+        if !is_enabled.value {
+            return Ok(is_enabled.with(Wal::Off));
+        }
+        if matches!(self.deployer, Deployer::Retired(chart, version) if version < chart.described_since) {
+            return Err(unreadable("the defaults of so old a chart"));
+        }
+        let folder = match self.setting("ingester.wal.dir")? {
+            Some(folder) if folder.value != "wal" => folder,
+            _ => match self.setting("common.path_prefix")? {
+                Some(prefix) => prefix.with(format!("{}/wal", prefix.value)),
+                None => Located::default("wal".to_owned()),
+            },
+        };
+        let volume = self.volume_under(&folder)?;
+        Ok(volume.with(if volume.value == Volume::Ephemeral { Wal::Ephemeral } else { Wal::Persistent }))
+    }
+
+    fn chunks(self) -> Fact<ChunkStore> {
+        let on_disk = self.chunk_folder().and_then(|folder| self.volume_under(&folder)).map(|volume| {
+            volume.with(if volume.value == Volume::Ephemeral {
+                ChunkStore::Ephemeral
+            } else {
+                ChunkStore::OnVolume
+            })
+        });
+        let on_disk = to_fact(on_disk, &[ChunkStore::OnVolume, ChunkStore::Ephemeral]);
+        match self.uses_filesystem() {
+            // Beside an object store, the test schema gets no folder. The image is read-only, so no chunk is on an emptyDir.
+            Ok(Located { value: true, .. })
+                if self.uses_test_schema() == Ok(true)
+                    && self.has_object_store() == Ok(true)
+                    && self.chunk_folder().is_err() =>
+            {
+                Fact::Unknown(
+                    unreadable("loki.useTestSchema"),
+                    vec![ChunkStore::ObjectStore, ChunkStore::OnVolume],
+                )
+            }
+            Ok(Located { value: true, .. }) => on_disk,
+            Ok(store) => to_fact(Ok(store.with(ChunkStore::ObjectStore)), &[]),
+            Err(reason) => Fact::Unknown(reason, [&[ChunkStore::ObjectStore], on_disk.candidates()].concat()),
+        }
+    }
+
+    fn schema_periods(self) -> Result<Vec<NodeId>, Reason> {
+        let mut periods = self.setting_entry("schema_config.configs")?;
+        if self.uses_test_schema()? {
+            periods = self.entry("loki.testSchemaConfig.configs")?;
+        }
+        Ok(match periods {
+            Entry::Found(list) => self.node(list).items().iter().map(|item| item.node).collect(),
+            Entry::Missing | Entry::Removed(_) => Vec::new(),
+        })
+    }
+
+    fn uses_test_schema(self) -> Result<bool, Reason> {
+        Ok(self.is_chart_since(Version::new(6, 0, 0))
+            && self.file.own_config.is_none()
+            && self.switch("loki.useTestSchema", false)?.value)
+    }
+
+    pub(super) fn has_old_chunks_on_disk(self) -> bool {
+        let periods = self.schema_periods().unwrap_or_default();
+        periods
+            .iter()
+            .rev()
+            .skip(1)
+            .any(|period| self.file.tree.text_at(*period, "object_store") == Some(FILESYSTEM))
+    }
+
+    /// The schema decides that, and not the chart's type of storage.
+    fn uses_filesystem(self) -> Read<bool> {
+        let periods = self.schema_periods()?;
+        let store = periods.last().and_then(|period| self.file.tree.node_at(*period, "object_store"));
+        let store = match (store.and_then(|node| node.literal()), self.deployer) {
+            (Some(value), _) => Located { value, line: store.map(|node| node.line) },
+            _ if self.uses_test_schema()? => {
+                let has_minio = self.switch("minio.enabled", false)?;
+                return Ok(has_minio.with(!(has_minio.value && self.is_chart_since(Version::new(6, 2, 3)))));
+            }
+            _ if !periods.is_empty() => return Err(unreadable("the schema’s object_store")),
+            (_, Deployer::Other) => return Err(Reason::NotInFiles),
+            (_, Deployer::Retired(chart, _)) if chart.mode != Mode::SimpleScalable => {
+                Located::default(FILESYSTEM)
+            }
+            _ => self.text("loki.storage.type", "s3")?,
+        };
+        match store.value {
+            FILESYSTEM | "local" => Ok(store.with(true)),
+            name if OBJECT_STORES.contains(&name) || matches!(name, "aws" | "cassandra") => {
+                Ok(store.with(false))
+            }
+            _ => Err(unreadable("the schema’s object_store")),
+        }
+    }
+
+    fn has_object_store(self) -> Result<bool, Reason> {
+        Ok(OBJECT_STORES.contains(&self.text("loki.storage.type", "s3")?.value)
+            || self.switch("minio.enabled", false)?.value)
+    }
+
+    fn chunk_folder(self) -> Read<String> {
+        const KEYS: [&str; 2] =
+            ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
+
+        if self.switch("loki.storage.use_thanos_objstore", false)?.value {
+            return Err(unreadable("loki.storage.use_thanos_objstore"));
+        }
+        for key in KEYS {
+            if let Some(folder) = self.setting(key)? {
+                return Ok(folder);
+            }
+        }
+        // With another type, the chart gives Loki no folder.
+        let is_local = !self.has_object_store()?;
+        let key = match self.deployer {
+            Deployer::Other => return Err(Reason::NotInFiles),
+            Deployer::Chart(_) if is_local => "loki.storage.filesystem.chunks_directory",
+            Deployer::Retired(..) if is_local => "loki.storage.local.chunks_directory",
+            _ => return Err(unreadable("a filesystem schema without a folder")),
+        };
+        let folder = self.text(key, "/var/loki/chunks")?;
+        Ok(folder.with(folder.value.to_owned()))
+    }
+
+    /// The volume of the innermost mount around a folder.
+    fn volume_under(self, folder: &Located<String>) -> Read<Volume> {
+        let depth_of = |mount: &str| {
+            let mount = segments(mount);
+            segments(&folder.value).starts_with(&mount).then_some(mount.len())
+        };
+        let data_path = match self.deployer {
+            Deployer::Chart(_) => "/var/loki",
+            Deployer::Retired(chart, _) => chart.data_path,
+            Deployer::Other if self.file.startup.mounts.iter().any(|mount| depth_of(mount).is_some()) => {
+                return Ok(folder.with(Volume::External));
+            }
+            Deployer::Other => return Err(Reason::NotInFiles),
+        };
+
+        let mut innermost = None;
+        let mut max_depth = depth_of(data_path);
+        for mount in self.pod_list("extraVolumeMounts")? {
+            let path = self.file.tree.node_at(mount, "mountPath").and_then(|node| node.literal());
+            let depth = depth_of(path.ok_or_else(|| Reason::Key(self.pod_key("extraVolumeMounts")))?);
+            if depth.is_some() && depth >= max_depth {
+                innermost = self.file.tree.text_at(mount, "name");
+                max_depth = depth;
+            }
+        }
+        match innermost {
+            Some(name) => self.named_volume(name),
+            None if max_depth.is_some() => self.data_volume(),
+            None => Ok(folder.with(Volume::Ephemeral)),
+        }
+    }
+
+    fn named_volume(self, name: &str) -> Read<Volume> {
+        let find = |key| -> Result<_, Reason> {
+            let is_named = |item: &NodeId| {
+                ["name", "metadata.name"].iter().any(|path| self.file.tree.text_at(*item, path) == Some(name))
+            };
+            Ok(self.pod_list(key)?.into_iter().find(is_named))
+        };
+        if let Some(volume) = find("extraVolumes")? {
+            return self.volume_source(volume, "extraVolumes");
+        }
+        let is_claim = find("persistence.claims")?.or(find("extraVolumeClaimTemplates")?).is_some();
+        match name {
+            _ if is_claim => self.data_volume(),
+            "data" | "storage" => self.data_volume(),
+            _ => Err(Reason::Key(self.pod_key("extraVolumeMounts"))),
+        }
+    }
+
+    fn volume_source(self, volume: NodeId, key: &str) -> Read<Volume> {
+        let has_any = |kinds: &[&str]| {
+            kinds
+                .iter()
+                .any(|kind| self.file.tree.node_at(volume, kind).is_some_and(|source| !source.is_null()))
+        };
+        let value = if has_any(&["persistentVolumeClaim", "hostPath", "nfs"]) {
+            Volume::External
+        } else if has_any(&["emptyDir", "ephemeral"]) {
+            Volume::Ephemeral
+        } else {
+            return Err(Reason::Key(self.pod_key(key)));
+        };
+        Ok(Located { value, line: Some(self.node(volume).line) })
+    }
+
+    fn is_persistence_on(self) -> Read<bool> {
+        let switch = |key, default| self.switch(&self.pod_key(key), default);
+        let (key, other_key, since) = match self.mode {
+            Mode::SimpleScalable => {
+                ("persistence.volumeClaimsEnabled", "persistence.enabled", Version::new(5, 26, 0))
+            }
+            _ => ("persistence.enabled", "persistence.volumeClaimsEnabled", Version::new(4, 0, 0)),
+        };
+        let is_on = match self.deployer {
+            Deployer::Retired(..) if self.mode != Mode::SimpleScalable => switch(key, false)?,
+            _ if self.is_chart_since(since) => switch(key, self.mode != Mode::Distributed)?,
+            _ => Located::default(true),
+        };
+        if is_on.value || !self.has_shared_template() || !switch(other_key, false)?.value {
+            Ok(is_on)
+        } else if self.is_chart_since(EITHER_SWITCH_SINCE) {
+            switch(other_key, false)
+        } else {
+            Err(Reason::Key(self.pod_key(other_key)))
+        }
+    }
+
+    /// The volume that the chart itself mounts.
+    fn data_volume(self) -> Read<Volume> {
+        let key = |name: &str| self.pod_key(&format!("persistence.{name}"));
+        let is_on = self.is_persistence_on()?;
+        let in_memory = self.switch(&key("inMemory"), false)?;
+        let is_memory_read = if self.is_chart_since(EITHER_SWITCH_SINCE) {
+            !is_on.value
+        } else {
+            self.mode == Mode::Distributed || self.has_shared_template()
+        };
+        if in_memory.value && is_memory_read {
+            return Ok(in_memory.with(Volume::Ephemeral));
+        }
+        if !is_on.value {
+            let has_parameters = self.mode == Mode::SimpleScalable || self.has_shared_template();
+            return match self.entry(&key("dataVolumeParameters"))? {
+                Entry::Found(source) if has_parameters && self.node(source).is_filled() => {
+                    self.volume_source(source, "persistence.dataVolumeParameters")
+                }
+                _ => Ok(is_on.with(Volume::Ephemeral)),
+            };
+        }
+
+        let kind = self.text(&self.pod_key("kind"), "StatefulSet")?;
+        let claim_type = self.text(&key("type"), "pvc")?;
+        let claims = self.pod_list("persistence.claims")?;
+        let lacks_claim = self.mode == Mode::Distributed
+            && !claims.is_empty()
+            && claims.iter().all(|claim| self.file.tree.text_at(*claim, "name") != Some("data"));
+        match self.deployer {
+            Deployer::Retired(..) if self.mode == Mode::Distributed && kind.value == "Deployment" => {
+                Ok(kind.with(Volume::Ephemeral))
+            }
+            _ if self.has_shared_template() && claim_type.value == "ephemeral" => {
+                Ok(claim_type.with(Volume::Ephemeral))
+            }
+            _ if self.has_shared_template() && kind.value != "StatefulSet" => {
+                Err(Reason::Key(self.pod_key("kind")))
+            }
+            _ if lacks_claim => Err(Reason::Key(key("claims"))),
+            _ => Ok(is_on.with(Volume::Claimed)),
+        }
+    }
+
+    pub(super) fn claim_deletion(self) -> Read<ClaimDeletion> {
+        let has_key = match self.deployer {
+            Deployer::Chart(version) => version >= AUTO_DELETE_SINCE,
+            Deployer::Retired(chart, version) => {
+                chart.mode == Mode::Distributed && version >= Version::new(0, 74, 4)
+            }
+            Deployer::Other => return Err(Reason::NotInFiles),
+        };
+        let by_default = self.mode == Mode::SingleBinary && !self.is_chart_since(CLAIM_KEPT_SINCE);
+        let is_on = self.switch(&self.pod_key("persistence.enableStatefulSetAutoDeletePVC"), by_default)?;
+        if !has_key || !is_on.value || self.data_volume()?.value != Volume::Claimed {
+            return Ok(is_on.with(ClaimDeletion::default()));
+        }
+
+        let (has_policy_keys, default) = match self.mode {
+            Mode::Distributed => (true, "Retain"),
+            Mode::SimpleScalable => (self.is_chart_since(Version::new(11, 5, 1)), "Delete"),
+            Mode::SingleBinary => (self.is_chart_since(Version::new(6, 42, 0)), "Delete"),
+        };
+        let deletes =
+            |key| self.text(&self.pod_key(key), default).map(|it| !has_policy_keys || it.value == "Delete");
+        Ok(is_on.with(ClaimDeletion {
+            when_deleted: deletes("persistence.whenDeleted")?,
+            when_scaled: deletes("persistence.whenScaled")?,
+        }))
+    }
+}

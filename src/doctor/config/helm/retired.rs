@@ -1,0 +1,97 @@
+//! The charts that deployed Loki before the current one, as rows of defaults.
+
+use crate::cluster::facts::Mode;
+use crate::cluster::version::Version;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct RetiredChart {
+    pub(crate) name: &'static str,
+    /// Earlier versions have other defaults, and may have no WAL.
+    pub(crate) described_since: Version,
+    pub(crate) last_version: Version,
+    pub(crate) mode: Mode,
+    /// What the keys for the ingesters' pods begin with.
+    pub(crate) pods: &'static str,
+    pub(crate) replicas: usize,
+    pub(crate) grace_secs: usize,
+    /// Where the chart mounts its volume.
+    pub(crate) data_path: &'static str,
+    /// The value that takes any of Loki's settings.
+    pub(crate) settings: &'static str,
+    /// Sections of Loki's configuration, each with the value that fills it.
+    pub(crate) sections: &'static [(&'static str, &'static str)],
+    /// What the chart writes into Loki's configuration.
+    pub(crate) defaults: &'static [(&'static str, &'static str)],
+}
+
+/// Up to version 2, the chart `loki` was the subchart of `loki-stack`.
+pub(crate) const LOKI_2: RetiredChart = RetiredChart {
+    name: "loki 2",
+    described_since: Version::new(2, 8, 0),
+    last_version: Version::new(2, 16, 0),
+    mode: Mode::SingleBinary,
+    pods: "",
+    replicas: 1,
+    grace_secs: 4_800,
+    data_path: "/data",
+    settings: "config",
+    sections: &[],
+    defaults: &[
+        ("ingester.lifecycler.ring.replication_factor", "1"),
+        ("ingester.wal.dir", "/data/loki/wal"),
+        ("storage_config.filesystem.directory", "/data/loki/chunks"),
+    ],
+};
+
+pub(crate) const STACK: RetiredChart = RetiredChart {
+    name: "loki-stack",
+    described_since: Version::new(2, 6, 0),
+    last_version: Version::new(2, 10, 3),
+    pods: "loki.",
+    settings: "loki.config",
+    ..LOKI_2
+};
+
+pub(crate) const DISTRIBUTED: RetiredChart = RetiredChart {
+    name: "loki-distributed",
+    described_since: Version::new(0, 43, 0),
+    last_version: Version::new(0, 80, 6),
+    mode: Mode::Distributed,
+    pods: "ingester.",
+    replicas: 1,
+    grace_secs: 300,
+    data_path: "/var/loki",
+    settings: "loki.structuredConfig",
+    sections: &[("schema_config", "loki.schemaConfig"), ("storage_config", "loki.storageConfig")],
+    defaults: &[
+        ("ingester.lifecycler.ring.replication_factor", "1"),
+        ("ingester.wal.dir", "/var/loki/wal"),
+        ("storage_config.filesystem.directory", "/var/loki/chunks"),
+    ],
+};
+
+const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
+    name: "loki-simple-scalable",
+    described_since: Version::new(1, 0, 0),
+    last_version: Version::new(1, 8, 11),
+    mode: Mode::SimpleScalable,
+    pods: "write.",
+    replicas: 3,
+    sections: &[
+        ("common", "loki.commonConfig"),
+        ("schema_config", "loki.schemaConfig"),
+        ("storage_config", "loki.storage_config"),
+    ],
+    defaults: &[("common.path_prefix", "/var/loki")],
+    ..DISTRIBUTED
+};
+
+/// Those with names of their own.
+pub(crate) const RETIRED_CHARTS: [&RetiredChart; 3] = [&DISTRIBUTED, &STACK, &SIMPLE_SCALABLE];
+
+pub(crate) fn find(name: &str, version: Option<Version>) -> Option<&'static RetiredChart> {
+    if name == "loki" && version.is_some_and(|version| version < Version::new(3, 0, 0)) {
+        return Some(&LOKI_2);
+    }
+    RETIRED_CHARTS.into_iter().find(|chart| chart.name == name)
+}

@@ -1,0 +1,184 @@
+//! Decides which of several files are layers of one release, and which are clusters of their own.
+
+use super::documents::{Cursor, Documents, SourceFile};
+use super::installer::{Layer, Tool, Yaml, read_oci_repository};
+use super::paths::{likeness, segments};
+use crate::doctor::config::source::recognise::is_chart_values;
+use crate::doctor::config::syntax::error::MAX_BYTES;
+use crate::doctor::config::syntax::terraform;
+
+/// Installers are compared with every file, so a larger heap of files isn't grouped.
+const MAX_FILES: usize = 64;
+
+/// What a file adds to a release.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Part {
+    pub(crate) kind: PartKind,
+    extent: Extent,
+    /// The values files that it names.
+    paths: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PartKind {
+    Installer(Tool),
+    Values,
+    /// Values that any chart could have. They only count if an installer names their file.
+    Fragment,
+    /// A repository, a kustomization, Terraform's variables, or a ConfigMap or a Secret with values.
+    Accessory,
+}
+
+/// How much of a cluster some values describe.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Extent {
+    Partial,
+    Whole,
+    /// They began as a copy of the chart's own values, so even a whole file may lie on top of them.
+    ChartDefaults,
+}
+
+impl Part {
+    pub(crate) fn read(text: &str) -> Option<Self> {
+        if text.len() > MAX_BYTES {
+            return None;
+        }
+        if terraform::has_variables(text) && !terraform::has_release(text) {
+            return Some(Self { kind: PartKind::Accessory, extent: Extent::Partial, paths: Vec::new() });
+        }
+        let documents =
+            Documents::parse(text, &[SourceFile { name: String::new(), range: 0..text.len() }]).ok()?;
+        let tree = &documents.tree;
+        let mut roots: Vec<_> = documents.values_files.iter().flat_map(|file| file.roots.clone()).collect();
+        roots.retain(|root| is_chart_values(tree, *root));
+        let mut paths = Vec::new();
+        for layer in documents.installers.iter().flat_map(|installer| &installer.layers) {
+            match *layer {
+                Layer::Inline { values, .. } => roots.extend(values),
+                Layer::File { path: Some(path), .. } => {
+                    paths.extend(tree.node(path).text().map(str::to_owned))
+                }
+                _ => {}
+            }
+        }
+        paths.truncate(MAX_FILES);
+
+        let is_accessory = |document: Cursor<'_>| {
+            let data = [document.at("data").pairs(), document.at("stringData").pairs()].concat();
+            matches!(document.at("kind").text(), Some("Kustomization" | "HelmRepository"))
+                || read_oci_repository(document).is_some()
+                || data
+                    .iter()
+                    .filter_map(|(_, content)| content.handle())
+                    .any(|root| is_chart_values(tree, root))
+        };
+        let kind = match documents.installers.first() {
+            Some(installer) => PartKind::Installer(installer.tool),
+            None if !roots.is_empty() => PartKind::Values,
+            None if documents.all().any(is_accessory) => PartKind::Accessory,
+            None if documents.first_values().is_some_and(|root| is_fragment(Cursor::new(tree, root))) => {
+                PartKind::Fragment
+            }
+            None => return None,
+        };
+        let extent = roots.into_iter().map(|root| Extent::of(Cursor::new(tree, root))).max();
+        Some(Self { kind, extent: extent.unwrap_or(Extent::Partial), paths })
+    }
+
+    /// Whether it lists the values files of its release.
+    pub(crate) fn names_files(&self) -> bool {
+        !self.paths.is_empty()
+    }
+
+    /// Whether it has values, but too few to be a cluster of its own.
+    pub(crate) fn is_overlay(&self) -> bool {
+        self.kind == PartKind::Values && self.extent == Extent::Partial
+    }
+}
+
+fn is_fragment(values: Cursor<'_>) -> bool {
+    const KEYS: [&str; 9] = [
+        "affinity",
+        "image",
+        "ingress",
+        "nodeSelector",
+        "persistence",
+        "resources",
+        "serviceAccount",
+        "serviceMonitor",
+        "tolerations",
+    ];
+
+    let pairs = values.pairs();
+    !pairs.is_empty() && pairs.iter().all(|(key, _)| KEYS.contains(key))
+}
+
+impl Extent {
+    fn of(values: Cursor<'_>) -> Self {
+        let has_any = |paths: &[&str]| paths.iter().any(|path| !values.at(path).is_null());
+        let has_storage =
+            has_any(&["loki.schemaConfig", "loki.useTestSchema", "loki.storage.type", "loki.enabled"]);
+        let has_pods = has_any(&[
+            "deploymentMode",
+            "singleBinary.replicas",
+            "write.replicas",
+            "ingester.replicas",
+            "promtail",
+        ]);
+        if !has_storage || !has_pods {
+            Self::Partial
+        } else if has_any(&["loki.config"]) && has_any(&["enterprise.config"]) {
+            Self::ChartDefaults
+        } else {
+            Self::Whole
+        }
+    }
+}
+
+/// Folders and file dialogs sort by name, which puts `values-prod.yaml` before `values.yaml`.
+pub(crate) fn layer_rank(name: &str) -> usize {
+    let is_base = |word: &str| matches!(word, "base" | "common" | "default" | "defaults");
+    if name.split(['/', '\\', '.', '-', '_']).any(is_base) {
+        0
+    } else if matches!(segments(name).last(), Some(&("values.yaml" | "values.yml"))) {
+        segments(name).len()
+    } else {
+        usize::MAX
+    }
+}
+
+/// Takes the index and the name of each part. Returns the indexes of each release that has several files.
+pub(crate) fn group(mut parts: Vec<(usize, &str, &Part)>) -> Vec<Vec<usize>> {
+    if parts.len() > MAX_FILES {
+        return Vec::new();
+    }
+    parts.sort_by_key(|(_, name, _)| layer_rank(name));
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    let has_wrapper = parts.iter().any(|(.., part)| part.kind == PartKind::Installer(Tool::WrapperChart));
+    for (index, name, installer) in parts.iter().filter(|(.., part)| part.names_files() && !has_wrapper) {
+        let find = |path: &String| {
+            let path = format!("{name}/../{path}");
+            let values =
+                parts.iter().filter(|(.., part)| matches!(part.kind, PartKind::Values | PartKind::Fragment));
+            let (score, index) = values.map(|(index, name, _)| (likeness(name, &path), *index)).max()?;
+            (score > 0).then_some(index)
+        };
+        let named = installer.paths.iter().map(find);
+        groups.extend([Some(*index)].into_iter().chain(named).collect::<Option<Vec<_>>>());
+    }
+
+    parts.retain(|(index, _, part)| {
+        part.kind != PartKind::Fragment && groups.iter().all(|group| !group.contains(index))
+    });
+    // A HelmRelease may be a patch, and another tool may install a wrapper chart.
+    let is_release =
+        |kind| matches!(kind, PartKind::Installer(tool) if !matches!(tool, Tool::Flux | Tool::WrapperChart));
+    let release_count = parts.iter().filter(|(.., part)| is_release(part.kind)).count();
+    let count = |extent| parts.iter().filter(|(.., part)| part.extent == extent).count();
+    if parts.len() > 1 && release_count <= 1 && count(Extent::Whole) <= 1 && count(Extent::ChartDefaults) <= 1
+    {
+        parts.sort_by_key(|(.., part)| part.extent != Extent::ChartDefaults);
+        groups.push(parts.into_iter().map(|(index, ..)| index).collect());
+    }
+    groups
+}

@@ -1,0 +1,325 @@
+//! Knows the files with which Flux, Argo CD, Kustomize, K3s, helmfile, Terraform and wrapper charts install a
+//! chart: which version they name, and in which order they pass values to Helm.
+
+use crate::doctor::config::syntax::merge::Nulls;
+
+/// The fields of a kustomization that change what Helm renders.
+pub(super) const PATCH_FIELDS: [&str; 7] = [
+    "patches",
+    "patchesStrategicMerge",
+    "patchesJson6902",
+    "transformers",
+    "replicas",
+    "images",
+    "components",
+];
+
+/// A YAML value, which is null if it is missing. The doctor's tree masks templates and has positions, while that
+/// of `plan` can be handed on to Helm.
+pub(crate) trait Yaml<'a>: Copy {
+    /// Refers to a value without borrowing its tree.
+    type Handle: Copy;
+
+    fn handle(self) -> Self::Handle;
+    /// Follows a dotted path.
+    fn at(self, path: &str) -> Self;
+    fn text(self) -> Option<&'a str>;
+    fn list(self) -> Vec<Self>;
+    fn pairs(self) -> Vec<(&'a str, Self)>;
+    fn is_null(self) -> bool;
+    fn is_template(self) -> bool;
+
+    fn string(self, path: &str) -> Option<String> {
+        self.at(path).text().filter(|text| !text.is_empty()).map(str::to_owned)
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tool {
+    Flux,
+    Argo,
+    Kustomize,
+    K3s,
+    /// Also Terraform, whose fields are alike.
+    Helmfile,
+    WrapperChart,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Installer<H> {
+    pub(crate) tool: Tool,
+    /// `None` in a patch, and if another file names the chart.
+    pub(crate) chart: Option<String>,
+    pub(crate) repository: Option<String>,
+    /// It may be a range.
+    pub(crate) version: Option<String>,
+    pub(crate) release_name: Option<String>,
+    pub(crate) namespace: Option<String>,
+    /// The key under which a wrapper chart has the values of Loki's.
+    pub(crate) subchart: Option<String>,
+    /// Later ones win.
+    pub(crate) layers: Vec<Layer<H>>,
+    /// The fields that patch what Helm renders.
+    pub(crate) patches: Vec<&'static str>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum Layer<H> {
+    /// A mapping, or a text with YAML. `place` is its path in the installer.
+    Inline {
+        values: H,
+        nulls: Nulls,
+        place: &'static str,
+    },
+    /// `path` is a scalar with the file's name.
+    File {
+        path: H,
+        field: &'static str,
+    },
+    Object(ObjectSource),
+    Set {
+        path: String,
+        value: H,
+        is_string: bool,
+    },
+    /// This field has values that can't be read.
+    Unread(&'static str),
+}
+
+/// An item of Flux's `valuesFrom`.
+#[derive(Debug, Clone)]
+pub(crate) struct ObjectSource {
+    pub(crate) kind: String,
+    pub(crate) name: String,
+    pub(crate) key: String,
+    pub(crate) target_path: Option<String>,
+}
+
+pub(crate) fn is_loki(name: &str) -> bool {
+    let name = name.trim_end_matches('/').rsplit('/').next().unwrap_or(name);
+    name.starts_with("loki") && !matches!(name, "loki-canary" | "loki-operator")
+}
+
+/// Whether the first of these fields that is there names Loki.
+fn names_loki<'a>(node: impl Yaml<'a>, fields: &[&str]) -> bool {
+    let mut names = fields.iter().map(|field| node.at(field)).filter(|name| !name.is_template());
+    names.find_map(Yaml::text).is_some_and(is_loki)
+}
+
+/// The address and the version in a Flux `OCIRepository` for Loki's chart.
+pub(crate) fn read_oci_repository<'a>(document: impl Yaml<'a>) -> Option<(String, Option<String>)> {
+    if document.at("kind").text() != Some("OCIRepository") {
+        return None;
+    }
+    let url = document.string("spec.url").filter(|url| is_loki(url))?;
+    let version = document.at("spec.ref.semver").text().or(document.at("spec.ref.tag").text());
+    Some((url, version.and_then(|version| version.split('@').next()).map(str::to_owned)))
+}
+
+impl<H> Installer<H> {
+    /// `None` unless the document installs Loki.
+    pub(crate) fn read<'a, Y: Yaml<'a, Handle = H>>(document: Y) -> Option<Self> {
+        let find = |field, read: fn(Y) -> Option<Self>| document.at(field).list().into_iter().find_map(read);
+        match document.at("kind").text() {
+            Some("HelmRelease") => Self::read_flux(document),
+            Some("Application") => Self::read_argo(document),
+            Some("HelmChart") => Self::read_k3s(document.at("spec")),
+            Some("HelmChartInflationGenerator") => Self::read_kustomize(document),
+            _ if let Some(installer) = find("helmCharts", Self::read_kustomize) => {
+                let patches = PATCH_FIELDS.into_iter().filter(|field| !document.at(field).list().is_empty());
+                Some(Self { patches: patches.collect(), ..installer })
+            }
+            _ => find("dependencies", Self::read_dependency).or_else(|| find("releases", Self::read_release)),
+        }
+    }
+
+    /// Takes the names of the fields with the chart, its repository and its version.
+    fn new<'a>(tool: Tool, node: impl Yaml<'a>, [chart, repository, version]: [&str; 3]) -> Self {
+        let literal = |field| if node.at(field).is_template() { None } else { node.string(field) };
+        Self {
+            tool,
+            chart: literal(chart),
+            repository: literal(repository),
+            version: literal(version),
+            release_name: node.string("releaseName"),
+            namespace: node.string("namespace"),
+            subchart: None,
+            layers: Vec::new(),
+            patches: Vec::new(),
+        }
+    }
+
+    fn add_inline<'a>(&mut self, values: impl Yaml<'a, Handle = H>, nulls: Nulls, place: &'static str) {
+        if !values.is_null() {
+            self.layers.push(Layer::Inline { values: values.handle(), nulls, place });
+        }
+    }
+
+    /// Adds a file or a list of them, in which mappings may stand between the names.
+    fn add_files<'a>(&mut self, node: impl Yaml<'a, Handle = H>, field: &'static str) {
+        let files = node.at(field);
+        for item in if files.text().is_some() { vec![files] } else { files.list() } {
+            match item.text() {
+                Some(_) => self.layers.push(Layer::File { path: item.handle(), field }),
+                None => self.add_inline(item, Nulls::Stay, field),
+            }
+        }
+    }
+
+    /// Adds a list of names and values.
+    fn add_assignments<'a>(&mut self, node: impl Yaml<'a, Handle = H>, field: &'static str) {
+        if node.at(field).text().is_some() {
+            self.layers.push(Layer::Unread(field));
+        }
+        for item in node.at(field).list() {
+            let is_string = field == "setString"
+                || item.at("forceString").text() == Some("true")
+                || item.at("type").text() == Some("string");
+            self.layers.push(match item.string("name") {
+                Some(path) if !item.at("name").is_template() => {
+                    Layer::Set { path, value: item.at("value").handle(), is_string }
+                }
+                _ => Layer::Unread(field),
+            });
+        }
+    }
+
+    fn add_unread<'a>(&mut self, node: impl Yaml<'a>, field: &'static str) {
+        if !node.at(field).list().is_empty() {
+            self.layers.push(Layer::Unread(field));
+        }
+    }
+
+    fn read_flux<'a>(release: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        if !names_loki(release, &["spec.chart.spec.chart", "spec.chartRef.name", "metadata.name"]) {
+            return None;
+        }
+        let spec = release.at("spec");
+        let chart = spec.at("chart.spec");
+        let mut installer = Self::new(Tool::Flux, chart, ["chart", "repository", "version"]);
+        let own_name = release.string("metadata.name");
+        let target = spec.string("targetNamespace");
+        let prefixed_name =
+            target.as_ref().zip(own_name.as_ref()).map(|(target, name)| format!("{target}-{name}"));
+        installer.release_name = spec.string("releaseName").or(prefixed_name).or(own_name);
+        installer.namespace = target.or(release.string("metadata.namespace"));
+
+        installer.add_unread(chart, "valuesFiles");
+        for source in spec.at("valuesFrom").list() {
+            installer.layers.push(Layer::Object(ObjectSource {
+                kind: source.string("kind").unwrap_or_default(),
+                name: source.string("name").unwrap_or_default(),
+                key: source.string("valuesKey").unwrap_or("values.yaml".into()),
+                target_path: source.string("targetPath"),
+            }));
+        }
+        installer.add_inline(spec.at("values"), Nulls::Stay, "spec.values");
+        if !spec.at("postRenderers").list().is_empty() {
+            installer.patches.push("postRenderers");
+        }
+        Some(installer)
+    }
+
+    fn read_argo<'a>(application: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        let mut sources = application.at("spec.sources").list();
+        let places = if sources.is_empty() {
+            ["spec.source.helm.valuesObject", "spec.source.helm.values"]
+        } else {
+            ["spec.sources.helm.valuesObject", "spec.sources.helm.values"]
+        };
+        sources.push(application.at("spec.source"));
+        let named = sources.iter().find(|source| names_loki(**source, &["chart"]));
+        let in_git =
+            sources.iter().find(|source| names_loki(**source, &["path"]) && !source.at("helm").is_null());
+        let source = *named.or(in_git)?;
+
+        let helm = source.at("helm");
+        let mut installer = Self::new(Tool::Argo, source, ["chart", "repoURL", "targetRevision"]);
+        if named.is_none() {
+            installer.version = None;
+        }
+        installer.release_name = helm.string("releaseName").or(application.string("metadata.name"));
+        installer.namespace = application.string("spec.destination.namespace");
+
+        installer.add_files(helm, "valueFiles");
+        // Beside files from another source, this one is the chart's own.
+        let paths: Vec<_> = helm.at("valueFiles").list().into_iter().filter_map(Yaml::text).collect();
+        if paths.first() == Some(&"values.yaml") && paths.iter().any(|path| path.contains('$')) {
+            installer.layers.remove(0);
+        }
+        match helm.at("valuesObject") {
+            object if object.is_null() => installer.add_inline(helm.at("values"), Nulls::Stay, places[1]),
+            object => installer.add_inline(object, Nulls::Stay, places[0]),
+        }
+        installer.add_assignments(helm, "parameters");
+        installer.add_unread(helm, "fileParameters");
+        Some(installer)
+    }
+
+    fn read_kustomize<'a>(chart: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        const PLACE: &str = "helmCharts.valuesInline";
+
+        if !names_loki(chart, &["name"]) {
+            return None;
+        }
+        let mut installer = Self::new(Tool::Kustomize, chart, ["name", "repo", "version"]);
+        let inline = chart.at("valuesInline");
+        match chart.at("valuesMerge").text() {
+            Some("replace") => installer.add_inline(inline, Nulls::Stay, PLACE),
+            Some("merge") => {
+                installer.add_inline(inline, Nulls::Stay, PLACE);
+                installer.add_files(chart, "valuesFile");
+            }
+            _ => {
+                installer.add_files(chart, "valuesFile");
+                installer.add_inline(inline, Nulls::RemoveKey, PLACE);
+            }
+        }
+        installer.add_files(chart, "additionalValuesFiles");
+        Some(installer)
+    }
+
+    fn read_k3s<'a>(spec: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        if !names_loki(spec, &["chart"]) {
+            return None;
+        }
+        let mut installer = Self::new(Tool::K3s, spec, ["chart", "repo", "version"]);
+        installer.add_inline(spec.at("valuesContent"), Nulls::Stay, "spec.valuesContent");
+        installer.add_inline(spec.at("values"), Nulls::Stay, "spec.values");
+        installer.add_unread(spec, "valuesSecrets");
+        for (path, value) in spec.at("set").pairs() {
+            installer.layers.push(Layer::Set {
+                path: path.to_owned(),
+                value: value.handle(),
+                is_string: false,
+            });
+        }
+        Some(installer)
+    }
+
+    fn read_dependency<'a>(chart: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        names_loki(chart, &["name"]).then(|| Self {
+            subchart: chart.string("alias").or(chart.string("name")),
+            ..Self::new(Tool::WrapperChart, chart, ["name", "repository", "version"])
+        })
+    }
+
+    /// Reads a release of helmfile or Terraform.
+    pub(super) fn read_release<'a>(release: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        if !names_loki(release, &["chart", "name", "resource"]) {
+            return None;
+        }
+        let mut installer = Self::new(Tool::Helmfile, release, ["chart", "repository", "version"]);
+        installer.add_unread(release, "inherit");
+        for field in ["valuesTemplate", "values", "secrets"] {
+            installer.add_files(release, field);
+        }
+        for field in ["set", "setString", "set_list", "set_sensitive", "set_wo"] {
+            installer.add_assignments(release, field);
+        }
+        installer.add_unread(release, "dynamic");
+        let patches = ["postrender", "postRenderer", "strategicMergePatches", "jsonPatches"].into_iter();
+        installer.patches.extend(patches.filter(|field| !release.at(field).is_null()));
+        Some(installer)
+    }
+}

@@ -1,0 +1,79 @@
+//! Words the facts of a Helm release: what a restart does to its logs, and which values weren't read.
+
+use super::build_finding;
+use crate::base::text::{format_list, is_or_are, plural_without_separators};
+use crate::cluster::facts::{ClusterFacts, Judgement, LineHarm};
+use crate::doctor::config::source::file::ConfigFile;
+use crate::doctor::config::{ConfigFinding, Severity};
+use crate::doctor::finding::templates::TemplateArgs;
+use crate::dskit::ring::push_quorum;
+
+pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFinding> {
+    let mut findings = Vec::from_iter(check_restart(file, facts));
+    findings.extend(check_retired_quorum(file, facts));
+    let names: Vec<_> = file.layering.unread.iter().map(|unread| &unread.name).collect();
+    if let Some(first) = file.layering.unread.first() {
+        findings.push(build_finding("VALUES-UNREAD", first.line, &[("names", &format_list(&names))]));
+    }
+    if file.layering.files.len() > 1 {
+        findings.push(build_finding(
+            "DOCUMENTS/layers",
+            None,
+            &[("names", &file.layering.files.join(", then "))],
+        ));
+    }
+    findings
+}
+
+/// A layer that wasn't read may add or replace any value, but it hardly removes a wrong key.
+pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
+    if file.layering.unread.iter().any(|unread| unread.field.is_some()) {
+        for finding in
+            findings.iter_mut().filter(|it| it.severity == Severity::Act && !it.rule.starts_with("KEY"))
+        {
+            finding.make_conditional("The values that weren’t read may change that.");
+        }
+    }
+}
+
+fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let durability = &facts.durability;
+    let judgement = durability.judge_restart();
+    if facts.charts.is_empty() || facts.ingesters.known() == Some(0) || !judgement.worst().is_loss() {
+        return None;
+    }
+    let line = durability.wal.line().or(facts.ingesters.line());
+    let (rule, line) = match judgement.worst() {
+        _ if let Judgement::Depends { best, worst, reason } = &judgement => {
+            let args: &TemplateArgs<'_> =
+                &[("best", &best.predicate()), ("worst", &worst.predicate()), ("reason", reason)];
+            return Some(build_finding("RESTART-LOSS/unknown", line, args));
+        }
+        LineHarm::AllLost => ("RESTART-LOSS/chunks", durability.chunks.line().or(line)),
+        _ => ("RESTART-LOSS", line),
+    };
+    let flush_key = match file.retired_chart {
+        Some(chart) => format!("{}.ingester.wal.flush_on_shutdown", chart.settings),
+        None => file.path_for_key("ingester.wal.flush_on_shutdown"),
+    };
+    let pods = if facts.ingesters.as_read() == Some(1) { "the pod" } else { "the ingesters" };
+    let condition =
+        if matches!(judgement, Judgement::AsRead(_)) { ", unless the unread values prevent it" } else { "" };
+    Some(build_finding(rule, line, &[("flush", &flush_key), ("pods", &pods), ("unless", &condition)]))
+}
+
+/// The rule for the current chart needs its topology.
+fn check_retired_quorum(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let chart = file.retired_chart.filter(|_| file.chart_values.is_some())?;
+    let count = facts.ingesters.known()?;
+    let factor = facts.replication_factor.known()?;
+    let args: &TemplateArgs<'_> = &[
+        ("ingesters", &plural_without_separators(count, "ingester")),
+        ("are", &is_or_are(count)),
+        ("factor", &factor),
+        ("required", &push_quorum(factor)),
+        ("replicas", &format!("{}replicas", chart.pods)),
+    ];
+    let line = facts.replication_factor.line().or(facts.ingesters.line());
+    (1..push_quorum(factor)).contains(&count).then(|| build_finding("RF-REPLICAS/retired", line, args))
+}

@@ -1,0 +1,17 @@
+//! The reader's own cluster in What if: from facts to settings, what is still open, and its way from page to page.
+
+#[cfg(test)]
+mod agreement_tests;
+mod carry;
+pub(crate) mod open;
+pub(crate) mod page;
+pub(crate) mod reading;
+pub(super) mod settings;
+pub(super) mod sources;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+/// Values by the names of their parameters. Unlike a query, it can hold what a question refuses.
+pub(crate) type Settings = BTreeMap<String, String>;

@@ -1,0 +1,177 @@
+//! Words what a query's cluster leaves open, and what was taken from defaults.
+
+use maud::{Markup, html};
+use serde::Serialize;
+
+use super::sources::{Caveat, Sources};
+use crate::base::text::{capitalize, format_list, join_sentences, plural_without_separators as plural};
+use crate::change::judge::Prognosis;
+use crate::whatif::WhatIfQuery;
+
+const UNREAD: &str =
+    "Some of this release’s values weren’t read. Do they change the ingesters, their volumes or the storage?";
+
+/// An unknown setting that changes the answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct OpenQuestion {
+    pub setting: &'static str,
+    pub text: String,
+    pub outcomes: Vec<Outcome>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct Outcome {
+    pub value: String,
+    pub text: String,
+}
+
+/// For example, `replication factor 3`.
+pub(super) fn describe_setting(name: &str, value: &str) -> String {
+    let count = value.parse::<usize>().unwrap_or_default();
+    match (name, value) {
+        ("ingesters", _) => plural(count, "ingester"),
+        ("zones", "0" | "1") => "no zones".into(),
+        ("zones", _) => plural(count, "zone"),
+        ("streams", _) => plural(count, "stream"),
+        ("heartbeat_timeout", _) => format!("a heartbeat timeout of {value}\u{202f}s"),
+        ("volumes", "on") => "volumes".into(),
+        ("volumes", _) => "no volumes".into(),
+        ("flush_on_shutdown", "on") => "a flush on shutdown".into(),
+        ("flush_on_shutdown", _) => "no flush on shutdown".into(),
+        ("storage", "object-store") => "an object store".into(),
+        ("storage", "empty-dir") => "chunks on an emptyDir".into(),
+        ("storage", "own-volume") => "chunks on a volume of their own".into(),
+        ("storage" | "mode", _) => format!("{} {name}", value.replace('-', " ")),
+        ("how", "one-in-each-zone") => "restarts in all zones at once".into(),
+        ("how", _) => format!("restarts {}", value.replace('-', " ")),
+        _ => format!("{} {value}", name.replace('_', " ")),
+    }
+}
+
+/// For example, `the number of zones`.
+pub(super) fn name_setting(name: &str) -> String {
+    match name {
+        "ingesters" | "zones" => format!("the number of {name}"),
+        "how" => "the update strategy".into(),
+        _ => format!("the {}", name.replace('_', " ")),
+    }
+}
+
+fn ask(name: &str) -> String {
+    match name {
+        "ingesters" => "How many ingesters run?".into(),
+        "zones" => "Do the ingesters run in zones?".into(),
+        "volumes" => "Is the WAL on a persistent volume?".into(),
+        "flush_on_shutdown" => "Does Loki flush on shutdown?".into(),
+        "storage" => "Where are the chunks stored?".into(),
+        _ => format!("What is {}?", name_setting(name)),
+    }
+}
+
+fn describe_prognosis(name: &str, prognosis: Option<Prognosis>) -> String {
+    match prognosis {
+        None => "every push fails".into(),
+        Some(Prognosis { lines, .. }) if matches!(name, "volumes" | "storage" | "flush_on_shutdown") => {
+            format!("a restart {}", lines.predicate())
+        }
+        Some(Prognosis { lacks_spare: true, .. }) => "no ingester can be lost".into(),
+        Some(Prognosis { restart_fails_requests: true, .. }) => "requests fail in every restart".into(),
+        Some(_) => "requests survive a restart or a lost ingester".into(),
+    }
+}
+
+impl WhatIfQuery {
+    pub(in crate::whatif) fn open_questions(&self) -> Vec<OpenQuestion> {
+        let to_question = |(name, candidates): &(&'static str, Vec<String>)| {
+            let (_, assumed) = self.setting(name)?;
+            let prognosis_with = |value: &String| {
+                let mut other = self.clone();
+                other.set(name, value).ok()?;
+                Some((value.clone(), other.shape("").deployed().prognosis()))
+            };
+            let prognoses: Vec<_> = candidates.iter().filter_map(prognosis_with).collect();
+            let is_number = assumed.parse::<usize>().is_ok();
+            if !is_number && prognoses.windows(2).all(|pair| pair[0].1 == pair[1].1) {
+                return None;
+            }
+            let outcomes = prognoses.into_iter().map(|(value, prognosis)| Outcome {
+                text: format!(
+                    "With {}, {}.",
+                    describe_setting(name, &value),
+                    describe_prognosis(name, prognosis)
+                ),
+                value,
+            });
+            Some(OpenQuestion {
+                setting: name,
+                text: format!(
+                    "{} Until you say, this answer assumes {}.",
+                    ask(name),
+                    describe_setting(name, assumed)
+                ),
+                outcomes: outcomes.collect(),
+            })
+        };
+        self.sources.unknown.iter().filter_map(to_question).collect()
+    }
+
+    /// Asks one question at a time, because its answer may settle the others.
+    pub(super) fn render_open_question(&self) -> Markup {
+        html! {
+            @if self.sources.has(Caveat::UnreadValues) {
+                p { (UNREAD) }
+                p { "If they may, add those files, or paste the output of " code { "helm get values" } "." }
+                p class="row" { button type="button" name=(Caveat::UnreadValues.name()) { "They change none of that" } }
+            } @else if let Some(OpenQuestion { setting, text, outcomes }) = self.open_questions().first() {
+                p { (text) }
+                p { (join_sentences(outcomes.iter().map(|outcome| &*outcome.text))) }
+                p class="row" {
+                    @for value in outcomes.iter().map(|it| &*it.value).chain(outcomes.is_empty().then(|| self.text_value(setting))) {
+                        button type="button" name=(setting) value=(value) { (capitalize(&describe_setting(setting, value))) }
+                    }
+                }
+            }
+        }
+    }
+
+    /// What this question takes from defaults, and the caveats that apply to it.
+    pub(in crate::whatif) fn describe_sources(&self) -> String {
+        let Sources { defaults, unknown, caveats } = &self.sources;
+        let questions = self.open_questions();
+        let unasked = unknown
+            .iter()
+            .map(|(name, _)| *name)
+            .filter(|name| questions.iter().all(|it| it.setting != *name));
+        let mut sentences = Vec::new();
+        for (title, names) in [("By default", defaults.clone()), ("Assumed", unasked.collect())] {
+            let values: Vec<_> =
+                names.iter().filter_map(|name| Some(describe_setting(name, self.setting(name)?.1))).collect();
+            if !values.is_empty() {
+                sentences.push(format!("{title}: {}.", format_list(&values)));
+            }
+        }
+        let caveats = caveats.iter().map(|caveat| match caveat {
+            _ if self.setting("how").is_none() => "",
+            Caveat::ManualUpdates => {
+                "With OnDelete, an upgrade restarts no ingester. Wherever they restart here, you delete them one at a time."
+            }
+            Caveat::OwnStrategy => "Your update strategy may stop more pods at once than are simulated here.",
+            Caveat::ClaimDeleted => "The chart can delete a volume claim together with its pod or its StatefulSet.",
+            Caveat::UnreadValues | Caveat::ClaimKept => "",
+        });
+        join_sentences(sentences.iter().map(String::as_str).chain(caveats))
+    }
+
+    /// Keeps a headline from claiming more than is known. It is often shared alone.
+    pub(in crate::whatif) fn condition(&self) -> String {
+        if self.sources.has(Caveat::UnreadValues) {
+            "If the unread values change nothing: ".into()
+        } else if self.sources.has(Caveat::OwnStrategy) && self.setting("how").is_some() {
+            "Only if pods restart one at a time: ".into()
+        } else if let Some(OpenQuestion { setting, .. }) = self.open_questions().first() {
+            format!("Assuming {}: ", describe_setting(setting, self.text_value(setting)))
+        } else {
+            String::new()
+        }
+    }
+}

@@ -1,0 +1,321 @@
+//! The state of a page of What if, and what each edit does to it. The page's scripts only copy it to the form, the
+//! address and the tab's storage.
+
+use serde_json::{Value, json};
+
+use super::Settings;
+use super::carry::{Arrival, FURTHER_SETTINGS, number, update_cluster, value};
+use super::reading::{ClusterReading, PASTED_NAME, ReadingError, restore_indent};
+use super::sources::FACTS;
+use crate::base::query;
+use crate::base::text::join_sentences;
+use crate::doctor::config::release::grouping::layer_rank;
+use crate::whatif::{WhatIfQuery, WhatifError};
+
+/// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
+const PAIRED: [&str; 7] =
+    ["ingesters", "zones", "replication_factor", "volumes", "flush_on_shutdown", "heartbeat_timeout", "how"];
+
+enum Edit<'a> {
+    /// The page opens with this query string.
+    Open(&'a str),
+    Set {
+        name: &'a str,
+        value: &'a str,
+    },
+    /// After becomes the same as Now.
+    Undo,
+    Read {
+        files: Vec<(&'a str, &'a str)>,
+        side: Side,
+    },
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Now,
+    After,
+}
+
+struct PageState {
+    /// The question with its defaults.
+    blank: WhatIfQuery,
+    settings: Settings,
+    /// The cluster that goes along to other pages of the tab.
+    cluster: Settings,
+    /// What was read from the reader's files. It outlasts edits.
+    note: String,
+    /// Where the cluster came from, until the next edit.
+    arrival: String,
+    /// Whether the comparison is still the example with which the page opens.
+    is_example: bool,
+    /// A pasted ring. It stays out of the address, because it has the pods' names.
+    ring: Value,
+    /// What a link has and the question doesn't.
+    ignored: String,
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn decode(text: &str) -> Settings {
+    // A value that can't be decoded becomes U+FFFD, which no parameter takes.
+    query::decode(text).map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into()))).collect()
+}
+
+fn encode(settings: &Settings) -> String {
+    let given = settings.iter().filter(|(name, value)| *name != FACTS || !value.is_empty());
+    query::encode(given.map(|(name, value)| (&**name, &**value)))
+}
+
+impl<'a> Edit<'a> {
+    fn from_json(edit: &'a Value) -> Self {
+        if let Some(files) = edit["files"].as_array() {
+            let files =
+                files.iter().map(|file| (file["name"].as_str().unwrap_or(PASTED_NAME), text(&file["text"])));
+            Self::Read {
+                files: files.collect(),
+                side: if edit["side"] == "after" { Side::After } else { Side::Now },
+            }
+        } else if let Some(name) = edit["name"].as_str() {
+            Self::Set { name, value: text(&edit["value"]) }
+        } else {
+            edit["open"].as_str().map_or(Self::Undo, Self::Open)
+        }
+    }
+}
+
+/// Returns the next state, with all that the page shows of it. `public/page-state.js` has the types.
+pub(in crate::whatif) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError> {
+    let mut page = PageState {
+        blank: WhatIfQuery::new(text(&state["name"]))?,
+        settings: decode(text(&state["settings"])),
+        cluster: decode(text(&state["cluster"])),
+        note: text(&state["note"]).to_owned(),
+        arrival: text(&state["arrival"]).to_owned(),
+        is_example: state["isExample"] == true,
+        ring: state["ring"].clone(),
+        ignored: String::new(),
+    };
+    let mut unreadable = None;
+    for edit in edits {
+        match Edit::from_json(edit) {
+            Edit::Open(link) => page.open(link),
+            Edit::Set { name, value } => page.edit(name, value),
+            Edit::Undo => page.undo(),
+            Edit::Read { files, side } => {
+                unreadable = page.read(files, side).err().map(|error| error.to_string())
+            }
+        }
+    }
+
+    let (query, _) = page.to_query();
+    Ok(json!({
+        "name": query.question.name,
+        "settings": encode(&page.settings),
+        "cluster": encode(&page.cluster),
+        "note": page.note,
+        "arrival": page.arrival,
+        "isExample": page.is_example,
+        "ring": page.ring,
+        "carried": join_sentences([&*page.arrival, &*page.note, &*query.describe_sources()]),
+        "ask": query.render_open_question().0,
+        "ignored": page.ignored,
+        "unreadable": unreadable,
+        "comparison": start_comparison(page.cluster, &page.settings),
+    }))
+}
+
+impl PageState {
+    fn set(&mut self, name: &str, value: &str) {
+        self.settings.insert(name.to_owned(), value.to_owned());
+    }
+
+    /// The query with the valid settings, and whether those are all.
+    fn to_query(&self) -> (WhatIfQuery, bool) {
+        let mut query = self.blank.clone();
+        let mut is_valid = true;
+        for (name, value) in &self.settings {
+            is_valid &= query.set(name, value).is_ok();
+        }
+        (query, is_valid)
+    }
+
+    fn keep_cluster(&mut self) {
+        let (_, is_valid) = self.to_query();
+        if is_valid && [&self.settings, &self.cluster].iter().any(|it| it.contains_key("ingesters")) {
+            update_cluster(&mut self.cluster, &self.settings);
+            self.cluster.extend([("from".into(), "what-if".into()), ("new".into(), "1".into())]);
+        }
+    }
+
+    /// What a link leaves out has its default, so only an address without settings takes the tab's cluster.
+    fn open(&mut self, link: &str) {
+        let mut given = decode(link);
+        // An example from the search isn't the reader's own cluster.
+        let is_own = given.remove("example").is_none() && given.contains_key("ingesters");
+        if given.is_empty() {
+            return self.carry();
+        }
+        given.retain(|name, value| match self.blank.setting(name) {
+            None if name != FACTS => {
+                self.ignored =
+                    self.blank.set(name, value).err().map(|error| error.to_string()).unwrap_or_default();
+                false
+            }
+            _ => !(self.blank.is_comparison() && value.is_empty()),
+        });
+        self.settings.extend(given.clone());
+        self.undo();
+        self.settings.extend(given);
+        if is_own {
+            self.cluster.remove(FACTS);
+            self.keep_cluster();
+        }
+    }
+
+    fn carry(&mut self) {
+        if !self.cluster.contains_key("ingesters") {
+            return;
+        }
+        let (mut query, _) = self.to_query();
+        let Arrival { taken, refused } = query.take_cluster(&self.cluster);
+        query.settings().for_each(|(parameter, value)| self.set(parameter.name, value));
+        self.set(FACTS, &query.sources.to_string());
+        self.undo();
+
+        let source =
+            if value(&self.cluster, "from") == "what-if" { "your last question" } else { "Simulate" };
+        if !taken.is_empty() {
+            self.arrival = format!("Your cluster from {source}: {}.", taken.join(", "));
+        }
+        if !refused.is_empty() {
+            let refusal = format!("This question can’t take {}.", refused.join(" or "));
+            self.arrival = join_sentences([&*self.arrival, &*refusal]);
+        }
+    }
+
+    fn undo(&mut self) {
+        self.is_example = false;
+        if self.blank.is_comparison() {
+            PAIRED.into_iter().for_each(|name| self.copy_to_after(name));
+        }
+    }
+
+    fn copy_to_after(&mut self, name: &str) {
+        let now = value(&self.settings, name).to_owned();
+        self.settings.insert(format!("after_{name}"), now);
+    }
+
+    fn settle(&mut self, name: &str) {
+        let mut sources = self.to_query().0.sources;
+        sources.settle(name);
+        self.set(FACTS, &sources.to_string());
+    }
+
+    fn edit(&mut self, name: &str, new_value: &str) {
+        let is_paired = self.blank.is_comparison() && PAIRED.contains(&name.trim_start_matches("after_"));
+        // The example must not slip into the reader's own question.
+        if self.is_example && is_paired {
+            self.copy_to_after("ingesters");
+        }
+        self.is_example = false;
+        // What the reader hasn't changed under After follows Now.
+        let after_name = format!("after_{name}");
+        if is_paired && self.settings.get(name) == self.settings.get(&after_name) {
+            self.set(&after_name, new_value);
+        }
+        let is_setting = self.blank.setting(name).is_some();
+        if is_setting {
+            self.set(name, new_value);
+        }
+        self.settle(name);
+        self.match_zone_sizes(name);
+
+        let is_of_cluster = PAIRED
+            .iter()
+            .chain(&FURTHER_SETTINGS)
+            .chain(&["zone_awareness", "zone_sizes"])
+            .any(|it| *it == name);
+        if is_of_cluster || !is_setting || self.blank.is_comparison() {
+            self.arrival.clear();
+            self.keep_cluster();
+        }
+    }
+
+    /// Keeps the number of ingesters and the zones' sizes in agreement.
+    fn match_zone_sizes(&mut self, edited: &str) {
+        let sizes = value(&self.settings, "zone_sizes");
+        let counts: Option<Vec<_>> =
+            sizes.split(',').map(|size| size.trim().parse::<u8>().ok().map(usize::from)).collect();
+        let total = match (edited, counts.as_deref(), number(&self.settings, "zones")) {
+            ("ingesters" | "zones", ..) if !sizes.is_empty() => return self.set("zone_sizes", ""),
+            ("zone_sizes", Some([size]), Some(zones @ 2..)) => size * zones,
+            ("zone_sizes", Some(sizes), Some(zones @ 2..)) if sizes.len() == zones => sizes.iter().sum(),
+            _ => return,
+        };
+        self.set("ingesters", &total.to_string());
+    }
+
+    fn read(&mut self, mut files: Vec<(&str, &str)>, side: Side) -> Result<(), ReadingError> {
+        files.sort_by_key(|(name, _)| layer_rank(name));
+        let texts: Vec<_> = files.iter().map(|(_, text)| restore_indent(text)).collect();
+        let files: Vec<_> = files.iter().zip(&texts).map(|((name, _), text)| (*name, &**text)).collect();
+        let reading = ClusterReading::of_files(&files)?;
+        match side {
+            Side::Now => self.take_as_now(&reading),
+            Side::After => self.take_as_after(&reading)?,
+        }
+        self.arrival.clear();
+        self.note = reading.note;
+        self.keep_cluster();
+        Ok(())
+    }
+
+    fn take_as_now(&mut self, reading: &ClusterReading) {
+        reading.settings.keys().for_each(|name| self.settle(name));
+        self.settings.extend(reading.settings.clone());
+        self.settings.extend(reading.fitting_streams(self.to_query().0.number_value("streams")));
+        if reading.facts.is_none() {
+            self.ring = reading.ring.clone().into();
+        }
+        self.undo();
+    }
+
+    fn take_as_after(&mut self, reading: &ClusterReading) -> Result<(), ReadingError> {
+        if let Some(mode) = reading.settings.get("mode") {
+            if !self.is_example && mode != value(&self.settings, "mode") {
+                return Err(ReadingError::OtherMode);
+            }
+            self.set("mode", mode);
+        }
+        for name in PAIRED {
+            self.settings
+                .extend(reading.settings.get(name).map(|value| (format!("after_{name}"), value.clone())));
+        }
+        self.is_example = false;
+        Ok(())
+    }
+}
+
+/// The query string with which Compare starts from a question's cluster.
+pub fn comparison_query(query: &WhatIfQuery) -> String {
+    start_comparison(Settings::new(), &decode(&query.to_query_string()))
+}
+
+fn start_comparison(mut cluster: Settings, settings: &Settings) -> String {
+    cluster.remove(FACTS);
+    update_cluster(&mut cluster, settings);
+    if value(&cluster, "zone_awareness") != "on" {
+        cluster.insert("zones".into(), "0".into());
+    }
+    cluster.retain(|name, value| !matches!(&**name, "zone_awareness" | "from" | "new") && value != "default");
+    for name in ["streams_per_push", "down_minutes"] {
+        cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
+    }
+    if let Some((count, added)) = number(settings, "ingesters").zip(number(settings, "added")) {
+        cluster.insert("after_ingesters".into(), (count + added).to_string());
+    }
+    encode(&cluster)
+}

@@ -1,0 +1,177 @@
+//! Takes a cluster from what a user has: a ring, the files of a Helm release, or Loki's configuration.
+
+use serde_json::{Value, json};
+
+use super::Settings;
+use super::open::{OpenQuestion, name_setting};
+use super::settings::ClusterSettings;
+use crate::base::text::{format_list, join_sentences, plural_without_separators as plural};
+use crate::cluster::endpoints::ring::{self, RingPage};
+use crate::cluster::facts::{ClusterFacts, Fact, Reason};
+use crate::doctor::config::setup::{LayersError, read_layers};
+use crate::whatif::compare::COMPARE;
+use crate::whatif::compare::ring_state::{NOT_ACTIVE, describe_inactive};
+use crate::whatif::output::{number_or_string, ring_to_json};
+use crate::whatif::{WhatIfQuery, WhatifError};
+
+pub(super) const PASTED_NAME: &str = "The pasted text";
+
+#[derive(Debug, thiserror::Error)]
+pub enum ReadingError {
+    #[error(transparent)]
+    Layers(#[from] LayersError),
+    #[error(transparent)]
+    Query(#[from] WhatifError),
+    #[error("these values run no ingester: My cluster and `ringside config` say why")]
+    NoIngesters,
+    #[error("this question can’t take {}", .0.join(" or "))]
+    Refused(Vec<String>),
+    #[error(
+        "These values have another deployment mode than Now. A change of mode replaces the ingesters, and can delete their \
+         volumes, so check it in Before you merge."
+    )]
+    OtherMode,
+}
+
+#[derive(Debug)]
+pub struct ClusterReading {
+    pub(super) settings: Settings,
+    /// What was read, and what wasn't.
+    pub note: String,
+    /// `None` for a ring.
+    pub facts: Option<ClusterFacts>,
+    /// A ring with ingesters that aren't ACTIVE.
+    pub(super) ring: Option<Value>,
+}
+
+impl ClusterReading {
+    /// Takes names and texts. Later values override earlier ones.
+    pub fn of_files(files: &[(&str, &str)]) -> Result<Self, ReadingError> {
+        if let [(_, text)] = files
+            && let Ok(page) = ring::parse(text)
+        {
+            return Ok(Self::of_ring(page)?);
+        }
+        let facts = read_layers(files)?;
+        if matches!(facts.ingesters, Fact::Stated(0, _)) {
+            return Err(ReadingError::NoIngesters);
+        }
+        let settings = ClusterSettings::of_facts(&facts);
+        let note = describe_facts(&facts, &settings);
+        Ok(Self { settings: settings.into_settings(), note, facts: Some(facts), ring: None })
+    }
+
+    fn of_ring(page: RingPage) -> Result<Self, WhatifError> {
+        let mut query = WhatIfQuery::new(COMPARE.name)?;
+        query.use_real_ring(page)?;
+        let [ingesters, zones, not_active] =
+            ["ingesters", "zones", NOT_ACTIVE.name].map(|name| query.number_value(name));
+        let note = format!(
+            "Your ring has {}{}. It doesn’t show the replication factor, volumes or the flush, so check those.",
+            plural(ingesters, "ingester"),
+            if zones > 1 {
+                format!(" in {zones} zones, and zone awareness is assumed")
+            } else {
+                String::new()
+            },
+        );
+        let counts = [
+            ("ingesters", ingesters),
+            ("zones", if zones > 1 { zones } else { 0 }),
+            (NOT_ACTIVE.name, not_active),
+        ];
+        Ok(Self {
+            settings: counts.into_iter().map(|(name, count)| (name.to_owned(), count.to_string())).collect(),
+            note: join_sentences([&*note, &*describe_inactive(&query).unwrap_or_default()]),
+            facts: None,
+            ring: query.ring.as_deref().map(ring_to_json),
+        })
+    }
+
+    /// Gives the query this cluster, except for the settings that the user states.
+    pub fn apply(&self, query: &mut WhatIfQuery, stated: &[(String, String)]) -> Result<(), ReadingError> {
+        let mut cluster = self.settings.clone();
+        cluster.extend(self.fitting_streams(query.number_value("streams")));
+        cluster.extend(stated.iter().cloned());
+        let refused = query.take_cluster(&cluster).refused;
+        if refused.is_empty() { Ok(()) } else { Err(ReadingError::Refused(refused)) }
+    }
+
+    /// An example's streams must not exceed the user's own limit.
+    pub(super) fn fitting_streams(&self, streams: usize) -> Option<(String, String)> {
+        let limit = self.facts.as_ref()?.stream_limit.known()?;
+        (1..streams).contains(&limit).then(|| ("streams".to_owned(), (limit * 4 / 5).max(1).to_string()))
+    }
+}
+
+/// Sets a parameter for the user, after which it is neither a default nor unknown.
+pub fn state_setting(query: &mut WhatIfQuery, name: &str, value: &str) -> Result<(), WhatifError> {
+    query.set(name, value)?;
+    query.sources.settle(name);
+    Ok(())
+}
+
+/// A note on the defaults and the caveats, and the settings that are still open.
+pub fn describe_sources(query: &WhatIfQuery) -> (String, Vec<OpenQuestion>) {
+    (query.describe_sources(), query.open_questions())
+}
+
+/// The response to a worker's request `read`.
+pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
+    let reading = ClusterReading::of_files(&[(PASTED_NAME, &restore_indent(text))])?;
+    let mut query = WhatIfQuery::new(COMPARE.name)?;
+    query.take_cluster(&reading.settings);
+    let settings: Value =
+        reading.settings.iter().map(|(name, value)| (name, number_or_string(value))).collect();
+    let note = join_sentences([&*reading.note, &*query.describe_sources()]);
+    Ok(json!({ "settings": settings, "note": note, "ring": reading.ring, "unknown": query.open_questions() }))
+}
+
+fn describe_facts(facts: &ClusterFacts, settings: &ClusterSettings) -> String {
+    let mut sentences = vec![match facts.charts[..] {
+        [] => "Read as Loki’s own configuration, without a chart’s defaults.".to_owned(),
+        [chart] if chart.is_retired => {
+            format!(
+                "Read as values of the chart {}, which is retired, with the defaults of version {}.",
+                chart.name, chart.version
+            )
+        }
+        [chart] => format!("Read as values of chart {}.", chart.version),
+        [.., last] if last.is_retired => {
+            format!("Read as values of the chart loki, or of the retired {}.", last.name)
+        }
+        [first, .., last] => {
+            format!("Read as values of any chart from {} to {}.", first.version, last.version)
+        }
+    }];
+    if facts.layers.len() > 1 {
+        sentences.push(format!("Merged: {}.", facts.layers.join(", then ")));
+    }
+    if !facts.unread.is_empty() {
+        sentences.push(format!("Not read: {}.", format_list(&facts.unread)));
+    }
+    let mut remaining = settings.reasons.clone();
+    while let Some((_, reason)) = remaining.first().cloned() {
+        let same = remaining.extract_if(.., |(_, other)| *other == reason);
+        let names: Vec<_> = same.map(|(name, _)| name_setting(name)).collect();
+        sentences.push(format!("For {}, {reason}.", format_list(&names)));
+        if reason == Reason::Chart {
+            sentences.push("A comment such as “# helm.sh/chart: loki-6.55.0” settles that.".to_owned());
+        }
+    }
+    sentences.join(" ")
+}
+
+/// Gives the first line the indent that a selection with the mouse leaves out.
+pub(super) fn restore_indent(text: &str) -> String {
+    let lines: Vec<_> = text.lines().collect();
+    let has_value =
+        |line: &str| line.split_once(": ").is_some_and(|(_, value)| value.starts_with(char::is_alphanumeric));
+    let indent = match lines.split_first() {
+        Some((first, rest)) if has_value(first) && !first.starts_with(' ') => {
+            rest.iter().filter_map(|line| line.find(|c| c != ' ')).min().unwrap_or(0)
+        }
+        _ => 0,
+    };
+    " ".repeat(indent) + text
+}

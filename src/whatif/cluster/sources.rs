@@ -1,0 +1,104 @@
+//! How the settings of a question are known. It travels with them as the setting `facts`, which has only names and
+//! values of parameters, and so never any of the user's text.
+
+use std::fmt;
+
+use crate::whatif::{AllowedValues, Parameter, WhatifError};
+
+pub(crate) const FACTS: &str = "facts";
+const MAX_ITEMS: usize = 32;
+const MAX_CANDIDATES: usize = 6;
+
+/// A setting that isn't listed was stated, in a file or in the form.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Sources {
+    pub(super) defaults: Vec<&'static str>,
+    /// Each with the values that are worth trying. The setting itself has the worst.
+    pub(super) unknown: Vec<(&'static str, Vec<String>)>,
+    pub(super) caveats: Vec<Caveat>,
+}
+
+/// A fact for which no question has a setting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Caveat {
+    UnreadValues,
+    ManualUpdates,
+    OwnStrategy,
+    ClaimDeleted,
+    ClaimKept,
+}
+
+impl Caveat {
+    const ALL: [Self; 5] =
+        [Self::UnreadValues, Self::ManualUpdates, Self::OwnStrategy, Self::ClaimDeleted, Self::ClaimKept];
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::UnreadValues => "unread-values",
+            Self::ManualUpdates => "manual-updates",
+            Self::OwnStrategy => "own-strategy",
+            Self::ClaimDeleted => "claim-deleted",
+            Self::ClaimKept => "claim-kept",
+        }
+    }
+}
+
+impl Sources {
+    /// Parses, for example, `zones,volumes:on:off,unread-values`, whose names are those of `parameters`.
+    pub(crate) fn parse(text: &str, parameters: &'static [Parameter]) -> Result<Self, WhatifError> {
+        let mut sources = Self::default();
+        for (index, item) in text.split(',').filter(|item| !item.is_empty()).enumerate() {
+            let invalid = || WhatifError::Value {
+                name: FACTS.into(),
+                value: item.chars().take(40).collect(),
+                allowed: "the names of a cluster’s settings, as in a shared link".into(),
+            };
+            let name = item.split(':').next().unwrap_or(item);
+            let mut parameters =
+                parameters.iter().filter(|it| !matches!(it.choice, AllowedValues::Text { .. }));
+            match parameters.find(|parameter| parameter.name == name) {
+                _ if index >= MAX_ITEMS => return Err(invalid()),
+                None => sources
+                    .caveats
+                    .push(Caveat::ALL.into_iter().find(|it| it.name() == item).ok_or_else(invalid)?),
+                Some(parameter) if name == item => sources.defaults.push(parameter.name),
+                Some(parameter) => {
+                    let values =
+                        item.split(':').skip(1).filter(|value| !value.is_empty()).take(MAX_CANDIDATES);
+                    let candidates = values.map(|value| parameter.parse(value)).collect::<Result<_, _>>()?;
+                    sources.unknown.push((parameter.name, candidates));
+                }
+            }
+        }
+        Ok(sources)
+    }
+
+    /// The reader has stated this setting, or dismissed this caveat.
+    pub(crate) fn settle(&mut self, name: &str) {
+        self.defaults.retain(|other| *other != name);
+        self.unknown.retain(|(other, _)| *other != name);
+        self.caveats.retain(|caveat| match caveat {
+            Caveat::ManualUpdates | Caveat::OwnStrategy => name != "how",
+            Caveat::ClaimDeleted | Caveat::ClaimKept => !matches!(name, "chart" | "mode"),
+            Caveat::UnreadValues => name != caveat.name(),
+        });
+    }
+
+    pub(crate) fn has(&self, caveat: Caveat) -> bool {
+        self.caveats.contains(&caveat)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+impl fmt::Display for Sources {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut items: Vec<_> = self.defaults.iter().map(|name| (*name).to_owned()).collect();
+        items
+            .extend(self.unknown.iter().map(|(name, candidates)| format!("{name}:{}", candidates.join(":"))));
+        items.extend(self.caveats.iter().map(|caveat| caveat.name().to_owned()));
+        f.write_str(&items.join(","))
+    }
+}

@@ -1,0 +1,92 @@
+use serde_json::{Value, json};
+
+use super::agreement_tests::{fixture, query_for};
+use super::page;
+use crate::whatif::WhatIfQuery;
+
+fn open(name: &str, link: &str, cluster: &Value) -> Value {
+    let settings = WhatIfQuery::new(name).unwrap().to_query_string();
+    let state = json!({ "name": name, "settings": settings, "cluster": cluster, "isExample": true });
+    page::apply(&state, &[json!({ "open": link })]).unwrap()
+}
+
+fn with_files(names: &[&str]) -> Value {
+    let files: Value = names.iter().map(|name| json!({ "name": name, "text": fixture(name) })).collect();
+    page::apply(&open("compare", "", &Value::Null), &[json!({ "files": files })]).unwrap()
+}
+
+fn edit(state: &Value, name: &str, value: &str) -> Value {
+    page::apply(state, &[json!({ "name": name, "value": value })]).unwrap()
+}
+
+#[track_caller]
+fn assert_has(text: &Value, expected: &str) {
+    assert!(text.as_str().unwrap().contains(expected), "{text}");
+}
+
+#[test]
+fn an_open_question_survives_an_edit_a_link_and_the_way_to_another_page() {
+    let edited = edit(&with_files(&["no-version.yaml"]), "after_ingesters", "6");
+    let linked = open("compare", edited["settings"].as_str().unwrap(), &Value::Null);
+    let next_page = open("restart", "", &edited["cluster"]);
+
+    assert_has(&edited["carried"], "Read as values of any chart");
+    for state in [edited, linked, next_page] {
+        assert_has(&state["ask"], "Does Loki flush on shutdown?");
+        assert_has(&state["settings"], "&flush_on_shutdown=off");
+    }
+}
+
+#[test]
+fn an_answer_settles_the_question_for_both_clusters_and_for_other_pages() {
+    let answered = edit(&with_files(&["no-version.yaml"]), "flush_on_shutdown", "on");
+
+    assert_has(&answered["settings"], "after_flush_on_shutdown=on");
+    assert_eq!(answered["ask"], "");
+    assert_eq!(open("restart", "", &answered["cluster"])["ask"], "");
+}
+
+#[test]
+fn a_factor_from_a_variable_is_asked_for() {
+    assert_has(&with_files(&["factor-from-a-variable.yaml"])["ask"], "What is the replication factor?");
+}
+
+#[test]
+fn the_base_comes_first_however_files_are_picked() {
+    assert_has(&with_files(&["prod.yaml", "base.yaml"])["carried"], "base.yaml, then prod.yaml");
+}
+
+#[test]
+fn files_that_cannot_be_read_change_nothing() {
+    let before = with_files(&["own-claim.yaml"]);
+    let after =
+        page::apply(&before, &[json!({ "files": [{ "name": "a.yaml", "text": "loki: [" }] })]).unwrap();
+
+    assert_has(&after["unreadable"], "a.yaml");
+    assert_eq!(after["settings"], before["settings"]);
+}
+
+#[test]
+fn the_files_replace_the_numbers_of_the_example() {
+    for (files, name, expected) in [
+        (&["own-stream-limit.yaml"][..], "stream_limit", 100_000),
+        (&["whole-zone-at-once.yaml"], "zone_percent", 100),
+        (&["yamlencode.tf"], "ingesters", 1),
+        (&["compose-extends.yaml", "loki.yaml"], "ingesters", 3),
+        (&["compose-one-writer.yaml", "loki.yaml"], "ingesters", 1),
+    ] {
+        assert_eq!(query_for("compare", files).number_value(name), expected, "{files:?}");
+    }
+}
+
+#[test]
+fn a_strategy_that_is_not_simulated_becomes_a_condition_of_the_headline() {
+    assert!(query_for("restart", &["half-at-once.yaml"]).condition().starts_with("Only if"));
+}
+
+#[test]
+fn a_link_can_only_name_settings_as_facts() {
+    for facts in ["%3Cb%3E", "volumes:maybe", &"zones,".repeat(100)] {
+        assert!(WhatIfQuery::from_link(&format!("compare.html?facts={facts}")).is_err(), "{facts}");
+    }
+}
