@@ -14,6 +14,12 @@ JS_TOOLS := typescript@5.9.3 eslint@9.39.1 @eslint/js@9.39.1 globals@16.5.0
 # The wasm-bindgen program must have the same version as the crate.
 WASM_BINDGEN := $(shell sed -n '/^name = "wasm-bindgen"$$/{n;s/version = "\(.*\)"/\1/p;}' Cargo.lock)
 
+# The charts that `test-helm` renders.
+GRAFANA_CHARTS := loki@5.48.0 loki@6.55.0 loki@7.3.0 loki-stack@2.10.3 loki-distributed@0.80.6 loki-simple-scalable@1.8.11
+COMMUNITY_CHARTS := loki@18.11.0
+GRAFANA_CHARTS_URL ?= https://grafana.github.io/helm-charts
+COMMUNITY_CHARTS_URL ?= https://grafana-community.github.io/helm-charts
+
 PORT ?= 8080
 # Where the site and its source are published. Pages leave out the links for which these are empty.
 export ADDRESS ?=
@@ -163,8 +169,10 @@ test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Ch
 test-e2e: page browsers nginx caddy ## Tests of the built page in Chromium, Firefox and WebKit
 	cargo test --locked --quiet --test e2e
 
-test-helm: toolchain .tools/helm-$(HELM) ## Tests of `plan --chart` with the real Helm; needs micromamba
-	cargo test --locked --quiet --test cli helm -- --ignored
+test-helm: toolchain .tools/helm-$(HELM) ## Tests of `plan --chart` and of reading values, with the real Helm; CHARTS=FOLDER uses your unpacked charts; needs micromamba
+	@$(if $(CHARTS),,scripts/pull-charts.sh .tools/charts \
+		$(addprefix $(GRAFANA_CHARTS_URL)/,$(GRAFANA_CHARTS)) $(addprefix $(COMMUNITY_CHARTS_URL)/,$(COMMUNITY_CHARTS)))
+	cargo test --locked --quiet --test cli helm -- --ignored --nocapture
 
 test-traefik: toolchain .tools/traefik-$(TRAEFIK) ## The example for Traefik, with the real one; needs micromamba
 	cargo test --locked --quiet --test reach traefik -- --ignored

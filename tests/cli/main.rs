@@ -15,6 +15,7 @@ mod false_alarms;
 mod figure;
 mod gate;
 mod helm;
+mod helm_facts;
 #[cfg(unix)]
 mod install;
 mod nothing_changes;
