@@ -78,7 +78,7 @@ pub(crate) struct PageHead<'p> {
 }
 
 /// The style sheets that the static pages share with the web UI.
-const SHARED_STYLE_SHEETS: [&str; 3] = ["tokens", "main", "site"];
+const SHARED_STYLE_SHEETS: [&str; 4] = ["tokens", "kit", "main", "site"];
 
 impl PageLayout {
     /// Creates the layout from the `index.html` that Trunk built, which is the only place that has the hashed
