@@ -29,6 +29,29 @@
     await parsed;
     await glue.default({ module_or_path: response });
     module.isRunning = true;
+    if (module === MODULES.cluster && /[?&]sample=[^&]/.test(location.hash)) awaitExample();
+  };
+
+  const MAX_EXAMPLE_WAIT_MILLIS = 10_000;
+  /**
+   * Keeps the placeholder until a linked example has its verdict, or has failed. My cluster would otherwise show two
+   * other layouts first.
+   * @returns {void}
+   */
+  const awaitExample = () => {
+    const reveal = () => {
+      observer.disconnect();
+      delete root.dataset.awaitsExample;
+    };
+    const check = () => {
+      const outcomes = document.querySelectorAll("#verdict-word, #given-error, [data-testid=input-problem]");
+      if (!document.querySelector(".cluster") || [...outcomes].some((outcome) => outcome.textContent.trim())) reveal();
+    };
+    const observer = new MutationObserver(check);
+    observer.observe(element("application"), { subtree: true, childList: true, characterData: true });
+    root.dataset.awaitsExample = "";
+    setTimeout(reveal, MAX_EXAMPLE_WAIT_MILLIS);
+    check();
   };
 
   // Older links have three addresses for My cluster.
