@@ -7,6 +7,7 @@ mod gossip;
 mod home;
 mod hosting;
 mod keyboard;
+mod kit;
 mod learn;
 mod redeploy;
 pub(crate) mod screens;
