@@ -93,11 +93,16 @@ fn follow(mut copy: Simulation, via: u32, request: Request, ids: Vec<Arc<str>>) 
     let mut ingesters: Vec<_> = ids.into_iter().map(|id| (id, IngesterOutcome::NotAsked)).collect();
     let mut asked = Vec::new();
     let mut responded = Vec::new();
+    let mut calls_in_flight = 0;
     let totals = copy.world.ledger.tally;
     copy.send_to(via, request);
     while copy.world.ledger.tally == totals || responded.len() < asked.len() {
         if asked.is_empty() {
             asked = asked_ingesters(&copy, via);
+            if !asked.is_empty() {
+                calls_in_flight =
+                    copy.world.scheduler.iter().filter(|(_, event)| is_call(&event.what)).count();
+            }
         }
         let due = copy.world.scheduler.pop_until(sent_at + 2 * QUERY_TIMEOUT + timeout)?;
         let response = match &due.event.what {
@@ -123,7 +128,12 @@ fn follow(mut copy: Simulation, via: u32, request: Request, ids: Vec<Arc<str>>) 
                 None => ingesters.push((Arc::clone(id), outcome)),
             }
         }
-        copy.run_event(due);
+        // Once every call has arrived, all responses are scheduled. Gossiping on until a timeout would take
+        // seconds in a large cluster.
+        if asked.is_empty() || calls_in_flight > 0 || response.is_some() {
+            calls_in_flight = calls_in_flight.saturating_sub(is_call(&due.event.what).into());
+            copy.run_event(due);
+        }
     }
     let (at, error) = copy.world.journal.entries().find_map(|entry| match &entry.what {
         JournalEvent::Push { error, .. } | JournalEvent::Query { error, .. } => {
@@ -132,6 +142,10 @@ fn follow(mut copy: Simulation, via: u32, request: Request, ids: Vec<Arc<str>>) 
         _ => None,
     })?;
     Some(TracedRequest { took: at.since(sent_at), error, ingesters })
+}
+
+fn is_call(event: &EventKind) -> bool {
+    matches!(event, EventKind::PushIn(_) | EventKind::QueryIn { .. })
 }
 
 /// The IDs of the ingesters to which a process has sent its only request.
