@@ -7,7 +7,7 @@ const ATTRIBUTES = [
   "ingesters", "zones", "zone-awareness", "replication-factor", "volumes", "flush-on-shutdown", "names", "do",
 ];
 // Shared links also have names of pictures that no longer exist, and get the ring for those.
-const VIEWS = ["copies", "messages", "beliefs", "wave", "lanes", "outage"];
+const VIEWS = ["pods", "copies", "messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } @media print { html { color-scheme: light !important } }");

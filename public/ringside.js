@@ -71,7 +71,8 @@ place.replaceSync(`
   :host([caption]) { --caption: 0.1; }
   :host(:is([controls="time"], [controls="none"])) { --shape: 1.125; }
   :host([view="copies"]) { height: calc(660px + 300px * var(--lines)); max-height: none; }
-  :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
+  :host(:is([view="messages"], [view="pods"])) { height: calc(800px + 300px * var(--lines)); max-height: none; }
+  @media (max-width: 640px) { :host([view="pods"]) { height: calc(1100px + 300px * var(--lines)); } }
   :host(:is([view="lanes"], [view="outage"])) { height: calc(350px + 300px * var(--lines)); }
   :host([height]) { max-height: none; }
   :host([hidden]) { display: none; }

@@ -9,6 +9,7 @@ pub(crate) mod copies;
 pub mod geometry;
 mod interaction;
 pub mod palette;
+pub(crate) mod pods;
 #[cfg_attr(not(feature = "web"), allow(dead_code))]
 pub(crate) mod pointer;
 pub mod real;

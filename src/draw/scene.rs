@@ -213,6 +213,22 @@ impl Scene {
         }
     }
 
+    /// Scales the layers and labels about the origin. Lines keep their width.
+    pub(crate) fn scale(&mut self, factor: f64) {
+        let scale = |point: &mut Point| *point = Point::new(point.x * factor, point.y * factor);
+        for layer in &mut self.layers[..self.used_layer_count] {
+            layer.points.iter_mut().for_each(scale);
+            for (center, radius) in &mut layer.discs {
+                scale(center);
+                *radius *= factor;
+            }
+        }
+        for label in &mut self.labels {
+            scale(&mut label.at);
+            label.size *= factor;
+        }
+    }
+
     /// The layers, lowest first.
     pub fn layers(&self) -> impl Iterator<Item = &Layer> {
         self.layers[..self.used_layer_count].iter().filter(|layer| !layer.is_empty())

@@ -13,11 +13,15 @@ use crate::draw::beliefs::{BeliefMatrix, describe_matrix};
 use crate::draw::copies::streams::Stream;
 use crate::draw::copies::view::{CopiesPicture, StreamChoice};
 use crate::draw::geometry::{Point, Size};
+use crate::draw::pods::paint::PaintedPods;
+use crate::draw::pods::picture::PodsPicture;
+use crate::draw::pods::wire::paint_wires;
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::Snapshot;
 use crate::draw::wave::{self, Wave};
 use crate::loki::Labels;
 use crate::simulator::messages::{MessageReplay, MessageStory};
+use crate::simulator::pods::PodsWatcher;
 use crate::simulator::share::outage_picture::paint_lanes;
 use crate::simulator::view::heartbeat_spread::{arrivals, is_spread_over};
 use crate::simulator::view::ring_view::next_heartbeat;
@@ -34,22 +38,106 @@ pub trait View {
     fn describe(&self) -> Option<String> {
         None
     }
+
+    /// The index of the pod that was last painted at a point.
+    fn pod_at(&self, _point: Point) -> Option<u32> {
+        None
+    }
 }
 
 /// `None` for the ring.
 pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
     Ok(Some(match name {
         "ring" | "streams" | "modulo" => return Ok(None),
+        "pods" => Box::<Pods>::default(),
         "copies" => Box::<Copies>::default(),
         "messages" => Box::<Messages>::default(),
         "beliefs" => Box::<Beliefs>::default(),
         "wave" => Box::<Heartbeat>::default(),
         "lanes" | "outage" => Box::new(Lanes),
         _ => {
-            let reason = "Enter ring, copies, messages, beliefs, wave, lanes or outage.".to_owned();
+            let reason = "Enter ring, pods, copies, messages, beliefs, wave, lanes or outage.".to_owned();
             return Err(BlockError::Value { key: "view", value: name.to_owned(), reason });
         }
     }))
+}
+
+#[derive(Default)]
+struct Pods {
+    /// The time, the number of steps, the stream and the selected pod for which the picture was made.
+    made_for: Option<(u64, usize, Labels, Option<u32>)>,
+    watcher: PodsWatcher,
+    picture: Option<PodsPicture>,
+    /// The room for which `scene` was painted; `None` if the picture has changed since.
+    painted_for: Option<Size>,
+    scene: Scene,
+    painted: PaintedPods,
+    scale: f64,
+}
+
+impl Pods {
+    /// Where the scaled picture starts.
+    fn left(&self) -> f64 {
+        (self.painted_for.unwrap_or_default().width - self.painted.size.width * self.scale) / 2.0
+    }
+}
+
+impl View for Pods {
+    fn update(&mut self, figure: &mut Figure, _: &mut dyn FnMut() -> bool) -> Option<String> {
+        const REFRESH_NANOS: u64 = 500_000_000;
+
+        let branch = figure.branch();
+        let labels = figure.stream_labels();
+        let time = figure.now().nanos() / if figure.is_playing() { REFRESH_NANOS } else { 1 };
+        let wanted = Some((time, branch.run_steps().len(), labels.clone(), figure.look.node));
+        if self.made_for != wanted && !figure.is_busy() {
+            self.made_for = wanted;
+            self.picture = Some(self.watcher.picture(
+                branch.simulation(),
+                Some(branch.record()),
+                labels,
+                figure.look.node,
+            ));
+            self.painted_for = None;
+        }
+        self.picture.as_ref().map(PodsPicture::caption)
+    }
+
+    fn paint(&mut self, _: &Figure, size: Size, scene: &mut Scene) -> Size {
+        let Some(picture) = &self.picture else { return size };
+        if self.painted_for.replace(size) != Some(size) {
+            // A canvas doesn't scroll. A picture that has to shrink may shrink less in a wider arrangement.
+            self.scale = -1.0;
+            for width in [size.width, size.width.max(600.0), size.width.max(900.0)] {
+                let mut candidate = Scene::default();
+                let painted = picture.paint(width, &mut candidate);
+                let scale = (size.width / painted.size.width).min(size.height / painted.size.height);
+                if scale > self.scale {
+                    self.scene = candidate;
+                    self.painted = painted;
+                    self.scale = scale;
+                }
+                if scale >= 1.0 {
+                    break;
+                }
+            }
+            paint_wires(&self.painted.wires.concat(), &mut self.scene);
+            self.scene.scale(self.scale);
+        }
+        scene.ground = self.scene.ground;
+        scene.insert(&self.scene, Point::new(self.left(), 0.0), Size::default());
+        Size { height: (self.painted.size.height * self.scale).round(), ..size }
+    }
+
+    fn describe(&self) -> Option<String> {
+        let cards = self.painted.cards.iter().map(|(card, _)| format!(" {}.", card.describe()));
+        Some(self.picture.as_ref()?.describe() + &cards.collect::<String>())
+    }
+
+    fn pod_at(&self, point: Point) -> Option<u32> {
+        let point = Point::new((point.x - self.left()) / self.scale, point.y / self.scale);
+        self.painted.cards.iter().find(|(_, rect)| rect.distance(point) == 0.0)?.0.pod
+    }
 }
 
 #[derive(Default)]

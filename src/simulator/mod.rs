@@ -13,6 +13,7 @@ pub mod health;
 pub(crate) mod messages;
 pub mod narration;
 pub mod playback;
+pub(crate) mod pods;
 pub mod run;
 pub mod setup;
 pub mod share;

@@ -34,7 +34,7 @@ pub(crate) struct FigureCommand {
     /// The log stream to trace. By default, that of a block, or else {app="api"}.
     #[arg(long)]
     stream: Option<String>,
-    /// The picture: ring, copies, messages, beliefs, wave, lanes or outage.
+    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage.
     #[arg(long)]
     view: Option<String>,
     /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.
@@ -46,7 +46,7 @@ pub(crate) struct FigureCommand {
     /// How many ingesters must have the heartbeat.
     #[arg(long)]
     heard: Option<usize>,
-    /// Width in pixels. By default 560, and 800 for copies and messages.
+    /// Width in pixels. By default 560, 1000 for pods, and 800 for copies and messages.
     #[arg(long)]
     width: Option<u32>,
     /// Height in pixels, without a block's verdict and caption. By default 520, and 130 for lanes.
@@ -108,13 +108,15 @@ impl FigureCommand {
         }
         let from_block = |key| block.as_ref()?.get(key);
         let view = self.view.clone().or_else(|| from_block("view")).unwrap_or_else(|| "ring".into());
-        let size = Size {
-            width: self
-                .width
-                .unwrap_or(if matches!(&*view, "copies" | "messages") { 800 } else { 560 })
-                .into(),
-            height: self.height.unwrap_or(if view == "lanes" { 130 } else { 520 }).into(),
+        let (width, height) = match &*view {
+            // It takes the height that it needs.
+            "pods" => (1000, u32::MAX),
+            "copies" | "messages" => (800, 520),
+            "lanes" => (560, 130),
+            _ => (560, 520),
         };
+        let size =
+            Size { width: self.width.unwrap_or(width).into(), height: self.height.unwrap_or(height).into() };
         let mut picture = paint_still(&view, &mut figure, size).map_err(|error| match &block {
             Some(block) if self.view.is_none() => InputError::scenario(block.locate(error)),
             _ => InputError::scenario(error),

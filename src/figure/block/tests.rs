@@ -101,14 +101,14 @@ fn a_ring_page_keeps_its_states_and_gets_no_history() {
 #[test]
 fn every_view_has_its_own_picture_in_which_names_stay_text() {
     let text = "ingesters: 3\nzones: <b>, &, c\nnames: <b>{n}\ndo: kill <b>1\nwait: 20s";
-    let pictures = ["ring", "copies", "messages", "beliefs", "wave", "lanes", "outage"].map(|view| {
+    let pictures = ["ring", "pods", "copies", "messages", "beliefs", "wave", "lanes", "outage"].map(|view| {
         let size = Size { width: 640.0, height: 400.0 };
         let picture = paint_still(view, &mut open(text, None).unwrap(), size).unwrap();
         let svg = render_adaptive_svg(&picture.scene, picture.size, &picture.title);
         assert!(svg.contains("<text") && !svg.contains("<b>"), "{view}: {svg}");
         svg
     });
-    assert_eq!(std::collections::BTreeSet::from(pictures).len(), 7);
+    assert_eq!(std::collections::BTreeSet::from(pictures).len(), 8);
 }
 
 #[test]

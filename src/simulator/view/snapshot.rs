@@ -323,7 +323,7 @@ impl<'a> RingCopy<'a> {
         }
     }
 
-    fn entry(&self, id: &str) -> Option<InstanceDesc> {
+    pub(crate) fn entry(&self, id: &str) -> Option<InstanceDesc> {
         match self {
             Self::Watched(desc) => desc.ingesters.get(id).cloned(),
             Self::Gossiped(value) => value.entry(id),
@@ -339,7 +339,7 @@ impl<'a> RingCopy<'a> {
     }
 
     /// Visits the ID, state and latest heartbeat of every entry, in the order of the IDs.
-    fn for_each_entry(&self, mut visit: impl FnMut(&'a Arc<str>, InstanceState, i64)) {
+    pub(crate) fn for_each_entry(&self, mut visit: impl FnMut(&'a Arc<str>, InstanceState, i64)) {
         match self {
             Self::Watched(desc) => {
                 desc.ingesters.iter().for_each(|(id, entry)| visit(id, entry.state, entry.timestamp))
@@ -383,7 +383,7 @@ impl<'a> RingCopy<'a> {
 
 /// The processes whose copies of a ring with `entry_count` entries are read in full. Reading all takes
 /// quadratic time, so a large cluster is sampled evenly.
-pub(super) fn sample_copies<T>(processes: &[T], entry_count: usize) -> impl Iterator<Item = &T> {
+pub(crate) fn sample_copies<T>(processes: &[T], entry_count: usize) -> impl Iterator<Item = &T> {
     const MAX_ENTRIES_READ: usize = 1_000;
     const MIN_SAMPLE_SIZE: usize = 4;
 

@@ -264,6 +264,9 @@ impl FigureState {
 
     /// The pod index of the ingester within `tolerance` pixels of `point`.
     fn ingester_at(&self, point: Point, tolerance: f64) -> Option<u32> {
+        if let Some(view) = &self.view {
+            return view.pod_at(point);
+        }
         match self.model.hit_test(point, tolerance)? {
             Hover::Node(pod_index) => Some(pod_index),
             _ => None,

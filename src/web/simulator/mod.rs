@@ -7,6 +7,7 @@ mod inspector;
 mod menu;
 mod messages;
 mod playback;
+mod pods;
 mod session;
 mod settings;
 mod share;

@@ -150,3 +150,19 @@ fn default_buttons_kill_cut_and_follow_and_each_is_narrated() {
     let lines = page.take_console_messages();
     assert!(lines.iter().all(|line| line.starts_with("INFO") || line.contains("/favicon.ico")), "{lines:#?}");
 }
+
+#[test]
+fn the_pods_view_describes_its_cards_and_the_keyboard_kills_one() {
+    const CANVAS: &str = "figure.shadowRoot.querySelector('canvas')";
+
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(&page, json!({ "scenario": "healthy-3", "t": "1m", "play": "click", "view": "pods" }));
+    eval_on_figure(&page, &format!("{CANVAS}.focus()"));
+    page.press("ArrowRight");
+    page.press("Enter");
+    page.wait_until("a killed pod", |page| {
+        eval_on_figure(page, &format!("{CANVAS}.ariaLabel.includes('loki-0, Killed')")) == true
+    });
+    page.assert_console_is_clean();
+}

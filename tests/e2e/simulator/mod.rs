@@ -9,6 +9,7 @@ mod log_lines;
 mod messages;
 mod own_cluster;
 mod panels;
+mod pods;
 mod random_walk;
 mod reload;
 mod settings;

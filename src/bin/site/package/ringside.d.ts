@@ -18,7 +18,7 @@ export interface RingsideAttributes {
   ring?: string;
   /** What happens before readers see it, such as `kill ingester-1; wait 1m`. */
   do?: string;
-  view?: "ring" | "copies" | "messages" | "beliefs" | "wave" | "lanes" | "outage";
+  view?: "ring" | "pods" | "copies" | "messages" | "beliefs" | "wave" | "lanes" | "outage";
   /** A built-in scenario, or the address of a file saved by the simulator. */
   scenario?: string;
   /** A link shared from the simulator. */

@@ -11,6 +11,7 @@ use log::LogPanel;
 
 use super::copies::CopiesView;
 use super::messages::MessagesPanel;
+use super::pods::PodsView;
 use super::session::SimulatorSession;
 use super::session::open_panels::StageTab;
 use super::stage::BeliefsPane;
@@ -43,6 +44,7 @@ pub(super) fn OpenTab() -> impl IntoView {
     move || {
         let content = match tab.get() {
             StageTab::Ring => return None,
+            StageTab::Pods => view! { <PodsView /> }.into_any(),
             StageTab::Copies => view! { <CopiesView /> }.into_any(),
             StageTab::Messages => view! { <MessagesPanel /> }.into_any(),
             StageTab::Beliefs => view! { <BeliefsPane /> }.into_any(),

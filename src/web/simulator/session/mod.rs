@@ -166,6 +166,7 @@ impl SimulatorSession {
         if self.traced_labels.with_untracked(|labels| labels == previous_stream) {
             self.traced_labels.set(stream.into());
         }
+        let tab = StageTab::for_scenario(&scenario.name);
         let result = if self.state.with_value(Option::is_some) {
             self.with(|state| state.simulator.open_spec(scenario)).unwrap_or(Ok(()))
         } else {
@@ -182,7 +183,7 @@ impl SimulatorSession {
         }
         self.selection.set(MenuTarget::default());
         self.observer.set(None);
-        self.stage_tab.set(StageTab::Ring);
+        self.stage_tab.set(tab);
         self.stream_position.set(None);
         self.mark_changed();
         true

@@ -37,6 +37,7 @@ impl SideTab {
 pub(crate) enum StageTab {
     #[default]
     Ring,
+    Pods,
     Copies,
     Messages,
     Beliefs,
@@ -48,20 +49,35 @@ pub(crate) enum StageTab {
 
 impl StageTab {
     /// The tabs that are always offered. The others are opened from More.
-    pub(crate) const PRIMARY: [Self; 4] = [Self::Ring, Self::Copies, Self::Messages, Self::Logs];
+    pub(crate) const PRIMARY: [Self; 5] = [Self::Ring, Self::Pods, Self::Copies, Self::Messages, Self::Logs];
 
     /// The tabs that a link can name.
-    pub(crate) const LINKED: [Self; 2] = [Self::Copies, Self::Beliefs];
+    pub(crate) const LINKED: [Self; 3] = [Self::Pods, Self::Copies, Self::Beliefs];
+
+    /// The tab on which a scenario opens. The ring can't show what these are about.
+    pub(crate) fn for_scenario(name: &str) -> Self {
+        match name {
+            "simple-scalable"
+            | "fast-join-first-pod"
+            | "fast-join-unresolvable-name"
+            | "fast-join-dns-prefix"
+            | "all-at-once-late-dns"
+            | "abort-if-join-fails"
+            | "no-pod-can-be-first" => Self::Pods,
+            _ => Self::Ring,
+        }
+    }
 
     pub(crate) const fn label(self) -> &'static str {
         match self {
             Self::Ring => "Ring",
+            Self::Pods => "Pods",
             Self::Copies => "Copies",
             Self::Messages => "Messages",
             Self::Beliefs => "Beliefs",
             Self::Logs => "Pod logs",
             Self::Charts => "Charts",
-            Self::Nodes => "Pods",
+            Self::Nodes => "Table",
             Self::Endpoints => "Loki’s pages",
         }
     }
@@ -70,6 +86,7 @@ impl StageTab {
     pub(crate) const fn key(self) -> &'static str {
         match self {
             Self::Ring => "ring",
+            Self::Pods => "pods",
             Self::Copies => "copies",
             Self::Messages => "messages",
             Self::Beliefs => "beliefs",

@@ -184,7 +184,11 @@ fn open_permalink(
     }
     let views = [Some(&*permalink.picture), permalink.second.as_deref()];
     let tab = StageTab::LINKED.into_iter().find(|tab| views.contains(&Some(tab.key())));
-    session.open_tab(tab.unwrap_or_default());
+    // A link with a time shows the tab that its author saw.
+    let is_plain = autoplay && permalink.picture.is_empty() && permalink.follow.is_none();
+    let default_tab =
+        if is_plain { StageTab::for_scenario(&permalink.scenario.name) } else { StageTab::Ring };
+    session.open_tab(tab.unwrap_or(default_tab));
     session.cloud_mode.set(CloudMode::from_view_name(&permalink.picture));
     session.error_message.set(None);
     session.is_share_open.set(false);

@@ -93,6 +93,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
     shortcut("Run until", "", "any pod sees the selected ingester as UNHEALTHY", UiAction::UntilUnhealthy),
     shortcut("Run until", "", "any pod suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Pictures", "", "Pods, with a push and a query", UiAction::OpenTab(StageTab::Pods)),
     shortcut("Pictures", "c", "Copies of the log lines", UiAction::ToggleTab(StageTab::Copies)),
     shortcut("Pictures", "", "Messages between pods", UiAction::OpenTab(StageTab::Messages)),
     shortcut("Pictures", "2", "Who believes what", UiAction::ToggleTab(StageTab::Beliefs)),

@@ -1,0 +1,296 @@
+//! Where the tiles of an area go, and how wires reach them. Columns are jobs, and a tile spans the jobs of its
+//! pods. In a narrow picture, the columns become rows.
+
+use super::picture::RequestKind::{self, Push, Query};
+use super::picture::{Area, Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
+use super::wire::Wire;
+use crate::draw::geometry::Point;
+use crate::draw::ring::Rect;
+use crate::sim::Target;
+
+const GAP: f64 = 8.0;
+const GUTTER: f64 = 62.0;
+const TILES_ABREAST: usize = 3;
+/// The size of the pill that stands for the distributor or querier of an ingester's pod.
+pub(super) const PILL_WIDTH: f64 = 88.0;
+pub(super) const PILL_HEIGHT: f64 = 24.0;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Arrangement {
+    /// The client and Grafana are beside the columns.
+    Wide,
+    /// They are above the columns.
+    Compact,
+    Rows,
+}
+
+pub(super) struct Grid {
+    pub(super) arrangement: Arrangement,
+    pub(super) width: f64,
+    /// The room on each side of the tiles.
+    pub(super) margin: f64,
+    /// The left and right edges of the distributors, ingesters and queriers.
+    columns: [[f64; 2]; 3],
+    is_split: bool,
+    card_height: f64,
+}
+
+pub(super) struct Place<'p> {
+    pub(super) tile: &'p Tile,
+    pub(super) target: Target,
+    pub(super) frame: Rect,
+    /// The frame without the pills.
+    pub(super) body: Rect,
+}
+
+#[derive(Default)]
+pub(super) struct AreaLayout<'p> {
+    pub(super) headings: Vec<(&'p Workload, Rect)>,
+    pub(super) places: Vec<Place<'p>>,
+    pub(super) bottom: f64,
+}
+
+/// The first and last column of a target; `None` if no request passes through it.
+fn span(target: Target) -> Option<(usize, usize)> {
+    let jobs = [target.has_distributor(), target.has_ingester(), target.has_querier()];
+    jobs.iter().position(|has_job| *has_job).zip(jobs.iter().rposition(|has_job| *has_job))
+}
+
+pub(super) fn has_pill(target: Target, kind: RequestKind) -> bool {
+    target.has_ingester() && kind.is_taken_by(target)
+}
+
+impl Grid {
+    pub(super) fn new(picture: &PodsPicture, width: f64) -> Self {
+        let (arrangement, margin) = match width {
+            900.0.. => (Arrangement::Wide, ((width - 720.0) / 2.0).max(148.0).round()),
+            600.0.. => (Arrangement::Compact, 26.0),
+            _ => (Arrangement::Rows, 17.0),
+        };
+        let workloads = || picture.areas.iter().flat_map(|area| &area.workloads);
+        let [first, last] = [0, 2].map(|column| {
+            if workloads().any(|workload| span(workload.target) == Some((column, column))) {
+                ((width - 2.0 * (margin + GUTTER)) * 0.32).round()
+            } else {
+                PILL_WIDTH + 14.0
+            }
+        });
+        let right = width - margin;
+        let columns = [
+            [margin, margin + first],
+            [margin + first + GUTTER, right - last - GUTTER],
+            [right - last, right],
+        ];
+        let is_split = picture.areas.len() > 1;
+        let ingester_workloads = workloads().filter(|workload| workload.target.has_ingester());
+        let is_crowded =
+            is_split || ingester_workloads.flat_map(|workload| &workload.tiles).count() > TILES_ABREAST;
+        Self {
+            arrangement,
+            width,
+            margin,
+            columns,
+            is_split,
+            card_height: if is_crowded { 58.0 } else { 74.0 },
+        }
+    }
+
+    pub(super) fn has_rows(&self) -> bool {
+        self.arrangement == Arrangement::Rows
+    }
+
+    pub(super) fn inner_width(&self) -> f64 {
+        self.width - 2.0 * self.margin
+    }
+
+    pub(super) fn lay_out<'p>(&self, area: &'p Area, top: f64) -> AreaLayout<'p> {
+        let mut layout = AreaLayout { bottom: top, ..AreaLayout::default() };
+        let mut column_bottoms = [top; 3];
+        let mut others = Vec::new();
+        // Workloads that span columns go first, so that the columns below them start level.
+        let (spanning, single): (Vec<_>, Vec<_>) =
+            area.workloads.iter().partition(|workload| !self.has_rows() && has_pill(workload.target, Push));
+        for workload in spanning.into_iter().chain(single) {
+            let has_querier_column = self.columns[2][1] - self.columns[2][0] > 1.5 * PILL_WIDTH;
+            let under_queriers = (self.is_split && has_querier_column).then_some((2, 2));
+            match span(workload.target).or(under_queriers) {
+                _ if self.has_rows() => self.add_rows(workload, &mut layout),
+                Some(span) => self.add_column(workload, span, &mut column_bottoms, &mut layout),
+                None => others.push(workload),
+            }
+        }
+        self.add_bottom_rows(&others, &mut layout);
+        layout
+    }
+
+    fn add_column<'p>(
+        &self,
+        workload: &'p Workload,
+        (first, last): (usize, usize),
+        bottoms: &mut [f64; 3],
+        layout: &mut AreaLayout<'p>,
+    ) {
+        let target = workload.target;
+        let left = self.columns[first][0];
+        let width = self.columns[last][1] - left;
+        let [body_left, body_right] = self.columns[if target.has_ingester() { 1 } else { first }];
+        let top = bottoms[first..=last].iter().copied().fold(0.0, f64::max);
+        let mut y = layout.add_heading(workload, Point::new(left, top), width);
+        for tile in &workload.tiles {
+            let height = match tile {
+                // Equal heights keep the wires between columns straight.
+                Tile::Pod(_) if span(target).is_some() => self.card_height,
+                _ => tile.height(body_right - body_left, false),
+            };
+            let body = Rect::new(Point::new(body_left, y), body_right - body_left, height);
+            layout.places.push(Place {
+                tile,
+                target,
+                frame: Rect::new(Point::new(left, y), width, height),
+                body,
+            });
+            y += height + GAP;
+        }
+        bottoms[first..=last].fill(y);
+        layout.bottom = layout.bottom.max(y);
+    }
+
+    fn add_bottom_rows<'p>(&self, workloads: &[&'p Workload], layout: &mut AreaLayout<'p>) {
+        let pitch = (self.inner_width() + 2.0 * GAP) / TILES_ABREAST as f64;
+        let width = pitch - 2.0 * GAP;
+        let mut top = layout.bottom;
+        let mut used_slots = 0;
+        for workload in workloads {
+            let slots = workload.tiles.len().min(TILES_ABREAST);
+            if used_slots + slots > TILES_ABREAST {
+                top = layout.bottom;
+                used_slots = 0;
+            }
+            let left = self.margin + used_slots as f64 * pitch;
+            let mut y = layout.add_heading(workload, Point::new(left, top), slots as f64 * pitch - 2.0 * GAP);
+            for row in workload.tiles.chunks(TILES_ABREAST) {
+                for (index, tile) in row.iter().enumerate() {
+                    let frame = Rect::new(
+                        Point::new(left + index as f64 * pitch, y),
+                        width,
+                        tile.height(width, false),
+                    );
+                    layout.places.push(Place { tile, target: workload.target, frame, body: frame });
+                    layout.bottom = layout.bottom.max(frame.to.y + GAP);
+                }
+                y = layout.bottom;
+            }
+            used_slots += slots;
+        }
+    }
+
+    fn add_rows<'p>(&self, workload: &'p Workload, layout: &mut AreaLayout<'p>) {
+        let target = workload.target;
+        let [above, below] = RequestKind::ALL.map(|kind| match span(target) {
+            None => 3.0,
+            Some(_) if target.has_ingester() && !has_pill(target, kind) => 46.0,
+            Some(_) => 22.0,
+        });
+        let [head, foot] = RequestKind::ALL.map(|kind| if has_pill(target, kind) { 84.0 } else { 0.0 });
+        let count = workload.tiles.len().clamp(1, TILES_ABREAST);
+        let width = ((self.inner_width() + 6.0) / count as f64).floor() - 6.0;
+        let is_upright = target.has_ingester() || width < 150.0;
+        layout.bottom =
+            layout.add_heading(workload, Point::new(self.margin + 2.0, layout.bottom), self.inner_width())
+                - 4.0;
+        for row in workload.tiles.chunks(count) {
+            let height = row.iter().map(|tile| tile.height(width, is_upright)).fold(0.0, f64::max);
+            for (index, tile) in row.iter().enumerate() {
+                let corner = Point::new(self.margin + index as f64 * (width + 6.0), layout.bottom + above);
+                let frame = Rect::new(corner, width, head + height + foot);
+                layout.places.push(Place {
+                    tile,
+                    target,
+                    frame,
+                    body: Rect::new(corner.offset(0.0, head), width, height),
+                });
+            }
+            layout.bottom += above + head + height + foot + below;
+        }
+    }
+
+    /// The x that is `distance` from the picture's edge on the side of a request's sender.
+    pub(super) fn x_on_side(&self, kind: RequestKind, distance: f64) -> f64 {
+        if kind == Push { distance } else { self.width - distance }
+    }
+
+    /// The point `depth` inside the edge at which a request enters a rectangle.
+    pub(super) fn inside(&self, rect: Rect, kind: RequestKind, depth: f64) -> Point {
+        match (self.has_rows(), kind) {
+            (false, Push) => Point::new(rect.from.x + depth, rect.center().y),
+            (false, Query) => Point::new(rect.to.x - depth, rect.center().y),
+            (true, Push) => Point::new(rect.center().x, rect.from.y + depth),
+            (true, Query) => Point::new(rect.center().x, rect.to.y - depth),
+        }
+    }
+
+    /// The point at a share of a request's way through a pill.
+    pub(super) fn in_pill(&self, place: &Place<'_>, kind: RequestKind, share: f64) -> Point {
+        self.inside(place.frame, kind, 10.0 + share * if self.has_rows() { PILL_HEIGHT } else { PILL_WIDTH })
+    }
+
+    /// The wires from a request's sender, at `start`, to the pod that gets it, and on to the ingesters.
+    pub(super) fn wires(&self, layout: &AreaLayout<'_>, request: &Request, start: Point) -> Vec<Wire> {
+        let kind = request.kind;
+        let Some(receiver) = layout.receiver(request) else { return Vec::new() };
+        let trunk_before =
+            |place: &Place<'_>| self.inside(place.body, kind, if self.has_rows() { -40.0 } else { -46.0 });
+        let [entry, exit, trunk] = if has_pill(receiver.target, kind) {
+            [self.in_pill(receiver, kind, 0.0), self.in_pill(receiver, kind, 1.0), trunk_before(receiver)]
+        } else {
+            let length = if self.has_rows() { receiver.frame.height() } else { receiver.frame.width() };
+            [-1.0, length, length + GUTTER - 46.0].map(|depth| self.inside(receiver.frame, kind, depth))
+        };
+        let detour = |from: Point, to: Point, distance| {
+            [from, to].map(|end| Point::new(self.x_on_side(kind, distance), end.y))
+        };
+
+        let mut points = vec![start];
+        if self.arrangement != Arrangement::Wide {
+            let approach = self.inside(receiver.frame, kind, if self.has_rows() { -15.0 } else { -9.0 });
+            points.extend(detour(start, approach, 5.0));
+            points.push(approach);
+        }
+        points.push(entry);
+        let mut wires = vec![Wire { points, mark: None }];
+        if !matches!(request.outcome, RequestOutcome::Succeeded(_) | RequestOutcome::Failed(_)) {
+            wires.push(Wire { points: vec![exit, trunk], mark: Some(Mark::Failed) });
+            return wires;
+        }
+        for place in &layout.places {
+            let Some(mark) = place.tile.mark(kind) else { continue };
+            let fork = trunk_before(place);
+            let mut points = vec![exit, trunk];
+            if self.has_rows() && (fork.y - trunk.y).abs() > 1.0 {
+                points.extend(detour(trunk, fork, 11.0));
+            }
+            points.extend([
+                fork,
+                self.inside(
+                    place.body,
+                    kind,
+                    if kind == Push && has_pill(place.target, kind) { 4.0 } else { -1.0 },
+                ),
+            ]);
+            wires.push(Wire { points, mark: Some(mark) });
+        }
+        wires
+    }
+}
+
+impl<'p> AreaLayout<'p> {
+    /// Returns the y below it.
+    fn add_heading(&mut self, workload: &'p Workload, corner: Point, width: f64) -> f64 {
+        self.headings.push_mut((workload, Rect::new(corner, width, 48.0))).1.to.y
+    }
+
+    pub(super) fn receiver(&self, request: &Request) -> Option<&Place<'p>> {
+        let via = request.via?;
+        self.places.iter().find(|place| place.tile.cards().any(|card| card.pod == Some(via)))
+    }
+}

@@ -1,0 +1,325 @@
+//! Paints the Pods view from top to bottom: the ring's store, each area, the object store and the legend.
+
+use ringside_engine::internal::ObjectStoreFault;
+
+use super::card::paint_ring;
+use super::layout::{AreaLayout, Arrangement, Grid, PILL_HEIGHT, PILL_WIDTH, has_pill};
+use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingArc, RingUse, Workload};
+use super::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes, paint_tint};
+use super::wire::Wire;
+use crate::draw::geometry::{Point, Size};
+use crate::draw::palette::Role;
+use crate::draw::ring::Rect;
+use crate::draw::scene::{Anchor, Scene, Style};
+
+const MIN_WIDTH: f64 = 300.0;
+/// The room for the client or Grafana above or below an area.
+const SENDER_HEIGHT: f64 = 72.0;
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct PaintedPods {
+    pub(crate) size: Size,
+    /// The unfolded cards, in reading order.
+    pub(crate) cards: Vec<(PodCard, Rect)>,
+    /// By [`RequestKind`]. The caller paints them, so that a page can animate them without repainting the cards.
+    pub(crate) wires: [Vec<Wire>; 2],
+    pub(crate) has_rows: bool,
+}
+
+struct Painter<'p> {
+    picture: &'p PodsPicture,
+    grid: Grid,
+    scene: &'p mut Scene,
+    painted: PaintedPods,
+    /// Where the next part goes.
+    y: f64,
+}
+
+impl PodsPicture {
+    pub(crate) fn paint(&self, width: f64, scene: &mut Scene) -> PaintedPods {
+        let width = width.max(MIN_WIDTH);
+        scene.ground = Role::Ground;
+        let mut painter = Painter {
+            picture: self,
+            grid: Grid::new(self, width),
+            scene,
+            painted: PaintedPods::default(),
+            y: 4.0,
+        };
+        painter.paint_ring_store();
+        for (index, area) in self.areas.iter().enumerate() {
+            if index > 0 {
+                painter.paint_divider(area);
+            }
+            painter.paint_area(area);
+        }
+        if let Some(text) = self.omission() {
+            painter.write_line(&text, Font { role: Role::Warn, ..NOTE });
+        }
+        painter.paint_object_store();
+        painter.paint_legend();
+        PaintedPods {
+            size: Size { width, height: painter.y.ceil() },
+            has_rows: painter.grid.has_rows(),
+            ..painter.painted
+        }
+    }
+}
+
+impl Painter<'_> {
+    fn middle(&self) -> Point {
+        Point::new(self.grid.width / 2.0, self.y)
+    }
+
+    fn write_line(&mut self, text: &str, font: Font) {
+        font.centred().write(text, self.middle().offset(0.0, 16.0), self.scene);
+        self.y += 32.0;
+    }
+
+    fn paint_ring_store(&mut self) {
+        let Some([title, note]) = self.picture.ring_store_labels() else { return };
+        let frame = Rect::new(self.middle().offset(-140.0, 0.0), 280.0, 52.0);
+        let is_down = self.picture.is_ring_store_down;
+        if is_down {
+            paint_box(frame, 18.0, Role::Ground, (Role::Bad, Style::Dashed(1.0)), self.scene);
+        } else {
+            paint_tint(frame, 18.0, self.scene);
+        }
+        let role = if is_down { Role::Bad } else { Role::Ink };
+        Font { role, ..NAME.centred() }.write(&title, frame.center().offset(0.0, -8.0), self.scene);
+        NOTE.centred().write(&note, frame.center().offset(0.0, 9.0), self.scene);
+        self.y = frame.to.y;
+        self.paint_arrows([("changes", is_down), ("heartbeats", is_down)]);
+    }
+
+    /// An arrow down and an arrow up, each with its label and whether it fails.
+    fn paint_arrows(&mut self, arrows: [(&str, bool); 2]) {
+        for ((text, fails), (side, anchor)) in
+            arrows.into_iter().zip([(-1.0, Anchor::End), (1.0, Anchor::Start)])
+        {
+            let center = self.middle().offset(side * 40.0, 16.0);
+            if fails {
+                Mark::Failed.paint(center, self.scene);
+            } else {
+                let points = vec![center.offset(0.0, side * 12.0), center.offset(0.0, -side * 12.0)];
+                Wire { points, mark: None }.paint(Role::LineStrong, Style::Stroke(1.2), self.scene);
+            }
+            Font { anchor, ..NOTE }.write(text, center.offset(side * 14.0, 0.0), self.scene);
+        }
+        self.y += 32.0;
+    }
+
+    fn paint_divider(&mut self, area: &Area) {
+        let text = area.separation();
+        let role = if area.is_cut_off { Role::Bad } else { Role::Warn };
+        let center = self.middle().offset(0.0, 16.0);
+        let layer = self.scene.add_layer(role, Style::Dashed(1.0));
+        for side in [-0.5, 0.5] {
+            layer.line(
+                center.offset(side * (NAME.width(text) + 24.0), 0.0),
+                center.offset(side * self.grid.inner_width(), 0.0),
+            );
+        }
+        self.write_line(text, Font { role, ..NAME });
+    }
+
+    fn paint_area(&mut self, area: &Area) {
+        let is_wide = self.grid.arrangement == Arrangement::Wide;
+        let sender_height = if is_wide || area.requests.is_empty() { 0.0 } else { SENDER_HEIGHT };
+        let top = self.y + sender_height;
+        let layout = self.grid.lay_out(area, top + 6.0);
+        let left = if is_wide { self.grid.margin - 18.0 } else { 0.0 };
+        let frame = Rect {
+            from: Point::new(left, top),
+            to: Point::new(self.grid.width - left, layout.bottom + 28.0),
+        };
+        if self.picture.ring_store_labels().is_none() {
+            paint_tint(frame, 18.0, self.scene);
+        }
+        for (workload, room) in &layout.headings {
+            self.paint_heading(workload, *room);
+        }
+        for place in &layout.places {
+            let cards = place.tile.paint(place.frame, place.body, self.scene);
+            self.painted.cards.extend(cards.into_iter().map(|(card, rect)| (card.clone(), rect)));
+        }
+        let [long, short] = area.summaries(self.picture.ring_store);
+        let summary = NOTE.choose([&long, &short], self.grid.inner_width());
+        NOTE.centred().write(summary, Point::new(frame.center().x, frame.to.y - 17.0), self.scene);
+        self.y = frame.to.y + if self.grid.has_rows() { sender_height } else { 0.0 };
+
+        for request in &area.requests {
+            let y = match (self.grid.arrangement, request.kind) {
+                (Arrangement::Wide, _) => {
+                    layout.receiver(request).map_or(top + 80.0, |place| place.frame.center().y)
+                }
+                (Arrangement::Rows, RequestKind::Query) => frame.to.y + SENDER_HEIGHT / 2.0 + 4.0,
+                _ => top - SENDER_HEIGHT / 2.0 - 4.0,
+            };
+            self.paint_pills(&layout, request);
+            let start = self.paint_sender(request, y);
+            self.painted.wires[request.kind as usize].extend(self.grid.wires(&layout, request, start));
+        }
+    }
+
+    fn paint_heading(&mut self, workload: &Workload, room: Rect) {
+        let at = room.from.offset(0.0, 16.0);
+        let name = NAME.shorten(&workload.name, room.width() - 30.0);
+        NAME.write(&name, at, self.scene);
+        if workload.ring_use != RingUse::EntryOnly {
+            let indent = NAME.width(&name) + 10.0;
+            let count = format!("{}/{}", workload.ready_count, workload.pod_count);
+            NOTE.write(
+                NOTE.choose([&format!("{count} Ready"), &count], room.width() - indent + 12.0),
+                at.offset(indent, 0.0),
+                self.scene,
+            );
+        }
+        let role = NOTE.choose(workload.roles(self.picture.ring_store), room.width());
+        NOTE.write(role, at.offset(0.0, 17.0), self.scene);
+    }
+
+    fn paint_pills(&mut self, layout: &AreaLayout<'_>, request: &Request) {
+        let receiver = layout.receiver(request).map(|place| place.frame);
+        for place in layout.places.iter().filter(|place| has_pill(place.target, request.kind)) {
+            let center = self.grid.in_pill(place, request.kind, 0.5);
+            let pill =
+                Rect::new(center.offset(-PILL_WIDTH / 2.0, -PILL_HEIGHT / 2.0), PILL_WIDTH, PILL_HEIGHT);
+            let font = if receiver == Some(place.frame) {
+                pill.add_rounded_outline(PILL_HEIGHT / 2.0, self.scene.add_layer(Role::Ink, Style::Fill));
+                Font { role: Role::Ground, is_bold: true, ..NOTE }
+            } else {
+                paint_tint(pill, PILL_HEIGHT / 2.0, self.scene);
+                NOTE
+            };
+            font.centred().write(request.kind.receiver(), center, self.scene);
+        }
+    }
+
+    /// Paints the client or Grafana with its response, and returns where its wire starts.
+    fn paint_sender(&mut self, request: &Request, y: f64) -> Point {
+        const RADIUS: f64 = 20.0;
+
+        let kind = request.kind;
+        let is_wide = self.grid.arrangement == Arrangement::Wide;
+        let distance = if is_wide { (self.grid.margin - 90.0).max(65.0) } else { 40.0 };
+        let inwards = |step: f64| Point::new(self.grid.x_on_side(kind, distance + step), y);
+        let center = inwards(0.0);
+        let (name, anchor, icon): (_, _, &[&[_]]) = match kind {
+            RequestKind::Push => (
+                "Client",
+                Anchor::Start,
+                &[&[(-7.0, -5.0), (7.0, -5.0)], &[(-7.0, 0.0), (2.0, 0.0)], &[(-7.0, 5.0), (5.0, 5.0)]],
+            ),
+            RequestKind::Query => (
+                "Grafana",
+                Anchor::End,
+                &[
+                    &[(-7.0, -7.0), (-7.0, 7.0), (7.0, 7.0)],
+                    &[(-4.0, 3.0), (-1.0, -2.0), (2.0, 1.0), (6.0, -5.0)],
+                ],
+            ),
+        };
+        for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
+            self.scene.add_layer(role, style).disc(center, RADIUS);
+        }
+        paint_strokes(icon, center, Role::Ink, self.scene);
+
+        let mut lines = request.lines();
+        let (anchor, first_line) = if is_wide {
+            NAME.centred().write(name, center.offset(0.0, -34.0), self.scene);
+            NOTE.centred().write(kind.name(), inwards(42.0).offset(0.0, -11.0), self.scene);
+            (Anchor::Middle, center.offset(0.0, 36.0))
+        } else {
+            lines[0].0 = format!("{name}’s {}: {}", kind.name(), lines[0].0);
+            (anchor, inwards(30.0).offset(0.0, 8.0 - 8.0 * lines.len() as f64))
+        };
+        for (index, (text, role)) in lines.into_iter().enumerate() {
+            let size = if index == 0 { NAME.size } else { NOTE.size };
+            let font = Font { size, role, anchor, is_bold: role != Role::InkSoft };
+            font.write(&text, first_line.offset(0.0, 16.0 * index as f64), self.scene);
+        }
+        inwards(if is_wide { RADIUS } else { -RADIUS })
+    }
+
+    fn paint_object_store(&mut self) {
+        let label = self.picture.storage_label();
+        let Some(fault) = self.picture.object_store else { return self.write_line(label, NOTE) };
+        let fails = fault != ObjectStoreFault::Nothing;
+        if !self.grid.has_rows() && self.picture.areas.len() == 1 {
+            self.paint_arrows([
+                ("ingesters flush chunks", fails),
+                ("queriers read older logs", fault == ObjectStoreFault::Everything),
+            ]);
+        } else if fails {
+            self.y += 12.0;
+        } else {
+            return;
+        }
+        let width = NAME.width(label) + 80.0;
+        let frame = Rect::new(self.middle().offset(-width / 2.0, 0.0), width, 36.0);
+        let (role, border) =
+            if fails { (Role::Bad, (Role::Bad, Style::Dashed(1.0))) } else { (Role::Ink, HAIRLINE) };
+        paint_box(frame, 14.0, Role::Surface, border, self.scene);
+        paint_disk(frame.from.offset(32.0, 18.0), role, self.scene);
+        Font { role, ..NAME.centred() }.write(label, frame.center().offset(11.0, 0.0), self.scene);
+        self.y = frame.to.y;
+    }
+
+    /// Explains only what the picture has.
+    fn paint_legend(&mut self) {
+        let mut symbols = vec![
+            (Symbol::Ring { is_unhealthy: false }, "a pod’s copy of the ring"),
+            (Symbol::Disc, "its ingester"),
+        ];
+        if self
+            .painted
+            .cards
+            .iter()
+            .flat_map(|(card, _)| card.ring.iter().flatten())
+            .any(|arc| arc.is_unhealthy)
+        {
+            symbols.push((Symbol::Ring { is_unhealthy: true }, "UNHEALTHY entries"));
+        }
+        for mark in [Mark::Answered, Mark::NotAwaited, Mark::NotAsked, Mark::Failed] {
+            if self.painted.wires.iter().flatten().any(|wire| wire.mark == Some(mark)) {
+                symbols.push((Symbol::Mark(mark), mark.label()));
+            }
+        }
+        let width_of =
+            |row: &[(Symbol, &str)]| row.iter().map(|(_, text)| NOTE.width(text) + 42.0).sum::<f64>();
+        let mut rest = &symbols[..];
+        self.y += 12.0;
+        while !rest.is_empty() {
+            let count =
+                (2..=rest.len()).rfind(|count| width_of(&rest[..*count]) <= self.grid.width).unwrap_or(1);
+            let left = self.middle().offset(18.0 - width_of(&rest[..count]) / 2.0, 12.0);
+            for (index, (symbol, text)) in rest[..count].iter().enumerate() {
+                let at = left.offset(width_of(&rest[..index]), 0.0);
+                symbol.paint(at, self.scene);
+                NOTE.write(text, at.offset(16.0, 0.0), self.scene);
+            }
+            rest = &rest[count..];
+            self.y += 26.0;
+        }
+    }
+}
+
+enum Symbol {
+    Ring { is_unhealthy: bool },
+    Disc,
+    Mark(Mark),
+}
+
+impl Symbol {
+    fn paint(&self, center: Point, scene: &mut Scene) {
+        match *self {
+            Self::Ring { is_unhealthy } => {
+                let arcs = [0, 1, 2].map(|hue| RingArc { colour: Role::owner(hue), is_unhealthy });
+                paint_ring(&arcs, center, 10.0, 4.0, scene);
+            }
+            Self::Disc => scene.add_layer(Role::owner(0), Style::Fill).disc(center, 8.0),
+            Self::Mark(mark) => mark.paint(center, scene),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The small shapes and texts of which the Pods view is made.
+
+use std::f64::consts::TAU;
+
+use super::picture::Mark;
+use crate::draw::geometry::Point;
+use crate::draw::palette::Role;
+use crate::draw::ring::Rect;
+use crate::draw::scene::{Anchor, Layer, Scene, Style};
+use crate::draw::text_width::text_width;
+
+#[derive(Clone, Copy)]
+pub(super) struct Font {
+    pub(super) size: f64,
+    pub(super) is_bold: bool,
+    pub(super) role: Role,
+    pub(super) anchor: Anchor,
+}
+
+pub(super) const NOTE: Font = Font { size: 12.0, is_bold: false, role: Role::InkSoft, anchor: Anchor::Start };
+pub(super) const NAME: Font = Font { size: 13.0, is_bold: true, role: Role::Ink, ..NOTE };
+
+impl Font {
+    pub(super) fn centred(self) -> Self {
+        Self { anchor: Anchor::Middle, ..self }
+    }
+
+    pub(super) fn width(self, text: &str) -> f64 {
+        // The upper bound would shorten names that fit, and every text here has padding beside it.
+        text_width(text, self.size, self.is_bold) * 0.9
+    }
+
+    pub(super) fn write(self, text: &str, at: Point, scene: &mut Scene) {
+        let label = scene.add_text(at, self.role, self.anchor, text);
+        label.size = self.size;
+        label.strong = self.is_bold;
+    }
+
+    /// Keeps the end of a name, by which pods differ.
+    pub(super) fn shorten(self, name: &str, width: f64) -> String {
+        if self.width(name) <= width {
+            return name.to_owned();
+        }
+        let words = name.match_indices('-').map(|(at, _)| &name[at + 1..]).filter(|rest| rest.len() > 4);
+        let letters = name.char_indices().map(|(at, _)| format!("…{}", &name[at..]));
+        words.map(str::to_owned).chain(letters).find(|rest| self.width(rest) <= width).unwrap_or_default()
+    }
+
+    /// The longer wording if that fits.
+    pub(super) fn choose<'t>(self, [long, short]: [&'t str; 2], width: f64) -> &'t str {
+        if self.width(long) <= width { long } else { short }
+    }
+}
+
+pub(super) fn paint_box(rect: Rect, radius: f64, fill: Role, border: (Role, Style), scene: &mut Scene) {
+    for (role, style) in [(fill, Style::Fill), border] {
+        rect.add_rounded_outline(radius, scene.add_layer(role, style));
+    }
+}
+
+pub(super) const HAIRLINE: (Role, Style) = (Role::Mute, Style::Stroke(1.0));
+
+pub(super) fn paint_tint(rect: Rect, radius: f64, scene: &mut Scene) {
+    rect.add_rounded_outline(radius, scene.add_layer(Role::Line, Style::Fill).with_opacity(0.58));
+}
+
+pub(super) fn add_line(points: impl IntoIterator<Item = Point>, layer: &mut Layer) {
+    layer.starts.push(layer.points.len() as u32);
+    layer.points.extend(points);
+}
+
+pub(super) fn paint_strokes(strokes: &[&[(f64, f64)]], center: Point, role: Role, scene: &mut Scene) {
+    let layer = scene.add_layer(role, Style::Stroke(1.6));
+    for stroke in strokes {
+        add_line(stroke.iter().map(|(x, y)| center.offset(*x, *y)), layer);
+    }
+}
+
+/// `from` and `to` are in turns, clockwise from the top.
+pub(super) fn arc(center: Point, radius: f64, from: f64, to: f64) -> impl Iterator<Item = Point> {
+    let steps = ((to - from).abs() * 36.0).ceil().max(1.0);
+    (0..=steps as u32).map(move |step| {
+        let (sine, cosine) = ((from + (to - from) * f64::from(step) / steps) * TAU).sin_cos();
+        center.offset(radius * sine, -radius * cosine)
+    })
+}
+
+pub(super) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
+    let rim = |y: f64, from, to| {
+        arc(Point::default(), 6.0, from, to).map(move |point| center.offset(point.x, y + point.y * 0.4))
+    };
+    let layer = scene.add_layer(role, Style::Stroke(1.3));
+    add_line(rim(-4.5, 0.25, 1.25).chain(rim(4.5, 0.25, 0.75)).chain([center.offset(-6.0, -4.5)]), layer);
+    add_line(rim(0.0, 0.25, 0.75), layer);
+}
+
+impl Mark {
+    pub(super) fn paint(self, center: Point, scene: &mut Scene) {
+        let (fill, strokes): (_, &[&[_]]) = match self {
+            Self::Answered => (Role::Ink, &[&[(-4.0, 0.0), (-1.0, 3.0), (4.0, -3.0)]]),
+            Self::Failed => (Role::Bad, &[&[(-3.0, -3.0), (3.0, 3.0)], &[(3.0, -3.0), (-3.0, 3.0)]]),
+            Self::NotAsked => (Role::Surface, &[&[(-3.5, 0.0), (3.5, 0.0)]]),
+            Self::NotAwaited => (Role::Surface, &[&[(0.0, -4.5), (0.0, 0.0), (3.0, 2.0)]]),
+        };
+        scene.add_layer(fill, Style::Fill).disc(center, 8.5);
+        if fill == Role::Surface {
+            scene.add_layer(Role::LineStrong, Style::Stroke(1.2)).disc(center, 8.5);
+        }
+        paint_strokes(
+            strokes,
+            center,
+            if fill == Role::Surface { Role::InkSoft } else { Role::Ground },
+            scene,
+        );
+    }
+}

@@ -1,0 +1,57 @@
+//! The lines along which a request travels.
+
+use super::picture::Mark;
+use super::shapes::add_line;
+use crate::draw::geometry::Point;
+use crate::draw::palette::Role;
+use crate::draw::scene::{Scene, Style};
+
+/// How far a mark is from the last bend of its wire.
+const MARK_DISTANCE: f64 = 20.0;
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Wire {
+    pub(crate) points: Vec<Point>,
+    pub(crate) mark: Option<Mark>,
+}
+
+pub(crate) fn paint_wires(wires: &[Wire], scene: &mut Scene) {
+    let (unused, used): (Vec<_>, Vec<_>) = wires.iter().partition(|wire| wire.mark == Some(Mark::NotAsked));
+    unused.iter().for_each(|wire| wire.paint(Role::LineStrong, Style::Dashed(1.2), scene));
+    used.iter().for_each(|wire| wire.paint(Role::Ink, Style::Stroke(1.5), scene));
+}
+
+impl Wire {
+    pub(super) fn paint(&self, role: Role, style: Style, scene: &mut Scene) {
+        let mut points = self.points.clone();
+        points.dedup_by(|a, b| a.distance(*b) < 0.5);
+        let [.., bend, ref mut end] = points[..] else { return };
+        let tip = *end;
+        let mark_at = towards(bend, tip, MARK_DISTANCE, 1.0);
+        if matches!(self.mark, Some(Mark::NotAsked | Mark::Failed)) {
+            *end = mark_at;
+        } else {
+            *end = towards(tip, bend, 7.0, 0.9);
+            let wing = Point::new((tip.y - end.y) * 0.55, (end.x - tip.x) * 0.55);
+            let head = [tip, end.offset(wing.x, wing.y), end.offset(-wing.x, -wing.y)];
+            scene.add_layer(role, Style::Fill).outline(head);
+        }
+        let corners = points.array_windows().flat_map(|&[before, corner, after]| {
+            let from = towards(corner, before, 9.0, 0.5);
+            let to = towards(corner, after, 9.0, 0.5);
+            [0.0, 0.25, 0.5, 0.75, 1.0]
+                .map(|share| from.lerp(corner, share).lerp(corner.lerp(to, share), share))
+        });
+        add_line(
+            [points[0]].into_iter().chain(corners).chain(points.last().copied()),
+            scene.add_layer(role, style),
+        );
+        if let Some(mark) = self.mark {
+            mark.paint(mark_at, scene);
+        }
+    }
+}
+
+fn towards(from: Point, to: Point, distance: f64, max_share: f64) -> Point {
+    from.lerp(to, (distance / from.distance(to)).min(max_share))
+}

@@ -1,0 +1,282 @@
+//! The labels of the Pods view, and its text alternative.
+
+use ringside_engine::internal::ObjectStoreFault;
+
+use super::picture::{
+    Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Request, RequestKind, RequestOutcome, RingUse, Tile,
+    Workload,
+};
+use crate::base::text::{is_or_are, plural};
+use crate::base::time::DurationStyle;
+use crate::draw::palette::Role;
+use crate::sim::{StoreKind, Target};
+
+impl PodsPicture {
+    /// What becomes of the requests, and what would fail next.
+    pub(crate) fn caption(&self) -> String {
+        let area = match &self.areas[..] {
+            [] => return "There are no pods.".into(),
+            [area] => area,
+            _ => return "Each group of pods routes requests by its own ring.".into(),
+        };
+        let mut sentences: Vec<_> = area
+            .requests
+            .iter()
+            .map(|request| format!("The {} {}.", request.kind.name(), request.verb()))
+            .collect();
+        match area.requests.iter().filter(|request| request.has_no_spare()).collect::<Vec<_>>()[..] {
+            [] => {}
+            [request] => sentences.push(format!("Losing an ingester can break the {}.", request.kind.name())),
+            _ => sentences.push("Losing an ingester can break both.".into()),
+        }
+        sentences.join(" ")
+    }
+
+    /// Everything but the single cards.
+    pub(crate) fn describe(&self) -> String {
+        let mut sentences = Vec::from_iter(self.ring_store_labels().map(|labels| labels.join(". ")));
+        for (index, area) in self.areas.iter().enumerate() {
+            if index > 0 {
+                sentences.push(format!("{}.", area.separation()));
+            }
+            for workload in &area.workloads {
+                let Workload { name, ready_count, pod_count, .. } = workload;
+                let [role, _] = workload.roles(self.ring_store);
+                sentences.push(match workload.ring_use {
+                    RingUse::EntryOnly => format!("{name}: {pod_count}. {role}"),
+                    _ => format!("{name}: {ready_count} of {pod_count} Ready. {role}"),
+                });
+            }
+            let [summary, _] = area.summaries(self.ring_store);
+            sentences.push(summary);
+            sentences.extend(area.requests.iter().map(|request| request.describe(area)));
+        }
+        sentences.extend(self.omission());
+        if self.object_store != Some(ObjectStoreFault::Nothing) {
+            sentences.push(format!("{}.", self.storage_label()));
+        }
+        sentences.join(" ")
+    }
+
+    pub(super) fn omission(&self) -> Option<String> {
+        if self.omitted_pod_count > 0 {
+            return Some(format!(
+                "Not shown: {} in other groups.",
+                plural(self.omitted_pod_count as u64, "pod")
+            ));
+        }
+        self.areas
+            .iter()
+            .all(|area| area.requests.is_empty())
+            .then(|| "No pod here takes pushes or queries.".into())
+    }
+
+    /// `None` if the ring lives in the pods.
+    pub(super) fn ring_store_labels(&self) -> Option<[String; 2]> {
+        let name = match self.ring_store {
+            StoreKind::Consul => "Consul",
+            StoreKind::Etcd => "etcd",
+            StoreKind::Memberlist | StoreKind::Inmemory => return None,
+        };
+        Some(if self.is_ring_store_down {
+            [format!("{name} is down"), "The pods’ copies get no heartbeats.".into()]
+        } else {
+            [name.into(), "The ring lives here. No gossip.".into()]
+        })
+    }
+
+    pub(super) fn storage_label(&self) -> &'static str {
+        match self.object_store {
+            None => "Each ingester flushes to its own disk",
+            Some(ObjectStoreFault::Nothing) => "Object store",
+            Some(ObjectStoreFault::Writes) => "Object store refuses writes",
+            Some(ObjectStoreFault::Everything) => "Object store is down",
+        }
+    }
+}
+
+impl Area {
+    pub(super) fn separation(&self) -> &'static str {
+        if self.is_cut_off { "The network is cut" } else { "No gossip between them" }
+    }
+
+    /// A long and a short wording.
+    pub(super) fn summaries(&self, store: StoreKind) -> [String; 2] {
+        let count = plural(self.member_count as u64, "pod");
+        let agreement = match self.copies_agree {
+            Some(true) => ", and all copies agree",
+            Some(false) => ", and the copies differ",
+            None => "",
+        };
+        let (lead, rest) = match (store, self.member_count) {
+            (StoreKind::Consul | StoreKind::Etcd, _) => {
+                return [agreement, ""].map(|end| format!("The pods cache the ring{end}."));
+            }
+            (StoreKind::Inmemory, _) => {
+                ("No gossip.".into(), " The ring is only in this pod’s memory.".into())
+            }
+            (_, 0) => ("No pod gossips.".into(), String::new()),
+            (_, 1) => ("1 pod, alone.".into(), " It shares its ring with no other pod.".into()),
+            _ => (format!("{count} gossip."), format!(" Each has its own copy of the ring{agreement}.")),
+        };
+        [format!("{lead}{rest}"), lead]
+    }
+}
+
+impl Workload {
+    /// A long and a short wording.
+    pub(super) fn roles(&self, store: StoreKind) -> [&'static str; 2] {
+        match (self.ring_use, self.target) {
+            (RingUse::Member, Target::All) => ["In the ring. Each pod does every job.", "In the ring"],
+            (RingUse::Member, _) => ["In the ring. Their ingesters keep recent logs.", "In the ring"],
+            (RingUse::Reader, Target::Backend) => [
+                "They schedule queries, serve the index and compact it. Only their rulers read this ring.",
+                "Only reading the ring",
+            ],
+            (RingUse::Reader, _) => {
+                ["Only reading the ring, to find the ingesters.", "Only reading the ring"]
+            }
+            (RingUse::Bystander, _) if store == StoreKind::Memberlist => {
+                ["Only gossiping. They never use this ring.", "Only gossiping"]
+            }
+            (RingUse::Bystander, _) => ["They never use this ring.", "Not using this ring"],
+            (RingUse::EntryOnly, _) => ["In this ring, without a pod here.", "Still in this ring"],
+        }
+    }
+}
+
+pub(super) fn summarize_statuses(tile: &Tile) -> String {
+    let total = tile.cards().count();
+    let Some(first) = tile.cards().next() else { return String::new() };
+    let is_alike =
+        |card: &PodCard| std::mem::discriminant(&card.status) == std::mem::discriminant(&first.status);
+    match tile.cards().filter(|card| card.is_troubled()).count() {
+        0 => "all Ready".into(),
+        _ if first.status != PodStatus::Ready && tile.cards().all(is_alike) => first.status.label().into(),
+        troubled => format!("{}/{total} healthy", total - troubled),
+    }
+}
+
+impl PodCard {
+    /// Its name for screen readers. It has no age, which would be announced again every second.
+    pub(crate) fn describe(&self) -> String {
+        let mut parts = vec![self.name.to_string(), self.status.label().into()];
+        match self.ring_use {
+            RingUse::Member | RingUse::EntryOnly => parts.push(self.entry_label()),
+            _ if !self.status.is_running() => {}
+            RingUse::Reader => parts.push("only reads the ring".into()),
+            RingUse::Bystander => parts.push("doesn’t use the ring".into()),
+        }
+        for (kind, mark) in RequestKind::ALL.into_iter().zip(self.marks) {
+            parts.extend(mark.map(|mark| format!("{}: {}", kind.name(), mark.label())));
+        }
+        parts.join(", ")
+    }
+
+    pub(super) fn entry_label(&self) -> String {
+        self.entry.map_or_else(|| "no entry in the ring".into(), |state| format!("ingester {}", state.name()))
+    }
+}
+
+impl PodStatus {
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Self::Ready => "Ready",
+            Self::NotReady => "Not Ready",
+            Self::Terminating => "Terminating",
+            Self::Paused => "Paused",
+            Self::Slow => "Slow",
+            Self::DiskFull => "Disk full",
+            Self::NotStarted => "Not started",
+            Self::Stopped => "Stopped",
+            Self::Killed { .. } => "Killed",
+            Self::Crashed { .. } => "Crashed",
+            Self::Elsewhere => "Elsewhere",
+            Self::Gone => "No pod",
+        }
+    }
+
+    pub(super) fn label_with_age(self) -> String {
+        match self {
+            Self::Killed { ago } | Self::Crashed { ago } if !ago.is_zero() => {
+                format!("{} {} ago", self.label(), DurationStyle::Short.format(ago))
+            }
+            _ => self.label().into(),
+        }
+    }
+}
+
+impl Mark {
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Self::NotAsked => "not asked",
+            Self::Answered => "answered",
+            Self::NotAwaited => "not waited for",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+impl RequestKind {
+    pub(crate) fn name(self) -> &'static str {
+        if self == Self::Push { "push" } else { "query" }
+    }
+
+    pub(super) fn receiver(self) -> &'static str {
+        if self == Self::Push { "distributor" } else { "querier" }
+    }
+}
+
+impl Request {
+    /// The response, and then the reasons for it.
+    pub(super) fn lines(&self) -> Vec<(String, Role)> {
+        let (success, verb) = match self.kind {
+            RequestKind::Push => ("204 accepted", "confirmed"),
+            RequestKind::Query => ("200 OK", "answered"),
+        };
+        let note = |text: String| (text, Role::InkSoft);
+        let failure = |response: &str, reason: &str| vec![(response.into(), Role::Bad), note(reason.into())];
+        let count = |Quorum { available, total, counts_zones, .. }, verb| {
+            // The margin beside the columns is too narrow for more.
+            let of = if total < 100 { " of " } else { "/" };
+            format!("{available}{of}{total} {}", if counts_zones { "zones" } else { verb })
+        };
+        let need = |Quorum { needed, .. }, word| note(format!("{needed} {} {word}", is_or_are(needed)));
+        let error = |quorum, verb| {
+            [failure("500 error", &count(quorum, verb)), vec![need(quorum, "needed")]].concat()
+        };
+        match self.outcome {
+            RequestOutcome::Succeeded(quorum) => {
+                let mut lines =
+                    vec![(success.into(), Role::Ink), note(count(quorum, verb)), need(quorum, "enough")];
+                if self.took.as_secs() > 0 {
+                    lines[2] = (format!("took {}", DurationStyle::Short.format(self.took)), Role::Warn);
+                }
+                if self.has_no_spare() {
+                    lines.push(("no spare".into(), Role::Warn));
+                }
+                lines
+            }
+            RequestOutcome::Failed(quorum) => error(quorum, verb),
+            RequestOutcome::Rejected(Quorum { total: 0, .. }) => failure("500 error", "the ring is empty"),
+            RequestOutcome::Rejected(quorum) => error(quorum, "healthy"),
+            RequestOutcome::NoScheduler => failure("No response", "no scheduler is up"),
+            RequestOutcome::NoResponse => failure("No response", "from the pod"),
+            RequestOutcome::NoReceiver => {
+                failure("No response", &format!("no {} is up", self.kind.receiver()))
+            }
+        }
+    }
+
+    fn verb(&self) -> &'static str {
+        if matches!(self.outcome, RequestOutcome::Succeeded(_)) { "succeeds" } else { "fails" }
+    }
+
+    fn describe(&self, area: &Area) -> String {
+        let receiver = self.via.and_then(|via| area.cards().find(|card| card.pod == Some(via)));
+        let way = receiver.map(|card| format!(" through {}", card.name)).unwrap_or_default();
+        let verb = self.verb();
+        let reasons: Vec<_> = self.lines().into_iter().skip(1).map(|(text, _)| text).collect();
+        format!("A {}{way} {verb} ({}).", self.kind.name(), reasons.join("; "))
+    }
+}

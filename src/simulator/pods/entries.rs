@@ -1,0 +1,44 @@
+//! A pod's copy of the ingester ring, judged by its own clock.
+
+use std::sync::Arc;
+
+use crate::dskit::kv::Key;
+use crate::dskit::lifecycle::RingKind;
+use crate::dskit::ring::{DisplayedState, InstanceState};
+use crate::sim::{Pod, Simulation};
+use crate::simulator::view::snapshot::RingCopy;
+
+/// In the order of the IDs.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(super) struct Entries(pub(super) Vec<(Arc<str>, DisplayedState)>);
+
+impl Entries {
+    /// `None` if the pod isn't running, or neither uses the ring nor gossips.
+    pub(super) fn of(pod: &Pod, simulation: &Simulation) -> Option<Self> {
+        let process = pod.process.as_deref()?;
+        let copy = if process.ring_slot(RingKind::Ingester).is_some() {
+            RingCopy::from_process(process)
+        } else {
+            process.swim.as_ref()?;
+            let key = simulation.world.rings.iter().position(|kind| *kind == RingKind::Ingester)?;
+            process.kv.store.get(Key(key as u8)).map(RingCopy::Gossiped)
+        };
+        let health = process.heartbeat_health(&simulation.world);
+        let mut entries = Vec::new();
+        if let Some(copy) = copy {
+            copy.for_each_entry(|id, state, heartbeat| match state {
+                InstanceState::Left => {}
+                _ if health.is_recent(heartbeat) => {
+                    entries.push((Arc::clone(id), DisplayedState::Stated(state)))
+                }
+                _ => entries.push((Arc::clone(id), DisplayedState::Unhealthy)),
+            });
+        }
+        Some(Self(entries))
+    }
+
+    pub(super) fn state(&self, id: &str) -> Option<DisplayedState> {
+        let index = self.0.binary_search_by(|(other, _)| (**other).cmp(id)).ok()?;
+        Some(self.0[index].1)
+    }
+}

@@ -1,0 +1,81 @@
+//! A run at one instant, as data for the Pods view.
+
+mod entries;
+mod groups;
+mod requests;
+#[cfg(test)]
+mod tests;
+mod workloads;
+
+use entries::Entries;
+use groups::find_groups;
+use requests::RequestTracer;
+use ringside_engine::internal::object_store_fault;
+use workloads::{CardMaker, pod_colours};
+
+use super::view::snapshot::sample_copies;
+use crate::draw::pods::picture::{Area, PodsPicture, RequestKind};
+use crate::loki::Labels;
+use crate::sim::{Pod, Simulation};
+use crate::simulator::run::record::RunRecord;
+
+const MAX_AREAS: usize = 3;
+
+/// Makes the pictures of one run. A new watcher sends the requests again.
+#[derive(Debug, Default)]
+pub(crate) struct PodsWatcher {
+    tracer: RequestTracer,
+}
+
+impl PodsWatcher {
+    /// Without a `record`, a pod that is down shows as stopped, however it ended.
+    pub(crate) fn picture(
+        &mut self,
+        simulation: &Simulation,
+        record: Option<&RunRecord>,
+        labels: &Labels,
+        selected: Option<u32>,
+    ) -> PodsPicture {
+        self.tracer.drop_outdated(simulation, labels);
+        let colours = &pod_colours(simulation);
+        let mut groups = find_groups(simulation);
+        let omitted = groups.split_off(groups.len().min(MAX_AREAS));
+        let mut areas = Vec::new();
+        for (index, group) in groups.iter().enumerate() {
+            let pods = &group.pods;
+            let kinds = RequestKind::ALL
+                .into_iter()
+                .filter(|kind| pods.iter().any(|pod| kind.is_taken_by(pod.target)));
+            let requests: &Vec<_> =
+                &kinds.map(|kind| self.tracer.trace(simulation, kind, pods, selected)).collect();
+            let entries = &match requests.iter().find(|trace| trace.request.via.is_some()) {
+                Some(trace) => trace.entries.clone(),
+                None => pods.iter().find_map(|pod| Entries::of(pod, simulation)).unwrap_or_default(),
+            };
+            let previous = groups[index.saturating_sub(1)].pods[0];
+            areas.push(Area {
+                workloads: CardMaker { simulation, record, colours, requests, entries, selected }
+                    .workloads(pods),
+                member_count: group.member_count,
+                copies_agree: copies_agree(pods, entries, simulation),
+                is_cut_off: !simulation.world.network.in_same_partition(previous.index, pods[0].index),
+                requests: requests.iter().map(|trace| trace.request.clone()).collect(),
+            });
+        }
+        PodsPicture {
+            areas,
+            omitted_pod_count: omitted.iter().map(|group| group.pods.len()).sum(),
+            ring_store: simulation.world.options.store,
+            is_ring_store_down: simulation.world.is_store_down(),
+            object_store: object_store_fault(simulation),
+        }
+    }
+}
+
+fn copies_agree(pods: &[&Pod], entries: &Entries, simulation: &Simulation) -> Option<bool> {
+    let sample = || sample_copies(pods, entries.0.len());
+    if sample().filter_map(|pod| Entries::of(pod, simulation)).any(|copy| copy != *entries) {
+        return Some(false);
+    }
+    (sample().count() == pods.len()).then_some(true)
+}
