@@ -19,7 +19,7 @@ pub(super) const PILL_HEIGHT: f64 = 24.0;
 pub(super) enum Arrangement {
     /// The client and Grafana are beside the columns.
     Wide,
-    /// They are above the columns.
+    /// They are below the columns, so that a card stays under the pointer when its details open.
     Compact,
     Rows,
 }
@@ -91,7 +91,7 @@ impl Grid {
             margin,
             columns,
             is_split,
-            card_height: if is_crowded { 58.0 } else { 74.0 },
+            card_height: if is_crowded { 58.0 } else { 70.0 },
         }
     }
 

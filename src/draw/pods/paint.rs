@@ -126,7 +126,7 @@ impl Painter<'_> {
     fn paint_area(&mut self, area: &Area) {
         let is_wide = self.grid.arrangement == Arrangement::Wide;
         let sender_height = if is_wide || area.requests.is_empty() { 0.0 } else { SENDER_HEIGHT };
-        let top = self.y + sender_height;
+        let top = self.y + if self.grid.has_rows() { sender_height } else { 0.0 };
         let layout = self.grid.lay_out(area, top + 6.0);
         let left = if is_wide { self.grid.margin - 18.0 } else { 0.0 };
         let frame = Rect {
@@ -146,15 +146,15 @@ impl Painter<'_> {
         let [long, short] = area.summaries(self.picture.ring_store);
         let summary = NOTE.choose([&long, &short], self.grid.inner_width());
         NOTE.centred().write(summary, Point::new(frame.center().x, frame.to.y - 17.0), self.scene);
-        self.y = frame.to.y + if self.grid.has_rows() { sender_height } else { 0.0 };
+        self.y = frame.to.y + sender_height;
 
         for request in &area.requests {
             let y = match (self.grid.arrangement, request.kind) {
                 (Arrangement::Wide, _) => {
                     layout.receiver(request).map_or(top + 80.0, |place| place.frame.center().y)
                 }
-                (Arrangement::Rows, RequestKind::Query) => frame.to.y + SENDER_HEIGHT / 2.0 + 4.0,
-                _ => top - SENDER_HEIGHT / 2.0 - 4.0,
+                (Arrangement::Rows, RequestKind::Push) => top - SENDER_HEIGHT / 2.0 - 4.0,
+                _ => frame.to.y + SENDER_HEIGHT / 2.0 + 4.0,
             };
             self.paint_pills(&layout, request);
             let start = self.paint_sender(request, y);
@@ -246,7 +246,7 @@ impl Painter<'_> {
         let label = self.picture.storage_label();
         let Some(fault) = self.picture.object_store else { return self.write_line(label, NOTE) };
         let fails = fault != ObjectStoreFault::Nothing;
-        if !self.grid.has_rows() && self.picture.areas.len() == 1 {
+        if self.grid.arrangement == Arrangement::Wide && self.picture.areas.len() == 1 {
             self.paint_arrows([
                 ("ingesters flush chunks", fails),
                 ("queriers read older logs", fault == ObjectStoreFault::Everything),
