@@ -221,9 +221,11 @@ impl Grid {
 
     /// The point `depth` inside the edge at which a request enters a rectangle.
     pub(super) fn inside(&self, rect: Rect, kind: RequestKind, depth: f64) -> Point {
+        // A zone is higher than the card beside it, and a wire between their middles would have a kink.
+        let y = rect.from.y + rect.height().min(self.card_height) / 2.0;
         match (self.has_rows(), kind) {
-            (false, Push) => Point::new(rect.from.x + depth, rect.center().y),
-            (false, Query) => Point::new(rect.to.x - depth, rect.center().y),
+            (false, Push) => Point::new(rect.from.x + depth, y),
+            (false, Query) => Point::new(rect.to.x - depth, y),
             (true, Push) => Point::new(rect.center().x, rect.from.y + depth),
             (true, Query) => Point::new(rect.center().x, rect.to.y - depth),
         }

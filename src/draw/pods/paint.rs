@@ -150,9 +150,9 @@ impl Painter<'_> {
 
         for request in &area.requests {
             let y = match (self.grid.arrangement, request.kind) {
-                (Arrangement::Wide, _) => {
-                    layout.receiver(request).map_or(top + 80.0, |place| place.frame.center().y)
-                }
+                (Arrangement::Wide, _) => layout
+                    .receiver(request)
+                    .map_or(top + 80.0, |place| self.grid.inside(place.frame, request.kind, 0.0).y),
                 (Arrangement::Rows, RequestKind::Push) => top - SENDER_HEIGHT / 2.0 - 4.0,
                 _ => frame.to.y + SENDER_HEIGHT / 2.0 + 4.0,
             };

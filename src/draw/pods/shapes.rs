@@ -47,7 +47,7 @@ impl Font {
     }
 
     /// The longer wording if that fits.
-    pub(super) fn choose<'t>(self, [long, short]: [&'t str; 2], width: f64) -> &'t str {
+    pub(super) fn choose(self, [long, short]: [&str; 2], width: f64) -> &str {
         if self.width(long) <= width { long } else { short }
     }
 }
