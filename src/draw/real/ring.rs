@@ -9,8 +9,8 @@ use crate::draw::geometry::{Point, Size};
 use crate::draw::palette::Role;
 use crate::draw::ring;
 use crate::draw::ring::{
-    IngesterView, Outlook, Overlays, PaintedRing, Rect, Replication, RingEntry, RingInteraction, RingPainter,
-    RingView, StreamInteraction, TracedStream, Walk,
+    IngesterView, Outlook, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
+    StreamInteraction, TracedStream, Tracks, Walk,
 };
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::ProcessState;
@@ -105,6 +105,7 @@ impl RealRingDiagram {
         self.view.places = display_indices.into_iter().map(Some).collect();
         self.view.zones = topology.zones().iter().map(Arc::clone).collect();
         self.clear_traced_stream();
+        self.overlays.tracks = None;
         self.display_order = order;
         self.assign_colours();
     }
@@ -156,11 +157,18 @@ impl RealRingDiagram {
     /// Marks what a loss would do. `ring` has the same instances as this one, and the settings of that answer.
     pub(crate) fn set_outlook(&mut self, answer: Option<(Arc<Ring>, Outlook)>) {
         let (ring, outlook) = answer.unzip();
-        let ring = ring.unwrap_or_else(|| self.ring.clone().into());
+        // The answer may still be about the previous ring.
+        let is_current = |ring: &Arc<Ring>| {
+            ring.instances().len() == self.ring.instances().len()
+                && ring.topology().tokens() == self.ring.topology().tokens()
+        };
+        let ring = ring.filter(is_current).unwrap_or_else(|| self.ring.clone().into());
         // Other rings than that of the ingesters have no quorum.
         let takes_pushes = ring.config().strategy == ReplicationStrategy::Default;
-        let places = self.view.places.iter().flatten().copied().collect();
-        self.overlays.replication = takes_pushes.then_some(Replication { ring, places });
+        if self.overlays.tracks.as_ref().is_none_or(|tracks| tracks.ring.config() != ring.config()) {
+            let places = self.view.places.iter().flatten().copied().collect();
+            self.overlays.tracks = takes_pushes.then(|| Arc::new(Tracks::new(ring, places)));
+        }
         self.overlays.outlook = outlook;
     }
 

@@ -9,7 +9,6 @@ use super::band;
 use super::colours::Shade;
 use super::layout::{RingLayout, polar};
 use super::occupancy::Occupancy;
-use super::ranges::{self, Part};
 use super::view::{FollowedHeartbeat, OtherProcess, RingView};
 use crate::base::text::format_count;
 use crate::draw::geometry::{Point, Size, angle_of};
@@ -146,37 +145,34 @@ pub(super) fn explain_hatching(
     }
 }
 
-/// Says in the upper left corner what the `used` shades of a dense band mean, if there is room.
-pub(super) fn explain_ranges(
-    view: &RingView,
-    parts: &[Part],
-    used: &[Shade],
+/// Draws a sentence whose middle part stands out: in the centre if there is room, or else in the upper left corner.
+pub(super) fn draw_caption(
+    ([before, middle, after], role): &([String; 3], Role),
+    layout: &RingLayout,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
 ) {
-    const SWATCH: f64 = 12.0;
+    const FONT_SIZES: [(f64, f64); 3] = [(14.0, 21.0), (12.0, 16.0), (11.0, 12.0)];
 
-    let in_question: Vec<_> =
-        view.ingesters.iter().zip(parts).filter(|(_, part)| part.is_in_question).collect();
-    let margin = occupancy.viewport.side_margin();
-    let mut top_left = occupancy.viewport.from.offset(margin, margin * 0.75);
-    for shade in used {
-        let text = match in_question[..] {
-            _ if *shade == ranges::FAILING => "Pushes fail".to_owned(),
-            [(only, _)] => format!("Uses {}", only.name),
-            _ => "Lacks an ingester".to_owned(),
-        };
-        let line = TextLine::plain(&text, 13.0, Role::InkSoft);
-        let bounds = Rect::new(top_left, SWATCH + 7.0 + line.width(), SWATCH);
-        if occupancy.is_free(&bounds) {
-            occupancy.text_bounds.push(bounds);
-            let swatch = bounds.split_at_x(SWATCH).0;
-            swatch.add_rounded_outline(
-                3.0,
-                scene.add_layer(shade.role, Style::Fill).with_opacity(shade.opacity),
-            );
-            line.draw(Point::new(swatch.to.x + 7.0, swatch.center().y), Anchor::Start, scene);
-            top_left.y += 22.0;
+    let margin = occupancy.viewport.side_margin() / 3.0;
+    let corner = occupancy.viewport.from.offset(margin, margin);
+    for is_centred in [true, false] {
+        for &(small, large) in &FONT_SIZES[usize::from(layout.radius < 180.0)..] {
+            let lines = [
+                TextLine::plain(before, small, Role::InkSoft),
+                TextLine::bold(middle, large, *role),
+                TextLine::plain(after, small, Role::InkSoft),
+            ];
+            let lines = if after.is_empty() { &lines[..2] } else { &lines };
+            let Size { width, height } = text_size(lines);
+            let position = if is_centred { layout.center } else { corner.offset(width / 2.0, height / 2.0) };
+            // A badge or a zone's name often reaches just into the centre.
+            if [0.0, 12.0, -12.0, 24.0]
+                .iter()
+                .any(|y| try_draw_lines(lines, position.offset(0.0, *y), occupancy, scene))
+            {
+                return;
+            }
         }
     }
 }

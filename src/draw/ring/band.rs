@@ -261,7 +261,7 @@ fn slices_of<'v>(
 }
 
 /// The visible slices, or samples of them if they are too thin to see.
-pub(super) fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
     if token_spacing(view, layout) < SAMPLE_WIDTH {
         sampled_slices(view, layout)
     } else {

@@ -61,14 +61,21 @@ pub(super) fn paint(
         let is_named_by_disc = font_size_in_disc(&ingester.name[prefix_len..], layout.disc).is_some();
         let wordings: &[&[TextLine<'_>]] = match (is_named_by_disc, selected == Some(index as u32)) {
             (true, false) if ingester.process == ProcessState::Down => &[&status_alone, &down],
-            (true, false) => &[&status_alone],
+            (true, false) => &[&status_alone, &full],
             (true, true) => &[&full, &status_alone],
             (false, _) => &[&full, &full[..1]],
         };
         let placement = wordings.iter().find_map(|lines| {
             let size = text_size(lines);
-            let adjacent = place_adjacent(size, layout, occupancy, index).map(|bounds| (bounds, Vec::new()));
-            Some((lines, adjacent.or_else(|| place_with_leader(size, layout, occupancy, index))?))
+            let has_name = !is_named_by_disc || lines.len() == full.len();
+            // A wide label can begin beside its own disc, and still stand under the next one.
+            let is_unambiguous = |bounds: &Rect| has_name || is_centred_on(bounds, layout, index);
+            let adjacent = place_adjacent(size, layout, occupancy, index, &is_unambiguous)
+                .map(|bounds| (bounds, Vec::new()));
+            Some((
+                lines,
+                adjacent.or_else(|| place_with_leader(size, layout, occupancy, index, &is_unambiguous))?,
+            ))
         });
         let Some((lines, (bounds, leader_line))) = placement else { continue };
         if let [from, .., to] = leader_line[..] {
@@ -123,13 +130,20 @@ fn labelled_ingesters(
 }
 
 /// Finds a free position right next to the disc.
-fn place_adjacent(size: Size, layout: &RingLayout, occupancy: &Occupancy, index: usize) -> Option<Rect> {
+fn place_adjacent(
+    size: Size,
+    layout: &RingLayout,
+    occupancy: &Occupancy,
+    index: usize,
+    is_unambiguous: &dyn Fn(&Rect) -> bool,
+) -> Option<Rect> {
     let (disc, rim) = (layout.discs[index], layout.rim_radius());
     let angles = DIRECTIONS.iter().map(|direction| f64::from(*direction) / 16.0 * TAU);
     angles.map(|angle| Rect::beside(disc, angle, rim + LABEL_GAP, size)).find(|bounds| {
         let distance = bounds.distance(disc);
         distance - rim <= MAX_ADJACENT_DISTANCE
             && is_away_from_others(bounds, distance + MIN_CLEARANCE, layout, index)
+            && is_unambiguous(bounds)
             && occupancy.is_free(bounds)
     })
 }
@@ -140,6 +154,7 @@ fn place_with_leader(
     layout: &RingLayout,
     occupancy: &Occupancy,
     index: usize,
+    is_unambiguous: &dyn Fn(&Rect) -> bool,
 ) -> Option<(Rect, Vec<Point>)> {
     let (disc, rim) = (layout.discs[index], layout.rim_radius());
     let angles = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn| angle_at(layout.center, disc) + PI + turn);
@@ -150,6 +165,7 @@ fn place_with_leader(
         .flat_map(|distance| angles.map(|angle| Rect::beside(disc, angle, rim + distance, size)));
     candidates.find_map(|bounds| {
         if !is_away_from_others(&bounds, rim + MAX_ADJACENT_DISTANCE, layout, index)
+            || !is_unambiguous(&bounds)
             || !occupancy.is_free(&bounds)
         {
             return None;
@@ -159,6 +175,12 @@ fn place_with_leader(
         let is_clear = |point: &Point| occupancy.text_bounds.iter().all(|text| text.distance(*point) > 2.0);
         line.iter().all(is_clear).then_some((bounds, line))
     })
+}
+
+/// Whether the middle of the label is clearly nearer to this disc than to any other.
+fn is_centred_on(bounds: &Rect, layout: &RingLayout, index: usize) -> bool {
+    let middle = Rect::new(bounds.center(), 0.0, 0.0);
+    is_away_from_others(&middle, middle.distance(layout.discs[index]) + MIN_CLEARANCE, layout, index)
 }
 
 fn is_away_from_others(bounds: &Rect, distance: f64, layout: &RingLayout, index: usize) -> bool {

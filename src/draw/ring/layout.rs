@@ -149,6 +149,14 @@ impl RingLayout {
         self
     }
 
+    /// Makes room for this many tracks, as far as the discs allow.
+    pub(super) fn widen_band(&mut self, track_count: usize) {
+        let wanted = self.radius * if track_count > 3 { 0.17 } else { 0.14 };
+        let outermost = self.discs.first().map_or(0.0, |disc| disc.distance(self.center));
+        let room = self.radius * 0.96 - outermost - self.rim_radius();
+        self.band = self.band.max(wanted.min(room));
+    }
+
     /// The length of one key along the band's outer edge, in pixels.
     pub fn pixels_per_key(&self) -> f64 {
         self.radius * TAU / KEY_COUNT

@@ -16,12 +16,14 @@ mod network;
 mod newcomers;
 mod occupancy;
 mod outlook;
-mod ranges;
 mod stream;
 #[cfg(test)]
 mod tests;
+mod tracks;
 mod view;
 mod zones;
+
+use std::sync::Arc;
 
 pub use area::Rect;
 pub(super) use band::draw_arc;
@@ -38,8 +40,6 @@ use network::{hubs, links};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
 pub(crate) use outlook::Outlook;
-use ranges::Part;
-pub(crate) use ranges::Replication;
 use ringside_engine::internal::IngesterPhase;
 pub(crate) use stream::StreamInteraction;
 use stream::StreamPainter;
@@ -48,6 +48,8 @@ use stream::regions::Regions;
 #[cfg(feature = "web")]
 pub(crate) use stream::walk::Stop;
 pub(crate) use stream::walk::Walk;
+pub(crate) use tracks::Tracks;
+use tracks::{Part, TrackPainter};
 use view::Unready;
 pub use view::{
     FaultyLink, FollowedHeartbeat, HeartbeatHop, IngesterView, LinkFaultKind, OtherProcess, RingEntry,
@@ -124,8 +126,8 @@ pub(crate) struct Overlays {
     /// The ingesters on the other side of a cut network.
     pub unreachable: Vec<u32>,
     pub unready: Unready,
-    /// Without it, even a dense band shows the owner of each token.
-    pub replication: Option<Replication>,
+    /// Without them, even a dense band shows the owner of each token.
+    pub tracks: Option<Arc<Tracks>>,
     pub outlook: Option<Outlook>,
 }
 
@@ -210,51 +212,77 @@ impl<'a> RingPainter<'a> {
         if self.overlays.is_bare {
             layout.band *= BARE_BAND_FACTOR;
         }
+        if let Some(tracks) = self.tracks() {
+            layout.widen_band(tracks.count());
+        }
         layout
     }
 
-    /// The ingesters in question are the selected ones, or else those that aren't available.
+    /// A followed heartbeat is the only thing in colour.
+    fn has_plain_band(&self) -> bool {
+        self.overlays.hides_tokens || self.view.tokens.is_empty() || self.view.followed.is_some()
+    }
+
+    fn tracks(&self) -> Option<&'a Tracks> {
+        if self.has_plain_band() || !tracks::has_many_tokens(self.view) {
+            return None;
+        }
+        self.overlays.tracks.as_deref()
+    }
+
+    fn track_painter(&self, layout: &RingLayout) -> Option<TrackPainter<'a>> {
+        // Magnified far enough, any ring shows its tokens.
+        if !layout.seen.is_all() && band::shows_tokens(self.view, layout) {
+            return None;
+        }
+        Some(TrackPainter::new(self.tracks()?, self.view, self.parts()))
+    }
+
     fn parts(&self) -> Vec<Part> {
         let Overlays { unreachable, unready, outlook, .. } = self.overlays;
         let supposed_lost = outlook.as_ref().map_or(&[][..], |outlook| &outlook.lost);
         let selected =
             if supposed_lost.is_empty() { self.interaction.selected.as_slice() } else { supposed_lost };
         let part_of = |(ingester, index): (&IngesterView, u32)| Part {
-            takes_pushes: ingester.is_active() && unready.get(&index) != Some(&IngesterPhase::Replaying),
-            is_in_question: selected.is_empty() && !ingester.is_active() && ingester.entry.is_some(),
+            is_available: ingester.is_active() && unready.get(&index) != Some(&IngesterPhase::Replaying),
+            is_selected: false,
+            is_supposed_lost: false,
         };
         let mut parts: Vec<_> = self.view.ingesters.iter().zip(0..).map(part_of).collect();
-        for index in unreachable.iter().chain(supposed_lost) {
-            parts[*index as usize].takes_pushes = false;
+        for index in unreachable {
+            parts[*index as usize].is_available = false;
         }
         for index in selected {
-            parts[*index as usize].is_in_question = true;
+            parts[*index as usize].is_selected = true;
+            parts[*index as usize].is_supposed_lost = !supposed_lost.is_empty();
         }
         parts
     }
 
+    /// The tracks only know the ingesters, so they keep quiet if something else knows better what pushes do.
+    fn shows_caption_of(&self, tracks: &TrackPainter<'_>) -> bool {
+        match &self.overlays.outlook {
+            Some(outlook) => outlook.caption.is_none() && !tracks.has_failures(),
+            None if self.overlays.is_compact || self.cloud().is_some() => false,
+            None => tracks.has_failures() || self.overlays.push.is_none_or(|push| push.is_acknowledged),
+        }
+    }
+
     fn paint_band(
         &self,
+        tracks: Option<&TrackPainter<'_>>,
         shades: &[Shade],
         layout: &RingLayout,
         occupancy: &mut Occupancy,
         scene: &mut Scene,
     ) {
         let Self { view, overlays, timing, interaction, .. } = *self;
-        // A followed heartbeat is the only thing in colour.
-        if overlays.hides_tokens || view.tokens.is_empty() || view.followed.is_some() {
+        if self.has_plain_band() {
             return band::paint_plain(layout, scene);
         }
-        match &overlays.replication {
-            Some(replication) if ranges::is_dense(view, layout) => {
-                let parts = self.parts();
-                let used = replication.paint(view, &parts, layout, scene);
-                // A page with an outlook has its own legend.
-                if !overlays.is_compact && overlays.outlook.is_none() {
-                    annotations::explain_ranges(view, &parts, &used, occupancy, scene);
-                }
-            }
-            _ => {
+        match tracks {
+            Some(tracks) => tracks.paint(shades, layout, scene),
+            None => {
                 band::paint((view, shades), layout, &interaction, scene);
                 if !overlays.is_bare && !overlays.is_compact {
                     annotations::explain_hatching(view, shades, occupancy, scene);
@@ -288,7 +316,10 @@ impl<'a> RingPainter<'a> {
         let mut stream = self.stream_painter(&regions);
         let lost_zone = overlays.outlook.as_ref().and_then(|outlook| outlook.zone);
         zones::paint(view, &layout, hovered_zone.or(lost_zone), scene);
-        self.paint_band(&shades, &layout, occupancy, scene);
+        let tracks = self.track_painter(&layout);
+        let caption =
+            tracks.as_ref().filter(|tracks| self.shows_caption_of(tracks)).map(TrackPainter::caption);
+        self.paint_band(tracks.as_ref(), &shades, &layout, occupancy, scene);
         if let Some((from, to)) = drag {
             scene.add_layer(Role::Ink, Style::Dashed(1.6)).line(layout.discs[from as usize], to);
         }
@@ -309,7 +340,7 @@ impl<'a> RingPainter<'a> {
         layout.zones = zones::label(view, &layout, occupancy, scene);
         let store = if view.followed.is_none() {
             let push = overlays.push.filter(|_| stream.is_some());
-            hubs::paint(view, (overlays.store, push), &layout, occupancy, scene)
+            hubs::paint(view, (overlays.store, push), caption.is_some(), &layout, occupancy, scene)
         } else {
             None
         };
@@ -319,7 +350,7 @@ impl<'a> RingPainter<'a> {
             outlook.paint(&layout, occupancy, scene);
         }
         if let Some(stream) = &stream {
-            stream.paint(&layout, &shades, occupancy, scene);
+            stream.paint(&layout, &shades, tracks.as_ref(), occupancy, scene);
         }
         if let Some(cloud) = self.cloud() {
             cloud.paint_on_ring(&layout, &shades, scene);
@@ -328,6 +359,9 @@ impl<'a> RingPainter<'a> {
         annotations::label_other_processes(&other_processes, occupancy, scene);
         if is_alone {
             occupancy.text_bounds.push(Rect::around(layout.center, CENTER_BUTTON));
+        }
+        if let Some(caption) = &caption {
+            annotations::draw_caption(caption, &layout, occupancy, scene);
         }
         let is_compact = overlays.is_compact;
         // The outlook's caption names the selected ingester.

@@ -1,6 +1,6 @@
 //! Marks on a real ring: what a loss would do, and which ingesters can restart.
 
-use super::annotations::{TextLine, draw_lines, try_draw_lines};
+use super::annotations::{TextLine, draw_caption, draw_lines};
 use super::area::Rect;
 use super::layout::RingLayout;
 use super::occupancy::Occupancy;
@@ -50,16 +50,8 @@ impl Outlook {
             }
         }
 
-        let Some(([before, middle, after], role)) = &self.caption else { return };
-        for (small, large) in [(14.0, 21.0), (12.0, 16.0), (11.0, 12.0)] {
-            let lines = [
-                TextLine::plain(before, small, Role::InkSoft),
-                TextLine::bold(middle, large, *role),
-                TextLine::plain(after, small, Role::InkSoft),
-            ];
-            if try_draw_lines(&lines, layout.center, occupancy, scene) {
-                break;
-            }
+        if let Some(caption) = &self.caption {
+            draw_caption(caption, layout, occupancy, scene);
         }
     }
 }

@@ -142,6 +142,33 @@ fn long_names_overlap_nothing_and_no_message_runs_through_a_label() {
 }
 
 #[test]
+fn a_status_without_a_name_is_nearest_to_its_own_ingester() {
+    for count in [3, 6, 8, 9, 12] {
+        for (dead, stage) in (0..count).flat_map(|dead| STAGES.map(|stage| (dead, stage))) {
+            let mut view = test_view(count, 1, 0, dead as u64);
+            view.ingesters[dead].entry.as_mut().unwrap().left = 0.0;
+            let (layout, scene) = paint_busy(&view, stage);
+            let case = format!("{dead} of {count}, {stage:?}");
+            let Some((label, text)) = scene.labels().find(|(_, text)| *text == "UNHEALTHY") else {
+                assert!(stage.0 < 1000.0, "{case}: a large ring has room for the label");
+                continue;
+            };
+            // Below a name, the status isn't bold.
+            if label.strong {
+                let bounds =
+                    Rect::from_text(label.at, label.anchor, text_width(text, label.size, true), label.size);
+                let distance = |index: &usize| layout.discs[*index].distance(bounds.center());
+                assert_eq!(
+                    (0..count).min_by(|a, b| distance(a).total_cmp(&distance(b))),
+                    Some(dead),
+                    "{case}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
 fn routine_messages_are_hidden_in_a_large_cluster() {
     let has_darts = |count| {
         let (_, scene) = paint_busy(&test_view(count, 1, 0, 1), STAGES[0]);

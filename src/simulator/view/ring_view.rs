@@ -8,8 +8,8 @@ use ringside_engine::internal::{lacks_scheduler, sort};
 use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring_from};
 use crate::draw::ring::{
-    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, Replication, RingEntry,
-    RingView, Store, TracedStream, Walk,
+    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
+    Store, TracedStream, Tracks, Walk,
 };
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::lifecycle::RingKind;
@@ -39,7 +39,7 @@ pub struct RingViewBuilder {
     positions: Vec<u32>,
     /// Every token, paired with the position of its owner in `names`.
     tokens: Arc<[(u32, u32)]>,
-    replication: Option<Replication>,
+    tracks: Option<Arc<Tracks>>,
     evaluator: RingEvaluator,
     outcome: Option<RingOutcome>,
 }
@@ -125,7 +125,7 @@ impl RingViewBuilder {
         let ordered = ordered_ingesters(simulation, self.ring.as_ref());
         let names: Vec<_> = ordered.iter().map(|(name, _)| Arc::clone(name)).collect();
         let has_config_changed =
-            self.replication.as_ref().map(|it| it.ring.config()) != self.ring.as_ref().map(Ring::config);
+            self.tracks.as_ref().map(|it| it.ring.config()) != self.ring.as_ref().map(Ring::config);
         if has_membership_changed || has_config_changed || names != self.names {
             self.names = names;
             self.update_token_positions();
@@ -212,7 +212,7 @@ impl RingViewBuilder {
         let sender = non_ingester_kinds(simulation).iter().position(|(target, _)| target.has_distributor());
         Overlays {
             walk: self.walk.take(),
-            replication: self.replication.clone(),
+            tracks: self.tracks.clone(),
             store: store_name.map(|name| Store { name, is_down: simulation.world.central.is_down() }),
             push: sender.zip(status).map(|(sender, status)| Push {
                 sender,
@@ -237,8 +237,8 @@ impl RingViewBuilder {
             scratch.set_tokens(ring.topology(), &self.positions);
         }
         self.tokens = scratch.tokens;
-        self.replication =
-            self.ring.clone().map(|ring| Replication { ring: ring.into(), places: self.positions.clone() });
+        self.tracks =
+            self.ring.clone().map(|ring| Arc::new(Tracks::new(ring.into(), self.positions.clone())));
     }
 }
 

@@ -121,6 +121,7 @@ fn find_room(hub: &Hub, font_size: f64, layout: &RingLayout, occupancy: &Occupan
 pub(in crate::draw::ring) fn paint(
     view: &RingView,
     (store, push): (Option<Store>, Option<Push>),
+    has_caption: bool,
     layout: &RingLayout,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
@@ -132,6 +133,10 @@ pub(in crate::draw::ring) fn paint(
     let mut placed = Vec::new();
     let has_room = |hub: &Hub| hub.kind == HubKind::Store || layout.radius >= MIN_RADIUS_FOR_PROCESSES;
     for hub in hubs(view, store, push).into_iter().filter(has_room) {
+        // The caption needs the centre more than processes that are fine.
+        if has_caption && hub.kind != HubKind::Store && !hub.is_down {
+            continue;
+        }
         let Some(bounds) = find_room(&hub, font_size, layout, occupancy) else { continue };
         if hub.kind == HubKind::Store {
             paint_store_links(bounds, hub.is_down, layout, occupancy, scene);

@@ -17,6 +17,12 @@ pub(super) fn paint_handle(center: Point, tip: Point, radius: f64, scene: &mut S
     scene.add_layer(Role::Ink, Style::Stroke(2.0)).disc(center, radius);
 }
 
+/// Like [`paint_handle`], with a margin that sets the pin off from the tracks that it crosses.
+pub(super) fn paint_needle(center: Point, tip: Point, radius: f64, scene: &mut Scene) {
+    scene.add_layer(Role::Ground, Style::Stroke(5.0)).line(center, tip);
+    paint_handle(center, tip, radius, scene);
+}
+
 /// Draws an arrowhead that points in the direction `angle`, in radians from 12 o’clock.
 pub(super) fn paint_arrowhead(tip: Point, angle: f64, scene: &mut Scene) {
     let [left, right] = [-0.46, 0.46].map(|spread| polar(tip, angle + spread, -ARROWHEAD_LENGTH));

@@ -2,6 +2,7 @@
 
 mod card;
 pub(super) mod cloud;
+mod lens;
 mod marks;
 pub(super) mod regions;
 mod strip;
@@ -21,6 +22,7 @@ use super::band;
 use super::colours::Shade;
 use super::layout::{DetailLevel, RingLayout, angle_at, polar};
 use super::occupancy::{Occupancy, SAMPLE_STEP};
+use super::tracks::TrackPainter;
 use super::view::{IngesterView, RingView, TracedStream};
 use crate::draw::geometry::{Point, angle_of};
 use crate::draw::palette::Role;
@@ -113,18 +115,29 @@ impl<'a> StreamPainter<'a> {
         &self,
         layout: &RingLayout,
         shades: &[Shade],
+        tracks: Option<&TrackPainter<'_>>,
         occupancy: &mut Occupancy,
         scene: &mut Scene,
     ) {
         self.paint_arrow(layout, occupancy, scene);
         if let Some(region) = self.regions.strip {
-            self.paint_strip(region, shades, scene);
+            match tracks {
+                Some(tracks) if lens::fits(region, self.stream.copies.len()) => {
+                    self.paint_lens(region, tracks, layout, scene)
+                }
+                _ => self.paint_strip(region, shades, scene),
+            }
         }
         let (handle, radius) = (layout.stream_handle(self.stream.key), layout.stop_radius() * 0.7);
         if self.is_held {
             scene.add_layer(Role::Ink, Style::Fill).with_opacity(0.14).disc(handle, radius + 7.0);
         }
-        marks::paint_handle(handle, layout.point_at_key(self.stream.key, layout.radius), radius, scene);
+        if tracks.is_some() {
+            let tip = layout.point_at_key(self.stream.key, layout.inner_radius() - 4.0);
+            marks::paint_needle(handle, tip, radius, scene);
+        } else {
+            marks::paint_handle(handle, layout.point_at_key(self.stream.key, layout.radius), radius, scene);
+        }
         occupancy.discs.push((handle, layout.stop_radius()));
         let ahead_count = self.stops[self.progress.reached..].iter().filter(|stop| stop.is_replica()).count();
         for (copy, bounds) in
