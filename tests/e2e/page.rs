@@ -129,14 +129,10 @@ impl Page {
         self.with_element(selector, |element| self.session.post(&format!("{element}/click"), json!({})));
     }
 
-    /// Clicks an element that a running simulation or a redraw may move, so that a pointer could miss it.
+    /// Waits until an explainer has replaced its static picture, and so listens to its controls.
     #[track_caller]
-    pub(crate) fn click_moving(&self, selector: &str) {
-        let script = "const it = document.querySelector(arguments[0]);
-            if (!it?.getClientRects().length || it.disabled) return false;
-            it.click();
-            return true";
-        self.wait_until(selector, |page| page.eval(script, &[json!(selector)]) == true);
+    pub(crate) fn wait_for_explainer(&self, step: &str) {
+        self.wait_until(step, |page| page.count(&format!("{step} figcaption[aria-live=off]")) == 1);
     }
 
     /// Opens Simulate's panel More, and clicks one of its entries.

@@ -125,9 +125,10 @@ impl Event {
     }
 }
 
-/// The last few events up to `now` and the next few, as a range of `events`.
+/// The events up to `now` and the next few, as a range of `events`.
 pub(crate) fn events_around(events: &[Event], now: Instant) -> std::ops::Range<usize> {
-    const MAX_PAST: usize = 5;
+    /// The list scrolls, so this only keeps a run of many hours from slowing the page down.
+    const MAX_PAST: usize = 200;
     const MAX_FUTURE: usize = 3;
 
     let past_count = events.partition_point(|event| event.at <= now);

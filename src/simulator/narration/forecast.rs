@@ -188,6 +188,15 @@ mod tests {
     }
 
     #[test]
+    fn the_first_fault_is_still_listed_after_the_second() {
+        let mut forecast = Forecast::default();
+        let simulator = open_at("second-ghost", 270);
+        forecast.follow(simulator.current());
+        let lines = lines(&forecast, &simulator);
+        assert!(lines.iter().any(|line| line == "ingester-4 is killed"), "{lines:#?}");
+    }
+
+    #[test]
     fn nothing_is_simulated_again_after_going_back_or_in_a_quiet_cluster() {
         let (mut forecast, mut simulator) = (Forecast::default(), open_at("sigkill-one-of-three", 55));
         finish(&mut forecast, &mut simulator);

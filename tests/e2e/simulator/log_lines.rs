@@ -18,7 +18,7 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
         page.wait_for_text("[data-testid=caption]", headline);
     }
     page.wait_for_text(STATUS, "No accepted log lines are lost");
-    page.click_moving("[data-testid=offer-forget]");
+    page.click("[data-testid=offer-forget]");
     page.wait_for_text(STATUS, "hidden");
     page.click("[data-testid=tab-copies]");
     page.wait_for_text("[data-testid=copies-caption]", "of hidden");
@@ -27,7 +27,7 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
     page.eval("document.querySelector('[data-testid=copies-stream]').focus()", &[]);
     page.press("ArrowDown");
     page.wait_for_text("[data-testid=copies-caption]", "of sometimes hidden");
-    page.click_moving("[data-testid=offer-start]");
+    page.click("[data-testid=offer-start]");
     page.wait_for_text(STATUS, "are safe");
     page.wait_for_text("[data-testid=copies-caption]", "are safe");
     page.assert_console_is_clean();

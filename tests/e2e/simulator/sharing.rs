@@ -97,7 +97,7 @@ fn long_seek_shows_progress_and_can_be_cancelled() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("#/simulate?scenario=healthy-30-3-zones&t=10000h");
     page.wait_for_text("[data-testid=lag]", "running to 10000:00:00.000, 0\u{202f}% done");
-    page.click_moving("[data-testid=until-stop]");
+    page.click("[data-testid=until-stop]");
     page.wait_until("it stands", |page| {
         page.eval("return document.querySelector('[data-testid=until-stop]') === null", &[]) == true
     });

@@ -39,7 +39,7 @@ fn check_autoplay(page: &Page) {
     page.wait_for_recorded_text("The ring still shows it as ACTIVE for another ");
     // The ingester's node is lost for good, so the remedy is to forget its entry.
     page.wait_for_text(REMEDY_SELECTOR, "Forget the entry of ingester-4");
-    page.click_moving(REMEDY_SELECTOR);
+    page.click(REMEDY_SELECTOR);
     page.wait_until("the remedy is gone", |page| {
         page.eval("return document.querySelector(arguments[0]) === null", &[REMEDY_SELECTOR.into()]) == true
     });
@@ -94,6 +94,34 @@ fn scenario_autoplays_and_is_narrated() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     check_autoplay(&page);
     page.assert_console_is_clean();
+}
+
+#[test]
+fn the_explanation_of_a_scenario_stays_until_the_reader_acts() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?scenario=two-clusters-mix&t=2m");
+    page.wait_for_text(CLOCK_SELECTOR, "2:00.000");
+    page.wait_for_text(".lab-about", "loki-2 gets its address");
+    page.click("[data-testid=fault-kill]");
+    page.wait_until("the explanation is gone", |page| page.count(".lab-about") == 0);
+}
+
+#[test]
+fn a_button_keeps_its_place_while_the_story_changes() {
+    let site = Site::start();
+    for screen in [Screen::DESKTOP, Screen::PHONE] {
+        let page = Page::open(&site.address, screen);
+        let places = [("1m10s", "1:10"), ("2m30s", "2:30"), ("3m20s", "3:20")].map(|(time, clock)| {
+            page.navigate(&format!("#/simulate?scenario=second-ghost&t={time}"));
+            page.wait_for_text(CLOCK_SELECTOR, clock);
+            page.wait_for_text(REMEDY_SELECTOR, "Forget");
+            let script = "const { x, bottom } = document.querySelector(arguments[0]).getBoundingClientRect();
+                return [x, bottom].map(Math.round)";
+            page.eval(script, &[REMEDY_SELECTOR.into()])
+        });
+        assert!(places.iter().all(|place| *place == places[0]), "{places:?}");
+    }
 }
 
 #[test]

@@ -15,8 +15,9 @@ fn figures_accept_faults_and_lessons_and_search_work() {
     page.click("ringside-figure >> [data-action=next]");
     page.wait_for_text("ringside-figure >> .figure-verdicts", "2 of 3 copies, no spare");
     page.navigate("learn/what-can-i-lose.html");
-    page.click_moving("#one-at-a-time .predict label");
-    page.click_moving("#one-at-a-time .predict button");
+    page.wait_for_explainer("#one-at-a-time");
+    page.click("#one-at-a-time .predict label");
+    page.click("#one-at-a-time .predict button");
     page.wait_for_text("#one-at-a-time .right", "They are lost");
     page.navigate("learn/index.html");
     page.fill("#search", "too many unhealthy instances");

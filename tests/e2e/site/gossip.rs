@@ -81,7 +81,8 @@ fn the_first_figure_does_not_wait_for_the_engine() {
     page.devtools("Network.setBlockedURLs", json!({ "urls": ["*ringside-gossip*", "*ringside-figure*"] }));
     page.eval("location.href = 'how-gossip-spreads.html'", &[]);
     page.wait_for_text(&format!("{PROBE} .error"), "didn’t load");
-    page.click_moving("#two-lists button[value=older]");
+    page.wait_for_explainer("#two-lists");
+    page.click("#two-lists button[value=older]");
     page.wait_for_text("#two-lists figcaption", "keeps its own row");
 }
 

@@ -1,4 +1,4 @@
-//! The list of the latest events, and of the predicted ones. Clicking an event goes there.
+//! The list of past events, and of the predicted ones. Clicking an event goes there.
 
 use leptos::html::Ol;
 use leptos::prelude::*;

@@ -60,7 +60,7 @@ pub(crate) fn PlaybackBar() -> impl IntoView {
                 </output>
                 <SpeedMenu playback />
                 <Show when=move || is_busy.get()>
-                    <button type="button" class="quiet" data-testid="until-stop"
+                    <button type="button" class="quiet lab-stop" data-testid="until-stop"
                         on:click=move |_| session.apply_change(|simulator| simulator.stop())>"Stop"</button>
                 </Show>
                 <p class="lab-lag note" data-testid="lag" aria-live="off">{status_text}</p>

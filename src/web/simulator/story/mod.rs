@@ -40,15 +40,17 @@ pub(super) fn Story() -> impl IntoView {
             <div class="lab-told">
                 <Introduction />
                 <Narration />
-                <div class="lab-offers">
-                    <OfferButtons all=offers />
-                    <RemedyButton has_heal_button=true />
+            </div>
+            <WalkText />
+            <EventList />
+            <div class="lab-offers">
+                <OfferButtons all=offers />
+                <RemedyButton has_heal_button=true />
+                <div class="lab-pictures">
                     <Show when=move || is_following.get() || is_large.get() && is_calm()><FollowButton /></Show>
                     <Show when=move || is_calm() || session.cloud_mode.get().is_some()><MovedStreamsButton /></Show>
                 </div>
             </div>
-            <WalkText />
-            <EventList />
         </section>
     }
 }

@@ -64,7 +64,7 @@ pub(super) fn Narration() -> impl IntoView {
     }
 }
 
-/// Names the scenario, or the run that the story is about if there are two. Until the first fault, it also says what
+/// Names the scenario, or the run that the story is about if there are two. Until the user acts, it also says what
 /// the scenario is about.
 #[component]
 pub(super) fn Introduction() -> impl IntoView {
@@ -72,21 +72,17 @@ pub(super) fn Introduction() -> impl IntoView {
     let texts = session.edit_memo(|state| {
         let run = state.simulator.current();
         let spec = run.spec();
+        let has_acted = main_step_times(&spec.steps).any(is_by_user);
         let title = match state.compared_titles() {
             Some([current, _]) => format!("In the run “{current}”"),
             // The scenario's question isn't about the user's own faults.
-            None if main_step_times(&spec.steps).any(is_by_user) => String::new(),
+            None if has_acted => String::new(),
             None => spec.title,
         };
-        let about = if is_plain_cluster(&spec.name) { String::new() } else { description(run) };
-        (title, about, main_step_times(&spec.steps).min())
+        let about = if has_acted || is_plain_cluster(&spec.name) { String::new() } else { description(run) };
+        (title, about)
     });
-    let about = Memo::new(move |_| {
-        let now = session.with_tracked(|state| state.now())?;
-        texts.with(|(_, about, first_fault_at)| {
-            (!about.is_empty() && first_fault_at.is_none_or(|at| now < at)).then(|| about.clone())
-        })
-    });
+    let about = Memo::new(move |_| Some(texts.get().1).filter(|about| !about.is_empty()));
     view! {
         <p class="lab-kicker" class:gone=move || texts.read().0.is_empty() data-testid="scenario-title">{move || texts.get().0}</p>
         {move || about.get().map(|about| view! { <p class="lab-about">{render_prose(&about)}</p> })}

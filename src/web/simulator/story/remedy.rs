@@ -17,12 +17,19 @@ pub(crate) fn RemedyButton(has_heal_button: bool) -> impl IntoView {
             |command: &Command| matches!(command, Command::Forget { .. } | Command::Kill { .. });
         (!has_heal_button || remedy.commands.iter().any(is_beyond_heal)).then_some(remedy)
     });
-    move || {
-        // An error that offers a remedy has its own button for it.
-        remedy.get().filter(|_| session.offered_remedy.with(Option::is_none)).map(|remedy| {
-            let apply = move |_| session.send_and_play(remedy.commands.clone());
-            view! { <button type="button" class="chip" data-testid="remedy" on:click=apply>{remedy.words}</button> }
-        })
+    // An error that offers a remedy has its own button for it.
+    let is_shown = move || remedy.with(Option::is_some) && session.offered_remedy.with(Option::is_none);
+    let apply = move |_| {
+        if let Some(remedy) = remedy.get_untracked() {
+            session.send_and_play(remedy.commands);
+        }
+    };
+    view! {
+        <Show when=is_shown>
+            <button type="button" class="chip lab-remedy" data-testid="remedy" on:click=apply>
+                {move || remedy.get().map(|remedy| remedy.words)}
+            </button>
+        </Show>
     }
 }
 
