@@ -65,7 +65,12 @@ pub(super) fn paint(
             (true, true) => &[&full, &status_alone],
             (false, _) => &[&full, &full[..1]],
         };
-        let placement = wordings.iter().find_map(|lines| {
+        let outwards = angle_at(layout.center, layout.discs[index]);
+        // Most of the room is towards the centre, so a line across the band is the last resort.
+        let mut attempts = [outwards + PI, outwards]
+            .into_iter()
+            .flat_map(|direction| wordings.iter().map(move |lines| (lines, direction)));
+        let placement = attempts.find_map(|(lines, direction)| {
             let size = text_size(lines);
             let has_name = !is_named_by_disc || lines.len() == full.len();
             // A wide label can begin beside its own disc, and still stand under the next one.
@@ -74,7 +79,9 @@ pub(super) fn paint(
                 .map(|bounds| (bounds, Vec::new()));
             Some((
                 lines,
-                adjacent.or_else(|| place_with_leader(size, layout, occupancy, index, &is_unambiguous))?,
+                adjacent.or_else(|| {
+                    place_with_leader(size, direction, layout, occupancy, index, &is_unambiguous)
+                })?,
             ))
         });
         let Some((lines, (bounds, leader_line))) = placement else { continue };
@@ -148,16 +155,17 @@ fn place_adjacent(
     })
 }
 
-/// Finds a free position towards the centre, where most of the room is. Returns it with its leader line.
+/// Finds a free position in about this direction from the disc. Returns it with its leader line.
 fn place_with_leader(
     size: Size,
+    direction: f64,
     layout: &RingLayout,
     occupancy: &Occupancy,
     index: usize,
     is_unambiguous: &dyn Fn(&Rect) -> bool,
 ) -> Option<(Rect, Vec<Point>)> {
     let (disc, rim) = (layout.discs[index], layout.rim_radius());
-    let angles = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn| angle_at(layout.center, disc) + PI + turn);
+    let angles = [0.0, 0.4, -0.4, 0.8, -0.8].map(|turn| direction + turn);
     // Across the centre, a label would seem to belong to a disc on the other side.
     let mut candidates = LEADER_DISTANCES
         .iter()

@@ -370,12 +370,12 @@ impl<'a> RingPainter<'a> {
         } else {
             selected.or(hovered_ingester).or(outlined)
         };
-        if !overlays.is_bare {
-            labels::paint(view, &overlays.unready, &layout, (named, is_compact), occupancy, scene);
-        }
         let stream_label = stream
             .filter(|_| !is_compact)
             .and_then(|stream| stream.label(&layout, overlays.is_bare, occupancy, scene));
+        if !overlays.is_bare {
+            labels::paint(view, &overlays.unready, &layout, (named, is_compact), occupancy, scene);
+        }
         annotations::label_slices(view, &layout, occupancy, scene);
         let traffic = TrafficPainter {
             view,
