@@ -95,7 +95,8 @@ pub(super) fn paint(
             _ => (bounds.center().x, Anchor::Middle),
         };
         draw_lines(lines, Point::new(x, bounds.center().y), anchor, scene);
-        occupancy.text_bounds.push(bounds);
+        // Two labels that touch would read as two lines about one ingester.
+        occupancy.text_bounds.push(bounds.grown(2.0 * MIN_CLEARANCE));
         occupancy.lines.push(leader_line);
     }
 }
