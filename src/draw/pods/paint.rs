@@ -58,6 +58,9 @@ impl PodsPicture {
         }
         painter.paint_object_store();
         painter.paint_legend();
+        let [long, short] = self.quorum_rules();
+        painter.y -= 6.0;
+        painter.write_line(NOTE.choose([&long, &short], width), NOTE);
         PaintedPods {
             size: Size { width, height: painter.y.ceil() },
             has_rows: painter.grid.has_rows(),

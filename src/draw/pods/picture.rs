@@ -14,6 +14,7 @@ pub(crate) struct PodsPicture {
     pub(crate) areas: Vec<Area>,
     /// The pods of the areas for which there is no room.
     pub(crate) omitted_pod_count: usize,
+    pub(crate) replication_factor: usize,
     pub(crate) ring_store: StoreKind,
     pub(crate) is_ring_store_down: bool,
     /// `None` with filesystem storage.

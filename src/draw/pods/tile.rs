@@ -80,7 +80,13 @@ impl Tile {
         best.unwrap_or(PodStatus::Gone).paint_frame(frame, scene);
         let at = body.from.offset(PADDING + 2.0, 17.0);
         let summary = summarize_statuses(self);
-        let role = if self.cards().any(PodCard::is_troubled) { Role::Warn } else { Role::InkSoft };
+        let role = if self.cards().all(|card| card.status.is_crash()) {
+            Role::Bad
+        } else if self.cards().any(PodCard::is_troubled) {
+            Role::Warn
+        } else {
+            Role::InkSoft
+        };
         let mut width = body.width() - 2.0 * PADDING;
         if has_title_on_one_line(body.width()) {
             Font { role, anchor: Anchor::End, ..NOTE }.write(&summary, at.offset(width - 4.0, 0.0), scene);
@@ -100,7 +106,9 @@ fn paint_in_zone(card: &PodCard, cell: Rect, scene: &mut Scene) {
         cell.add_rounded_outline(12.0, scene.add_layer(Role::Warn, Style::Dashed(1.0)));
     }
     card.paint_emblem(cell.center(), 19.0, scene);
-    if let Some(mark) = card.marks[RequestKind::Push as usize] {
+    if let Some(mark) = card.marks[RequestKind::Push as usize]
+        && !card.status.is_crash()
+    {
         mark.paint(cell.center().offset(0.0, 19.0), scene);
     }
 }

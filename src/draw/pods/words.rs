@@ -9,6 +9,7 @@ use super::picture::{
 use crate::base::text::{is_or_are, plural};
 use crate::base::time::DurationStyle;
 use crate::draw::palette::Role;
+use crate::dskit::ring::DisplayedState;
 use crate::sim::{StoreKind, Target};
 
 impl PodsPicture {
@@ -58,6 +59,19 @@ impl PodsPicture {
         sentences.join(" ")
     }
 
+    /// Why a request needs as many answers as it does, in a long and a short wording.
+    pub(super) fn quorum_rules(&self) -> [String; 2] {
+        let factor = self.replication_factor;
+        let short = format!("Replication factor {factor}");
+        [
+            format!(
+                "{short}: a push goes to {}, chosen by its labels. A query asks all.",
+                plural(factor as u64, "ingester")
+            ),
+            short,
+        ]
+    }
+
     pub(super) fn omission(&self) -> Option<String> {
         if self.omitted_pod_count > 0 {
             return Some(format!(
@@ -104,8 +118,8 @@ impl Area {
     pub(super) fn summaries(&self, store: StoreKind) -> [String; 2] {
         let count = plural(self.member_count as u64, "pod");
         let agreement = match self.copies_agree {
-            Some(true) => ", and all copies agree",
-            Some(false) => ", and the copies differ",
+            Some(true) => ", and these copies agree",
+            Some(false) => ", and these copies differ",
             None => "",
         };
         let (lead, rest) = match (store, self.member_count) {
@@ -174,7 +188,13 @@ impl PodCard {
     }
 
     pub(super) fn entry_label(&self) -> String {
-        self.entry.map_or_else(|| "no entry in the ring".into(), |state| format!("ingester {}", state.name()))
+        match self.entry {
+            None => "no entry in the ring".into(),
+            Some(state @ DisplayedState::Stated(_)) if !self.status.is_running() => {
+                format!("ring says {}", state.name())
+            }
+            Some(state) => format!("ingester {}", state.name()),
+        }
     }
 }
 
@@ -211,7 +231,7 @@ impl Mark {
         match self {
             Self::NotAsked => "not asked",
             Self::Answered => "answered",
-            Self::NotAwaited => "not waited for",
+            Self::NotAwaited => "answered late",
             Self::Failed => "failed",
         }
     }

@@ -10,7 +10,7 @@ mod workloads;
 use entries::Entries;
 use groups::find_groups;
 use requests::RequestTracer;
-use ringside_engine::internal::object_store_fault;
+use ringside_engine::internal::{object_store_fault, ring_config};
 use workloads::{CardMaker, pod_colours};
 
 use super::view::snapshot::sample_copies;
@@ -65,6 +65,7 @@ impl PodsWatcher {
         PodsPicture {
             areas,
             omitted_pod_count: omitted.iter().map(|group| group.pods.len()).sum(),
+            replication_factor: ring_config(simulation, None).replication_factor,
             ring_store: simulation.world.options.store,
             is_ring_store_down: simulation.world.is_store_down(),
             object_store: object_store_fault(simulation),
