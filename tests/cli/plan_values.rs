@@ -38,7 +38,7 @@ newest-chart-assumed 3 chart-version
 oci-tag-bump 1 refused
 one-ingester-always-blocks 1 restart-outage
 one-pod-cannot-split 1 restart-outage
-other-chart-read-as-this-one 3 unread
+other-chart-read-as-this-one 3 other-chart
 overlay-alone 3 missing-values
 partition 3 unread-setting
 pod-management 1 refused
@@ -58,7 +58,7 @@ version-file 3 no-values
 volume-key-that-is-ignored 3 unknown-key
 write-fullname 3 unknown-key
 write-ondelete 3 unknown-key
-write-persistence-enabled 3 unread-setting
+write-persistence-enabled 0
 write-strategy-17 3 unread-setting
 zone-storage-class 1 refused
 ";

@@ -204,7 +204,7 @@ fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
         }
     }
 
-    // Judged alone, an overlay that no installer names would be a cluster that nobody runs.
+    // Judged alone, an overlay that no installer names would be a cluster that doesn't exist.
     let is = |index: usize, test: fn(&Part) -> bool| files[index].part.as_ref().is_some_and(test);
     if (0..files.len()).any(|index| is_merged[index] && is(index, Part::names_files)) {
         for index in (0..files.len()).filter(|index| !is_merged[*index] && is(*index, Part::is_overlay)) {

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::doctor::config::setup::read_layers;
 use crate::doctor::config::{diff_configs, examine, redact_changed_config};
 use crate::plan::PlanRequest;
 use crate::plan::kubernetes::object::mentions_workload;
@@ -29,8 +30,13 @@ impl PlanRequest {
         };
         let packed = Some(pack(&serde_json::to_string(&redacted).ok()?))
             .filter(|packed| packed.len() <= MAX_LINK_BYTES)?;
-        let (plan, linked) = (self.preliminary_plan().ok()?, redacted.preliminary_plan().ok()?);
-        (plan.headline == linked.headline && plan.rows == linked.rows).then_some(packed)
+        let answer = |request: &Self| {
+            let plan = request.preliminary_plan().ok()?;
+            let (_, new) = request.resolve_texts().ok()?;
+            let lines = read_layers(&[("", &new)]).ok().map(|facts| facts.durability.judge_restart().worst());
+            Some((plan.headline, plan.rows, lines))
+        };
+        (answer(self)? == answer(&redacted)?).then_some(packed)
     }
 
     /// Decodes the request from a link's fragment.

@@ -137,6 +137,22 @@ fn the_plan_for_one_file_agrees() {
 }
 
 #[test]
+fn the_link_to_a_plan_agrees_even_if_it_masks_the_store_as_released_links_do() {
+    for case in CASES {
+        let [name] = case.files else { continue };
+        if name.ends_with(".tf") {
+            continue;
+        }
+        let link = PlanRequest { new: fixture(name), ..PlanRequest::default() }.to_link().expect(name);
+        let linked = PlanRequest::from_link(&link).unwrap();
+        let new = linked.new.replace("_store: s3", "_store: x").replace("_store: filesystem", "_store: x");
+
+        case.assert_said(&linked.preliminary_plan().unwrap().reason);
+        case.assert_said(&PlanRequest { new, ..linked }.preliminary_plan().unwrap().reason);
+    }
+}
+
+#[test]
 fn the_plan_for_a_new_image_agrees() {
     for case in CASES {
         let old = fixture(case.files[0]);

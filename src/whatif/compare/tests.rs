@@ -13,6 +13,7 @@ use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
 use crate::cluster::facts::LineHarm;
 use crate::plan::PlanRequest;
+use crate::sim::GoDuration;
 use crate::simulator::setup::shape::{ClusterShape, Storage};
 use crate::simulator::share::{Permalink, RunLink};
 use crate::snapshots::assert_snapshots;
@@ -108,6 +109,8 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
             let mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
             let mut script = Upgrade::restart(Release::new(shape, mode).cluster(1)).script();
             script.cluster.settings.index.worst_case = true;
+            // The rule is for a flush that finishes.
+            script.cluster.options.deployment.termination_grace_period = GoDuration::secs(300);
             let harm = script.record(&mut |_| {}).unwrap().harm;
 
             assert_eq!(harm.lost_share, f64::from(shape.restart_lines().is_loss()), "{shape:?}");
@@ -407,7 +410,8 @@ fn pasted_values_only_decide_the_chart_and_the_storage_that_they_state() {
         ("# helm.sh/chart: loki-7.3.0", "storage: {type: filesystem}".into(), ["grafana", "filesystem"]),
         ("# helm.sh/chart: loki-18.11.0", periods(&["s3"]), ["community", "object-store"]),
         ("# helm.sh/chart: loki-13.1.0", periods(&["filesystem", "s3"]), ["unknown", "unknown"]),
-        ("", format!("storage: {{type: s3}}, {}", periods(&["filesystem"])), ["unknown", "filesystem"]),
+        // The chart gives these chunks no folder, so the worst place is assumed.
+        ("", format!("storage: {{type: s3}}, {}", periods(&["filesystem"])), ["unknown", "empty-dir"]),
     ] {
         let values = format!(
             "{comment}\ndeploymentMode: SingleBinary\nsingleBinary: {{replicas: 1}}\nloki: {{{loki}}}"

@@ -440,7 +440,14 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (axis, axis_label, values) = choose_axis(query);
     let mut points = build_points(values.iter().copied(), samples, rollout_metrics);
     for point in &mut points {
-        let missing_share = RestartPlan::from_query(query, &point.at).missing_stream_share();
+        let plan = RestartPlan::from_query(query, &point.at);
+        // The only pod refuses all streams or none, but a run samples whole seconds.
+        if plan.shape.ingesters == 1
+            && let Some((_, refused)) = point.metrics.iter_mut().find(|(name, _)| *name == "streams_refused")
+        {
+            *refused = Estimate::exact(refused.value.ceil());
+        }
+        let missing_share = plan.missing_stream_share();
         point.metrics.insert(2, ("streams_missing", Estimate::exact(missing_share)));
     }
     let selected_index = query.choice_index(axis);

@@ -4,9 +4,10 @@
 use std::ops::Range;
 
 use super::Edit;
-use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show};
+use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show, may_be_secret};
 use super::diff::apply_edits;
 use crate::base::redact::redact;
+use crate::doctor::config::helm::OBJECT_STORES;
 use crate::doctor::config::source::wrapper;
 use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
 
@@ -25,10 +26,42 @@ pub(crate) type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 pub(crate) fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
     replace_scalars(text, is_changed, &mut |scalar| match scalar {
         Scalar { is_template: true, .. } => Some("${x}"),
-        Scalar { path, text, .. } if is_safe_to_show(path, text) => None,
+        Scalar { path, text, .. } if is_safe_to_show(path, text) || is_usual_storage(path, text) => None,
         Scalar { is_changed: true, .. } => Some("y"),
         _ => Some("x"),
     })
+}
+
+/// Whether a value says where logs are kept, in words that reveal nothing else.
+fn is_usual_storage(path: &str, text: &str) -> bool {
+    const KEY_ENDINGS: [&str; 8] = [
+        "object_store",
+        "path_prefix",
+        ".dir",
+        "directory",
+        "mountPath",
+        ".name",
+        "whenDeleted",
+        "whenScaled",
+    ];
+    const WORDS: [&str; 12] = [
+        "",
+        "filesystem",
+        "aws",
+        "var",
+        "tmp",
+        "loki",
+        "data",
+        "storage",
+        "wal",
+        "chunks",
+        "Retain",
+        "Delete",
+    ];
+
+    KEY_ENDINGS.iter().any(|ending| path.ends_with(ending))
+        && !may_be_secret(path)
+        && text.split(['/', '-']).all(|word| WORDS.contains(&word) || OBJECT_STORES.contains(&word))
 }
 
 /// A value that isn't null.

@@ -119,12 +119,10 @@ impl Reader<'_> {
         if may_be_deployment && self.text(&self.pod_key("kind"), "StatefulSet")?.value != "StatefulSet" {
             return Err(Reason::Key(self.pod_key("kind")));
         }
-        let field = |name: &str, default| match &section {
-            Some(section) => self.text(&format!("{section}.{name}"), default),
-            None => Ok(Located::default(default)),
+        let kind = match &section {
+            Some(section) => self.text(&format!("{section}.type"), default)?,
+            None => Located::default(default),
         };
-
-        let kind = field("type", default)?;
         if kind.value == "OnDelete" {
             if !has_zones || !self.switch("rollout_operator.enabled", false)?.value {
                 return Ok(kind.with(Update::Manual));
@@ -132,14 +130,21 @@ impl Reader<'_> {
             let percent = self.count("ingester.zoneAwareReplication.maxUnavailablePct", 33)?.value.min(100);
             return Ok(kind.with(Update::Operator { percent }));
         }
+        // It isn't known for every version with the shared template which of these it reads.
+        let mut sections = Vec::from_iter(section);
+        if self.has_shared_template() {
+            sections.extend([self.pod_key("strategy"), "defaults.strategy".to_owned()]);
+        }
         // Whether a limit applies depends on a feature gate of Kubernetes.
         for (name, usual) in [
             ("type", "RollingUpdate"),
             ("rollingUpdate.partition", "0"),
             ("rollingUpdate.maxUnavailable", "1"),
         ] {
-            if !["", usual].contains(&field(name, usual)?.value) {
-                return Err(Reason::Key(format!("{}.{name}", section.unwrap_or_default())));
+            for key in sections.iter().map(|section| format!("{section}.{name}")) {
+                if !["", usual].contains(&self.text(&key, usual)?.value) {
+                    return Err(Reason::Key(key));
+                }
             }
         }
         Ok(kind.with(Update::Rolling))

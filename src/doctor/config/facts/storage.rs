@@ -144,6 +144,16 @@ impl Reader<'_> {
             name if OBJECT_STORES.contains(&name) || matches!(name, "aws" | "cassandra") => {
                 Ok(store.with(false))
             }
+            // It is a named store, or a shared link has masked it.
+            _ if matches!(self.deployer, Deployer::Chart(_))
+                && !periods.is_empty()
+                && matches!(
+                    self.setting_entry("storage_config.named_stores.filesystem")?,
+                    Entry::Missing
+                ) =>
+            {
+                Ok(store.with(!self.has_object_store()?))
+            }
             _ => Err(unreadable("the schema’s object_store")),
         }
     }
@@ -191,6 +201,10 @@ impl Reader<'_> {
             }
             Deployer::Other => return Err(Reason::NotInFiles),
         };
+
+        if folder.line.is_some() && !folder.value.starts_with('/') {
+            return Err(unreadable("a relative or masked folder"));
+        }
 
         let mut innermost = None;
         let mut max_depth = depth_of(data_path);

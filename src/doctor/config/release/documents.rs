@@ -116,7 +116,8 @@ impl Documents {
         let start = self.tree.documents.len();
         self.tree.add_documents(text, file.range.clone())?;
         // SOPS leaves the keys of a values file readable, and adds one of its own.
-        for root in self.tree.documents[start..].to_vec() {
+        for index in start..self.tree.documents.len() {
+            let root = self.tree.documents[index];
             if self.tree.get(root, "sops").is_some() && is_chart_values(&self.tree, root) {
                 self.tree.edit_entries(root, |entries| entries.retain(|entry| entry.key != "sops"));
             }

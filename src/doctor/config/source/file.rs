@@ -172,6 +172,9 @@ impl<'a> ConfigFile<'a> {
         };
         if file.flavour == ConfigFlavour::Helm {
             file.find_chart();
+            if product::is_for_bitnami(file.values()) && file.chart.name.is_none() {
+                return Err(ConfigError::OldChart { name: "bitnami/grafana-loki" });
+            }
             match file.retired_chart {
                 Some(chart) => file.read_retired_settings(chart),
                 None => file.read_chart_settings(),

@@ -93,3 +93,9 @@ pub(crate) fn detect_retired_chart(values: Subtree<'_>) -> Option<&'static Retir
         None
     }
 }
+
+/// Bitnami's chart shares section names with Grafana's, but none of their keys or defaults.
+pub(crate) fn is_for_bitnami(values: Subtree<'_>) -> bool {
+    let keys = ["loki.overrideConfiguration", "loki.configuration", "ingester.replicaCount"];
+    keys.iter().any(|key| values.entry_at(key).is_some()) && !has_current_keys(values)
+}

@@ -321,7 +321,7 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ),
     (
         "CHART-SCHEMA",
-        "deploymentMode: SimpleScalable\nloki:\n  useTestSchema: true\n  schemaConfig:\n    configs: [{from: 2025-01-01}]\n  \
+        "deploymentMode: SimpleScalable\nloki:\n  useTestSchema: true\n  schemaConfig:\n    configs: [{from: 2025-01-01, object_store: s3}]\n  \
          storage: {bucketNames: {chunks: a, ruler: b}}\n",
     ),
     (
@@ -330,7 +330,7 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ),
     (
         "CHART-BUCKETS",
-        "deploymentMode: SimpleScalable\nloki:\n  schemaConfig: {configs: [{from: 2025-01-01}]}\n  storage: {type: gcs}\n",
+        "deploymentMode: SimpleScalable\nloki:\n  schemaConfig: {configs: [{from: 2025-01-01, object_store: s3}]}\n  storage: {type: gcs}\n",
     ),
     (
         "CHART-BUDGET",

@@ -26,10 +26,12 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("KEY-TWICE", "bind_port: 7947", "advertise_port: 7946"),
     ("NETWORK-POLICY", "true", "false"),
     ("OTHER-PRODUCT", "receivers", "otlp_config"),
+    ("RESTART-LOSS", "replicas: 3", "replicas: 3, persistence: {enabled: true}"),
     ("SCALABLE-GONE", "SimpleScalable", "Distributed"),
     ("SCHEMA-NONE", "server:", "schema_config: {}\nserver:"),
     ("TEXT-REPAIRED", "\u{a0}3", " 3 #\u{a0}“three”"),
     ("TEXT-TAKEN-OUT", "<redacted>", "# <redacted>"),
+    ("VALUES-UNREAD", "{kind: Secret, name: loki}", ""),
 ];
 
 #[test]
