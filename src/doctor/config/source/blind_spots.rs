@@ -37,6 +37,7 @@ impl BlindSpot {
         let is_other_chart =
             text.contains("LokiStack") || RETIRED_CHARTS.iter().any(|chart| text.contains(chart.name));
         let names_chart = match error {
+            ConfigError::OldChart { .. } => return Some(Self::OtherChart),
             ConfigError::Wrapped { .. } => true,
             ConfigError::Other { .. } | ConfigError::Named { .. } => has_line(&[
                 "dependencies:",

@@ -101,6 +101,8 @@ impl<'a> ConfigFile<'a> {
         for range in paste::candidate_blocks(clean_text) {
             match Self::parse_range(text, clean_text, range, startup) {
                 Ok(file) => return Ok(file),
+                // A block within another chart's values may be for any of its programs.
+                Err(error @ ConfigError::OldChart { .. }) => return Err(error),
                 Err(error) => errors.push(error),
             }
         }
