@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines};
+use ringside_engine::internal::{
+    ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines, sort,
+};
 
 use super::harm::{Harm, HiddenLines};
 use crate::base::time::Instant;
@@ -135,7 +137,7 @@ impl Recorder {
     pub(super) fn finish(self, outcome: &RolloutOutcome) -> (RolloutLanes, Harm) {
         let Self { mut lanes, mut hidden, unwritable, lost_share, .. } = self;
         let mut unwritable_share = self.max_unwritable_share;
-        lanes.pods.sort_by_key(|pod| pod.set);
+        sort::by_key(&mut lanes.pods, |pod| pod.set);
         lanes.failures.clone_from(&outcome.failing);
         for period in lanes.failures.iter_mut().filter(|period| period.what == RequestKind::Pushes) {
             let during = unwritable

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::internal::sort;
+
 use super::cluster::{Cluster, PodSet};
 use super::driver::{ChangeRun, ChangeScript};
 use super::stage::{Stage, StageEnd};
@@ -128,7 +130,7 @@ impl Upgrade {
                 let names = set.pod_names();
                 let is_lost = |ordinal: &usize| cluster.lost.contains(&names[*ordinal]);
                 let mut zones = ordinals_by_zone(set);
-                zones.sort_by_key(|ordinals| !ordinals.iter().any(is_lost));
+                sort::by_key(&mut zones, |ordinals| !ordinals.iter().any(is_lost));
                 let mut kept = Vec::new();
                 for ordinals in zones.into_iter().take(self.min_sample_size().max(MAX_SAMPLED_ZONES)) {
                     let count = (ordinals.len() * max_pods).div_ceil(largest);

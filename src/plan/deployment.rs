@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use ringside_engine::internal::sort;
+
 use super::PlanError;
 use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
@@ -360,7 +362,7 @@ pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count
     }
     let (set_count, mut resized) = (sets.len(), Vec::new());
     for (name, mut pods) in sets {
-        pods.sort_by_key(|(ordinal, _)| *ordinal);
+        sort::by_key(&mut pods, |(ordinal, _)| *ordinal);
         for index in 0..(pods.len() + new_count / set_count).saturating_sub(old_count / set_count) {
             let added = || RingMember::new(format!("{name}-{index}"), pods[0].1.zone.clone());
             resized.push(pods.get(index).map_or_else(added, |&(_, member)| member.clone()));

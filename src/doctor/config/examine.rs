@@ -6,6 +6,8 @@ use std::time::Duration;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use ringside_engine::internal::sort;
+
 use super::edit::YamlEditor;
 use super::facts::read_facts;
 use super::helm::versions;
@@ -66,7 +68,7 @@ pub(crate) fn examine_for_chart(text: &str, chart_version: Option<Version>) -> R
     let mut examined =
         result.or_else(|_| unknown_config_report().map(|report| Examined { report, facts: None }))?;
     examined.report.findings.splice(..0, findings);
-    examined.report.findings.sort_by_key(|finding| Reverse(finding.severity));
+    sort::by_key(&mut examined.report.findings, |finding| Reverse(finding.severity));
     Ok(examined)
 }
 

@@ -3,6 +3,8 @@
 
 use std::mem::discriminant;
 
+use ringside_engine::internal::sort;
+
 use super::examine::{
     Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
 };
@@ -219,10 +221,15 @@ fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
 }
 
 pub(crate) fn read_setup(files: &[SetupFile]) -> Setup {
+    apply_launchers(files, examine_releases(files))
+}
+
+/// Takes what each file shows without the files that start Loki.
+fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
     let links = find_links(files);
     let mut all_facts = Vec::new();
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
-    let reports = files.iter().zip(examine_releases(files)).enumerate().map(|(index, (file, examined))| {
+    let reports = files.iter().zip(results).enumerate().map(|(index, (file, examined))| {
         let to_file = || links.iter().filter(|link| link.config == index);
         let readers: Vec<_> =
             to_file().map(|link| (link.service, &files[link.launcher].services[..])).collect();
@@ -250,7 +257,7 @@ pub(crate) fn read_setup(files: &[SetupFile]) -> Setup {
         }
         report.findings.extend(file.repair.clone());
         report.findings.extend(health::check(&file.services));
-        report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
+        sort::by_key(&mut report.findings, |finding| Verdict::from(finding.severity));
         all_facts.extend(facts.map(|facts| (report.may_run(RingUser::Ingester), facts)));
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
@@ -297,7 +304,8 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
             }
             result => result.map_err(|cause| in_file(name, cause)),
         };
-        read_setup(&files.iter().map(read).collect::<Result<Vec<_>, _>>()?).facts
+        let files = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+        apply_launchers(&files, files.iter().map(|file| file.alone.clone()).collect()).facts
     };
     facts.ok_or(LayersError::NoLoki)
 }

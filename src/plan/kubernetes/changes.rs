@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::internal::sort;
+
 use super::installation::Installation;
 use super::object::{ObjectId, is_workload_kind};
 use super::yaml::Node;
@@ -40,7 +42,7 @@ pub(super) fn config_changes(old: &Installation, new: &Installation) -> Vec<Conf
 /// The differences in the objects `ids`, with those of Loki's workloads first.
 pub(super) fn object_changes(old: &Installation, new: &Installation, ids: &[&ObjectId]) -> Vec<ConfigChange> {
     let mut ids = ids.to_vec();
-    ids.sort_by_key(|id| {
+    sort::by_key(&mut ids, |id| {
         let workload = new.workloads.get(id).or(old.workloads.get(id));
         (workload.is_none_or(|workload| !workload.runs(Target::has_ingester)), workload.is_none())
     });

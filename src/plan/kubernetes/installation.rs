@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::internal::sort;
+
 use super::hazard::UnknownRing;
 use super::object::{self, ObjectId, Objects};
 use super::settings::{ConfigFile, FileId, apply_flags, locate_config, unknown_report};
@@ -135,7 +137,9 @@ impl Installation {
             |target: Target| target.has_ingester() || target.has_distributor() || target.has_querier();
         let mut members: Vec<_> =
             self.workloads.values().filter(|workload| workload.runs(uses_ring)).collect();
-        members.sort_by_key(|workload| (!workload.runs(Target::has_ingester), workload.zone().is_none()));
+        sort::by_key(&mut members, |workload| {
+            (!workload.runs(Target::has_ingester), workload.zone().is_none())
+        });
         let Some(&main) = members.first() else { return Ok(()) };
         let mut files = BTreeMap::<FileId, Option<ConfigFile>>::new();
         let mut problems = Vec::new();

@@ -5,6 +5,8 @@
 
 use std::time::Duration;
 
+use ringside_engine::internal::sort;
+
 use super::{POD_REPLACEMENT_SECS, RolloutStrategy};
 use crate::doctor::config::ServingComponent;
 use crate::plan::comparison::ClusterComparison;
@@ -80,7 +82,7 @@ pub(crate) fn all_failure_periods(comparison: &ClusterComparison) -> Vec<Failure
     for gap in find_gaps(comparison) {
         periods.extend(gap.requests.iter().flat_map(|kind| gap.periods(*kind, run.outcome.lasts)));
     }
-    periods.sort_by_key(|period| (period.what, period.from));
+    sort::by_key(&mut periods, |period| (period.what, period.from));
     periods.dedup_by(|next, previous| {
         let overlaps = next.what == previous.what && next.from < previous.to;
         if overlaps {
@@ -88,7 +90,7 @@ pub(crate) fn all_failure_periods(comparison: &ClusterComparison) -> Vec<Failure
         }
         overlaps
     });
-    periods.sort_by_key(|period| (period.from, period.what));
+    sort::by_key(&mut periods, |period| (period.from, period.what));
     periods
 }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
@@ -179,7 +180,7 @@ impl RealCluster {
         let mut ingesters = self.ingesters.clone();
         // As in `Self::scenario`.
         if strategy == Strategy::Rolling {
-            ingesters.sort_by_key(|ingester| !ingester.is_lost());
+            sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
         }
         let copy = scenario_from_ingesters(&ingesters, self.settings.options.clone());
         let mut cluster = Cluster::new(copy.scenario.options, strategy);
@@ -196,7 +197,7 @@ impl RealCluster {
         let mut ingesters = self.ingesters.clone();
         // A rolling update begins at the end of the list, and would bring a lost pod back on its way.
         if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
-            ingesters.sort_by_key(|ingester| !ingester.is_lost());
+            sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
         }
         let ScenarioAt { mut scenario, at } =
             scenario_from_ingesters(&ingesters, self.settings.options.clone());

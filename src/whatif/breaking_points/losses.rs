@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::internal::sort;
+
 use super::cluster::RealCluster;
 use super::line::{Fault, Line, OPENS_AFTER, Outlook, describe_impact, fails};
 use crate::base::text::plural;
@@ -99,7 +101,7 @@ fn worst_victims<'a>(cluster: &'a RealCluster, rings: &Rings) -> Vec<&'a str> {
     let (down, up): (Vec<_>, Vec<_>) = cluster.ingesters.iter().partition(|ingester| ingester.is_lost());
     let hit_zones: BTreeSet<_> = down.iter().map(|ingester| &ingester.zone).collect();
     let mut victims: Vec<_> = up.into_iter().filter(|ingester| replicas.contains(&&*ingester.name)).collect();
-    victims.sort_by_key(|ingester| hit_zones.contains(&ingester.zone));
+    sort::by_key(&mut victims, |ingester| hit_zones.contains(&ingester.zone));
     victims.into_iter().map(|ingester| &*ingester.name).collect()
 }
 

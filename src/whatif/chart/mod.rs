@@ -4,6 +4,7 @@
 pub(super) mod heat_map;
 mod scale;
 
+use ringside_engine::internal::sort;
 use scale::AxisScale;
 
 use super::{DataPoint as Group, Estimate, WhatIfAnswer};
@@ -266,7 +267,7 @@ impl BarChart<'_> {
             last_estimates.iter().map(|estimate| plot.y_for_value(estimate.value)).enumerate().collect();
         let is_side_legend = self.side_legend_width(size).is_some();
         if is_side_legend {
-            entries.sort_by(|a, b| a.1.total_cmp(&b.1));
+            sort::by(&mut entries, |a, b| a.1.total_cmp(&b.1));
         }
         let mut x = 0.0;
         // Each label leaves space for the labels below it.

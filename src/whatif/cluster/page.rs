@@ -1,6 +1,7 @@
 //! The state of a page of What if, and what each edit does to it. The page's scripts only copy it to the form, the
 //! address and the tab's storage.
 
+use ringside_engine::internal::sort;
 use serde_json::{Value, json};
 
 use super::Settings;
@@ -259,7 +260,7 @@ impl PageState {
     }
 
     fn read(&mut self, mut files: Vec<(&str, &str)>, side: Side) -> Result<(), ReadingError> {
-        files.sort_by_key(|(name, _)| layer_rank(name));
+        sort::by_key(&mut files, |(name, _)| layer_rank(name));
         let texts: Vec<_> = files.iter().map(|(_, text)| restore_indent(text)).collect();
         let files: Vec<_> = files.iter().zip(&texts).map(|((name, _), text)| (*name, &**text)).collect();
         let reading = ClusterReading::of_files(&files)?;

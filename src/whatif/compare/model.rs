@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::IndexIntervals;
+use ringside_engine::internal::{IndexIntervals, sort};
 
 use super::deployment::{Deployment, Obstacle};
 use crate::change::driver::RecordedRun;
@@ -197,8 +197,10 @@ impl Comparison {
                 row.trend = Trend::Different;
             }
         }
-        rows.sort_by_key(|row| (row.trend, row.metric));
-        rows[1..].sort_by_key(|row| (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric));
+        sort::by_key(&mut rows, |row| (row.trend, row.metric));
+        sort::by_key(&mut rows[1..], |row| {
+            (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric)
+        });
         let mut route = ChangeRoute::between(now, after, deployment.mode, deployment.assumed_chart());
         let obstacle = deployment.find_obstacle(&route);
         if obstacle.is_some() {

@@ -1,6 +1,8 @@
 //! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
 //! generates a new random ring.
 
+use ringside_engine::internal::sort;
+
 use crate::base::text::{format_count, plural};
 use crate::simulator::setup::shape::ClusterShape;
 use crate::whatif::counting::zone_sizes::ZONES;
@@ -107,7 +109,7 @@ fn supplement(query: &WhatIfQuery, model: &LoadModel) -> Supplement {
     let mut runs: Vec<_> =
         (0..query.runs.clamp(1, HOT_STREAM.runs)).map(|index| model.measure(query.seed, index)).collect();
     let sample = LoadSample::median(&runs.iter().map(|(sample, _)| *sample).collect::<Vec<_>>());
-    runs.sort_by(|(a, _), (b, _)| a.load_peak.total_cmp(&b.load_peak));
+    sort::by(&mut runs, |(a, _), (b, _)| a.load_peak.total_cmp(&b.load_peak));
     let (_, shares) = &runs[runs.len() / 2];
 
     let zones = model.shape.zones;

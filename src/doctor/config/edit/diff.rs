@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::LazyLock;
 
+use ringside_engine::internal::sort;
+
 use super::Edit;
 use crate::base::redact::redact;
 use crate::doctor::config::keys::KEY_LISTS;
@@ -38,7 +40,7 @@ impl Fix {
     /// Creates a fix from edits to `text`. `None` if the edits overlap, or if the diff could reveal a secret.
     /// `key` may appear in the diff as well, which is for fixes to a line with an unknown key.
     pub(crate) fn new(text: &str, mut edits: Vec<Edit>, key: &str) -> Option<Self> {
-        edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
+        sort::by_key(&mut edits, |edit| (edit.range.start, edit.range.end));
         // Insertions at the same offset are merged into one edit, which creates the sections that they share once.
         for index in (1..edits.len()).rev() {
             if edits[index].range.is_empty() && edits[index].range == edits[index - 1].range {

@@ -3,6 +3,8 @@
 
 use std::ops::Range;
 
+use ringside_engine::internal::sort;
+
 use super::Edit;
 use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show, may_be_secret};
 use super::diff::apply_edits;
@@ -92,7 +94,7 @@ pub(super) fn replace_scalars(
     redactor.remove_comments();
     let Redactor { mut edits, .. } = redactor;
     edits.retain(|edit| !edit.range.is_empty());
-    edits.sort_by_key(|edit| edit.range.start);
+    sort::by_key(&mut edits, |edit| edit.range.start);
     edits.dedup_by(|next, previous| next.range.start < previous.range.end);
     Some(redact(&apply_edits(text, 0..text.len(), &edits)).into_owned())
 }
@@ -143,7 +145,7 @@ impl Redactor<'_> {
     }
 
     fn remove_comments(&mut self) {
-        self.token_spans.sort_by_key(|span| span.start);
+        sort::by_key(&mut self.token_spans, |span| span.start);
         let mut comment_end = 0;
         for (offset, _) in self.text.match_indices('#') {
             let before = self.text[..offset].chars().next_back();

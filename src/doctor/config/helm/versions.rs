@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use ringside_engine::internal::sort;
 use serde::Deserialize;
 
 use super::constraint::VersionRange;
@@ -252,7 +253,7 @@ pub(crate) fn candidates(range: VersionRange, is_set: impl Fn(&str) -> bool, mod
     if min > Version::default() || versions.is_empty() {
         versions.push(min);
     }
-    versions.sort();
+    sort::by(&mut versions, Version::cmp);
     versions
 }
 

@@ -1,5 +1,7 @@
 //! Decides which of several files are layers of one release, and which are clusters of their own.
 
+use ringside_engine::internal::sort;
+
 use super::documents::{Cursor, Documents, SourceFile};
 use super::installer::{Layer, Tool, Yaml, read_oci_repository};
 use super::paths::{likeness, segments};
@@ -152,7 +154,7 @@ pub(crate) fn group(mut parts: Vec<(usize, &str, &Part)>) -> Vec<Vec<usize>> {
     if parts.len() > MAX_FILES {
         return Vec::new();
     }
-    parts.sort_by_key(|(_, name, _)| layer_rank(name));
+    sort::by_key(&mut parts, |(_, name, _)| layer_rank(name));
     let mut groups: Vec<Vec<usize>> = Vec::new();
     let has_wrapper = parts.iter().any(|(.., part)| part.kind == PartKind::Installer(Tool::WrapperChart));
     for (index, name, installer) in parts.iter().filter(|(.., part)| part.names_files() && !has_wrapper) {
@@ -177,7 +179,7 @@ pub(crate) fn group(mut parts: Vec<(usize, &str, &Part)>) -> Vec<Vec<usize>> {
     let count = |extent| parts.iter().filter(|(.., part)| part.extent == extent).count();
     if parts.len() > 1 && release_count <= 1 && count(Extent::Whole) <= 1 && count(Extent::ChartDefaults) <= 1
     {
-        parts.sort_by_key(|(.., part)| part.extent != Extent::ChartDefaults);
+        sort::by_key(&mut parts, |(.., part)| part.extent != Extent::ChartDefaults);
         groups.push(parts.into_iter().map(|(index, ..)| index).collect());
     }
     groups

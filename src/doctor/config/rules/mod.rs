@@ -31,6 +31,8 @@ use std::time::Duration;
 pub(crate) use table::build_finding;
 pub(super) use table::{ConfigRule, RULES, basis};
 
+use ringside_engine::internal::sort;
+
 use super::edit::diff::Fix;
 use super::edit::{Edit, YamlEditor};
 use super::effective::{InvalidValue, rings_in_use};
@@ -84,7 +86,7 @@ pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     }
     // Within a severity, values that Helm rejects come first, because nothing is deployed until they are
     // fixed.
-    findings.sort_by_key(|finding| {
+    sort::by_key(&mut findings, |finding| {
         let is_rendered = finding.source != validate::VALIDATE_YAML_URL;
         (Verdict::from(finding.severity), basis(finding, context.file.flavour), is_rendered, finding.line)
     });

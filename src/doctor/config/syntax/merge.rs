@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::internal::sort;
+
 use super::error::{MAX_DEPTH, MAX_NODES};
 use super::yaml::{MapEntry, Node, NodeId, NodeKind, NodeRef, YamlTree};
 
@@ -49,7 +51,7 @@ impl YamlTree {
                 }
             }
             let mut merged: Vec<_> = entries.into_values().collect();
-            merged.sort_by_key(|entry| (entry.span.is_empty(), entry.line));
+            sort::by_key(&mut merged, |entry| (entry.span.is_empty(), entry.line));
             self.edit_entries(base, |entries| *entries = merged);
         }
         Some(())
