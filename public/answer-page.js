@@ -10,9 +10,9 @@ const more = card.querySelector("#more");
 /** @param {boolean} isOpen */
 const showMore = (isOpen) => more && Object.assign(more, { ariaExpanded: String(isOpen), textContent: isOpen ? "Less" : "More" });
 more?.addEventListener("click", () => showMore(more.ariaExpanded !== "true"));
-/** A setting that isn't the usual one must not stay hidden. */
+/** A setting that isn't the usual one must not stay hidden. Every cluster that was read has a mode and a storage. */
 export const revealSettings = () => {
-  const fields = all(card, ".rare input", HTMLInputElement);
+  const fields = all(card, ".rare input:not([name=mode], [name=storage])", HTMLInputElement);
   if (fields.some((field) => field.checked !== field.defaultChecked || field.value !== field.defaultValue)) showMore(true);
 };
 card.addEventListener("submit", (event) => event.preventDefault());

@@ -141,6 +141,7 @@ source.addEventListener("click", async ({ target }) => {
     if (state.unreadable) throw new Error(state.unreadable);
     picker.value = "";
     source.close();
+    element("ask").scrollIntoView({ block: "nearest" });
   } catch (error) {
     refusal.textContent = messageOf(error);
   }

@@ -38,6 +38,12 @@ const form = one(main, ".settings", HTMLFormElement);
 const readForm = () => new URLSearchParams([...new FormData(form)].map(([name, value]) => [name, String(value)]));
 
 /**
+ * A field is empty for a moment while the reader replaces its number.
+ * @param {unknown} field
+ */
+const isBeingReplaced = (field) => field instanceof HTMLInputElement && field.required && !field.value;
+
+/**
  * A value that has no button gets one, and the answer says if it isn't allowed.
  * @param {string} name
  * @param {string} value
@@ -80,9 +86,14 @@ const start = () =>
     throw error;
   }));
 
-const show = () => {
+/** @param {boolean} isOpening */
+const show = (isOpening) => {
   const values = new URLSearchParams(state.settings);
-  values.forEach((value, name) => value !== shown.get(name) && fill(name, value));
+  for (const [name, value] of values) {
+    const field = form.elements.namedItem(name);
+    const isInUse = isBeingReplaced(field) && (isOpening || field === document.activeElement);
+    if (value !== shown.get(name) && !isInUse) fill(name, value);
+  }
   shown = readForm();
   revealSettings();
   element("carried").textContent = state.carried ?? "";
@@ -112,7 +123,7 @@ const flush = async () => {
     pending.splice(0, edits.length);
     if (state.cluster) withStorage((storage) => storage.setItem(CLUSTER_KEY, state.cluster));
     if (pending.length) return;
-    show();
+    show(edits.some((edit) => "open" in edit));
     listener.update();
   } catch (error) {
     state.unreadable = element("refused").textContent = messageOf(error);
@@ -135,8 +146,7 @@ export const follow = (page) => {
 };
 
 main.addEventListener("input", ({ target }) => {
-  // A field is empty for a moment while its number is replaced.
-  if (target instanceof HTMLInputElement && target.required && !target.value) return;
+  if (isBeingReplaced(target)) return;
   const changed = [...readForm()].filter(([name, value]) => value !== shown.get(name));
   shown = readForm();
   if (changed.length) apply(...changed.map(([name, value]) => ({ name, value })));
