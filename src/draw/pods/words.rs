@@ -191,7 +191,7 @@ impl PodCard {
         match self.entry {
             None => "no entry in the ring".into(),
             Some(state @ DisplayedState::Stated(_)) if !self.status.is_running() => {
-                format!("ring says {}", state.name())
+                format!("still {}", state.name())
             }
             Some(state) => format!("ingester {}", state.name()),
         }

@@ -29,7 +29,7 @@ fn cards_work_by_keyboard_and_are_named_with_their_state() {
         assert_eq!(page.count(".pods-card[aria-pressed=true]:focus"), 1);
         page.press("k");
         page.wait_until("the new name", |page| {
-            focused_name(page) == "loki-1, Killed, ring says ACTIVE, push: failed, query: failed"
+            focused_name(page) == "loki-1, Killed, still ACTIVE, push: failed, query: failed"
         });
         page.wait_for_text(SUMMARY, "no spare");
         assert_no_violation(&page, "the Pods tab");

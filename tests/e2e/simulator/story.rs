@@ -38,7 +38,7 @@ fn check_autoplay(page: &Page) {
     page.wait_for_recorded_text("ingester-4 is gone, but the ring doesn’t know yet.");
     page.wait_for_recorded_text("The ring still shows it as ACTIVE for another ");
     // The ingester's node is lost for good, so the remedy is to forget its entry.
-    page.wait_for_text(REMEDY_SELECTOR, "Forget the entry of ingester-4");
+    page.wait_for_text(REMEDY_SELECTOR, "Forget ingester-4");
     page.click(REMEDY_SELECTOR);
     page.wait_until("the remedy is gone", |page| {
         page.eval("return document.querySelector(arguments[0]) === null", &[REMEDY_SELECTOR.into()]) == true

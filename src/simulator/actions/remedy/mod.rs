@@ -49,7 +49,7 @@ impl Remedy {
         let serving_pod = pod_serving_ring(id, simulation)?.name.to_string();
         let command = Command::Forget { via: serving_pod, ring: "ingester".into(), id: id.to_owned() };
         let pod = simulation.pod(id).map(|pod| pod.index);
-        Some(Self { words: format!("Forget the entry of {id}"), commands: vec![command], pod })
+        Some(Self { words: format!("Forget {id}"), commands: vec![command], pod })
     }
 
     fn restart(pod: &Pod) -> Self {

@@ -78,11 +78,11 @@ fn the_adviser_offers_a_remedy_that_ends_the_failure() {
     for (scenario, second, expected) in [
         ("six-ingesters", 60, ""),
         // The ingester's node is lost for good, as is a second node later.
-        ("second-ghost", 70, "Forget the entry of ingester-4"),
-        ("second-ghost", 210, "Forget the entry of ingester-4"),
+        ("second-ghost", 70, "Forget ingester-4"),
+        ("second-ghost", 210, "Forget ingester-4"),
         ("sigkill-one-of-three", 70, "Start loki-2"),
-        ("sigkill-one-of-three", 250, "Forget the entry of loki-2"),
-        ("scale-down-leaves-entries", 100, "Forget the entry of ingester-3"),
+        ("sigkill-one-of-three", 250, "Forget loki-2"),
+        ("scale-down-leaves-entries", 100, "Forget ingester-3"),
         // A forgotten entry would come back immediately.
         ("clock-ahead", 100, ""),
         ("zone-outage", 100, "Start zone-b"),
