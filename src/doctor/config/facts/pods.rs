@@ -97,6 +97,8 @@ impl Reader<'_> {
             Entry::Removed(line) if !self.has_shared_template() => {
                 Ok(Located { value: 30, line: Some(line) })
             }
+            // The template takes 0 for no value.
+            _ if self.has_shared_template() && self.count(&key, default)?.value == 0 => Err(Reason::Key(key)),
             _ => self.count(&key, default),
         }
     }
