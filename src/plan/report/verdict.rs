@@ -205,7 +205,9 @@ fn evaluate_single_file(
     let summaries = concerns.iter().map(|concern| {
         let summary = capitalize(concern.summary.trim_end_matches('.'));
         match concern.key {
-            UNREAD_SETTING_KEY | "template" => format!("{summary}. {}", concern.explanation),
+            UNREAD_SETTING_KEY | "template" | "restart-chart-version" => {
+                format!("{summary}. {}", concern.explanation)
+            }
             _ => format!("{summary}."),
         }
     });
