@@ -221,7 +221,7 @@ doc: toolchain
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker
-TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) tests/package/sites.mjs
+TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) tests/package/sites.mjs tests/e2e/site/kit.js
 
 lint-js: node ## TypeScript's checks and ESLint for the site's scripts; needs Node
 	@npm install --silent --no-audit --no-fund --prefix .tools/js $(JS_TOOLS)

@@ -21,7 +21,7 @@ const awaitsExplainer = () => {
   const picture = document.querySelector(".explainer-picture");
   if (!picture) return false;
   const hasModule = performance.getEntriesByType("resource").some(({ name }) => name.includes("_bg.wasm"));
-  return !hasModule || picture.querySelector("svg").viewBox.baseVal.width > picture.clientWidth;
+  return !hasModule || (picture.querySelector("svg")?.viewBox.baseVal.width ?? Infinity) > picture.clientWidth;
 };
 
 /** @param {Element} element */
@@ -54,8 +54,10 @@ const buttonKinds = () => {
 const layoutShift = () => {
   const observer = new PerformanceObserver(() => {});
   observer.observe({ type: "layout-shift", buffered: true });
-  const shifts = observer.takeRecords();
+  const shifts = /** @type {(PerformanceEntry & {value: number, sources: {node: Node | null}[]})[]} */ (observer.takeRecords());
   observer.disconnect();
   const moved = shifts.flatMap(({ sources }) => sources.map(({ node }) => node)).filter((node) => node instanceof Element);
   return [shifts.reduce((sum, { value }) => sum + value, 0), moved.map(describe)];
 };
+
+Object.assign(window, { kit: { shows, awaitsExplainer, textSizes, buttonKinds, layoutShift } });

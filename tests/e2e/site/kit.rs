@@ -89,5 +89,5 @@ fn load(page: &Page, route: &str, last_part: &str) {
 }
 
 fn measure(page: &Page, call: &str) -> Value {
-    page.eval(&format!("{MEASUREMENTS}\nreturn {call}"), &[])
+    page.eval(&format!("{MEASUREMENTS}\nreturn kit.{call}"), &[])
 }
