@@ -360,13 +360,17 @@ impl WhatIfQuery {
         ClusterShape::from_settings(&text)
     }
 
-    /// The cluster for the judge. Without a mode, one ingester is a single binary, and several run in Distributed mode.
+    /// Without a mode, one ingester is a single binary, and several run in Distributed mode.
+    fn mode(&self, shape: ClusterShape) -> Mode {
+        let usual_mode = if shape.ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
+        Mode::ALL.into_iter().find(|mode| mode.name() == self.text_value("mode")).unwrap_or(usual_mode)
+    }
+
+    /// The cluster for the judge.
     fn model(&self) -> ClusterModel {
         let mut shape = self.shape("");
         shape.is_zone_aware &= self.text_value("zone_awareness") != "off";
-        let usual_mode = if shape.ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
-        let mode = Mode::ALL.into_iter().find(|mode| mode.name() == self.text_value("mode"));
-        let usual = ClusterModel::new(shape, mode.unwrap_or(usual_mode));
+        let usual = ClusterModel::new(shape, self.mode(shape));
         let time = |name, usual| self.text_value(name).parse().map_or(usual, GoDuration::secs);
         ClusterModel {
             has_wal: !self.sources.has(Caveat::NoWal),

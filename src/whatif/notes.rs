@@ -12,6 +12,8 @@ pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
 /// It follows any word that lines are safe while pushes fail.
 pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines after 4 to 9 minutes.";
+pub(super) const SKIPPED_WAITS: &str =
+    "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AnswerNote {

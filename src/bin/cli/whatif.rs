@@ -88,7 +88,7 @@ impl WhatifCommand {
         let report = SurvivalReport::of(&query);
         let (sources, mut questions) = describe_sources(&query);
         if let Some(report) = &report {
-            questions = Vec::from_iter(report.open_question());
+            questions = report.open_question().into_iter().collect();
         }
         let note = join_sentences([reading.as_ref().map_or("", |reading| &reading.note), &sources]);
         let mut document = introduce(&note, &questions);

@@ -1,19 +1,18 @@
 //! Renders "From this cluster to that one". The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{AllowedValues, Parameter, SITE_PLACEHOLDER, WhatIfQuery, respond};
-use serde_json::Value;
+use ringside::whatif::{AllowedValues, Parameter, SITE_PLACEHOLDER, WhatIfQuery};
+use serde_json::{Value, json};
 
-use crate::answer_page::share_dialog;
+use crate::answer_page::{ask, share_dialog};
 use crate::fields::{CLUSTER_SETTINGS, detached_field, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::questions;
 
 pub(crate) const NAME: &str = "compare";
-const EXAMPLE: &str = r#"{"name": "compare", "settings": {"after_ingesters": 4}}"#;
 
 pub(crate) fn build_page(layout: &PageLayout) -> String {
-    let mut answer: Value = serde_json::from_str(&respond(EXAMPLE)).unwrap_or_default();
+    let mut answer = ask(&json!({ "name": NAME, "settings": { "after_ingesters": 4 } }));
     answer["share"]["picture"] = Value::Null;
     let text = |pointer: &str| answer.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
     let part = |id: &str| PreEscaped(text(&format!("/html/{id}")));

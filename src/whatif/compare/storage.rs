@@ -22,26 +22,36 @@ done
 rclone copy --copy-links --s3-env-auth "$copy" :s3:YOUR_BUCKET
 echo Copied"#;
 
+fn adds_period(step: &Step) -> bool {
+    step.action == Action::Upgrade(Purpose::AddBucket)
+}
+
+fn leaves_disk(step: &Step) -> bool {
+    step.before.shape.storage != Storage::ObjectStore && step.after.shape.storage == Storage::ObjectStore
+}
+
+/// Whether the bucket enters the values in this step.
+fn names_bucket(step: &Step) -> bool {
+    adds_period(step) || leaves_disk(step) && !step.before.has_bucket_period
+}
+
 pub(super) fn storage_edits(step: &Step, chart: Chart) -> Vec<ValueEdit> {
-    let Step { before, after, .. } = *step;
-    let is_moved = before.shape.storage != after.shape.storage;
-    let leaves_disk = is_moved && after.shape.storage == Storage::ObjectStore;
-    let adds_period = step.action == Action::Upgrade(Purpose::AddBucket);
+    let before = step.before;
     let list = match chart {
         Chart::Retired => format!("{}.schema_config.configs", retired_chart(before.mode).settings),
         _ => "loki.schemaConfig.configs".to_owned(),
     };
 
     let mut edits = Vec::new();
-    if adds_period || leaves_disk && !before.has_bucket_period {
+    if names_bucket(step) {
         edits.extend(bucket_values(before.mode, chart).into_iter().map(ValueEdit::Set));
     }
-    if adds_period {
+    if adds_period(step) {
         // With another type of storage, the chart no longer names the directory.
         let directory = chunks_directory(before, chart);
         edits.push(ValueEdit::Set(format!("loki.storage_config.filesystem.directory: {directory}")));
         edits.push(ValueEdit::Append { list, item: NEW_PERIOD });
-    } else if leaves_disk {
+    } else if leaves_disk(step) {
         edits.push(ValueEdit::SetInEach { list, value: "object_store: s3" });
     }
     edits
@@ -116,15 +126,12 @@ pub(super) fn describe_copy(transfer: Transfer, release: Release) -> String {
 /// What the keys of a step can't say.
 pub(super) fn describe_storage_caveats(step: &Step, chart: Chart) -> String {
     let Step { before, after, .. } = *step;
-    let is_moved = before.shape.storage != after.shape.storage;
-    let leaves_disk = is_moved && after.shape.storage == Storage::ObjectStore;
-    let adds_period = step.action == Action::Upgrade(Purpose::AddBucket);
 
     let mut sentences = Vec::new();
-    if adds_period {
+    if adds_period(step) {
         sentences.push("`TOMORROW` is a date whose 00:00 UTC is still ahead when the upgrade ends.");
     }
-    if adds_period || leaves_disk && !before.has_bucket_period {
+    if names_bucket(step) {
         sentences.push("Add your credentials beside the region. Outside AWS, also add the `endpoint`.");
         sentences.push("If your values have no periods, first copy them from Loki’s configuration.");
         if chart != Chart::Retired {
@@ -134,7 +141,7 @@ pub(super) fn describe_storage_caveats(step: &Step, chart: Chart) -> String {
             );
         }
     }
-    if leaves_disk {
+    if leaves_disk(step) {
         sentences.push(match chart {
             Chart::Retired => {
                 "Change any other `shared_store` as well. Loki 3 has none, so leave them out there."
@@ -143,7 +150,7 @@ pub(super) fn describe_storage_caveats(step: &Step, chart: Chart) -> String {
         });
     } else if before.shape.chunks() != after.shape.chunks() {
         sentences.push("The volume has to hold all logs, so raise its size to fit.");
-        if is_moved {
+        if before.shape.storage != after.shape.storage {
             sentences.push("Put the chunks’ directory back to the chart’s default, which is on the volume.");
         }
     }

@@ -14,7 +14,7 @@ use crate::change::route::ChangeRoute;
 use crate::draw::rollout::RolloutLanes;
 use crate::simulator::setup::shape::switch_name;
 use crate::simulator::share::{Permalink, RunLink};
-use crate::whatif::notes::{markdown_table, text};
+use crate::whatif::notes::{SKIPPED_WAITS, markdown_table, text};
 use crate::whatif::{ChartUnit, WhatIfQuery};
 
 pub(super) fn rows(comparison: &Comparison, query: &WhatIfQuery) -> Markup {
@@ -116,11 +116,7 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
     } else {
         ""
     };
-    spec.about = join_sentences([
-        outcome,
-        copy,
-        "Long waits are skipped: log lines age, but the clock doesn’t count that time.",
-    ]);
+    spec.about = join_sentences([outcome, copy, SKIPPED_WAITS]);
     Some(Permalink::without_instant(&RunLink::new(spec).to_long_query_string()?))
 }
 

@@ -303,9 +303,7 @@ impl RestartPlan {
 
     fn new(query: &WhatIfQuery, shape: ClusterShape, pace: &str) -> Self {
         let shape = shape.deployed();
-        let usual_mode = if shape.ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
-        let mode = query.choice_index("mode").checked_sub(1).map_or(usual_mode, |index| Mode::ALL[index]);
-        let mut cluster = ClusterModel::new(shape, mode).cluster();
+        let mut cluster = ClusterModel::new(shape, query.mode(shape)).cluster();
         let replay_secs = if shape.has_volumes { query.number_value("wal_replay") as u64 } else { 0 };
         let options = &mut cluster.options;
         options.ingester.wal_replay = GoDuration::secs(replay_secs);

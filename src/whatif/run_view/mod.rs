@@ -10,6 +10,7 @@ use lanes::{Bar, render_lane};
 use maud::{Markup, html};
 
 use super::WhatIfQuery;
+use super::notes::SKIPPED_WAITS;
 use crate::change::event::Event;
 use crate::change::judge::JudgedEvent;
 use crate::simulator::share::{Permalink, RunLink};
@@ -26,8 +27,7 @@ impl<'a> RunView<'a> {
         let mut spec = judged.recorded.run.spec.clone();
         title.clone_into(&mut spec.title);
         if !judged.recorded.lanes.skips.is_empty() {
-            spec.about =
-                "Long waits are skipped: log lines age, but the clock doesn’t count that time.".into();
+            spec.about = SKIPPED_WAITS.into();
         }
         let link = Permalink::without_instant(&RunLink::new(spec).to_long_query_string().unwrap_or_default());
         Self { judged, axis: Axis::of(&judged.recorded.lanes), link }

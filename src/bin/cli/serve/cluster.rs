@@ -216,7 +216,7 @@ impl Cluster {
 fn late_observation() -> Vec<(String, String)> {
     let mut sample = TrafficSample::default();
     sample.add_unread("Loki", Endpoint::METRICS.path(), &Failure::Timeout(OBSERVATION_MAX_AGE).to_string());
-    Vec::from_iter(sample.to_file())
+    sample.to_file().into_iter().collect()
 }
 
 fn relay_path(pod: &LokiPod) -> String {

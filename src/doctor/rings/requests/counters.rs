@@ -78,7 +78,7 @@ fn unread<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let step = Step::in_words("Request it yourself to see why. If it is only slow, raise --timeout");
     Some(Diagnostic::new(Kind::Unread, Verdict::CantTell, step).about(&names).describe(move |text| {
         let paths: BTreeSet<_> = unread.iter().map(|it| &it.path).collect();
-        let paths = format_list(&Vec::from_iter(paths));
+        let paths = format_list(&paths.into_iter().collect::<Vec<_>>());
         let names = format_names(&names);
         text.state(neutralize_commands(&format!("{paths} of {names} couldn’t be read: {}.", first.reason)));
         text.explain("A ring can look healthy while pushes, queries or flushes fail.");
