@@ -150,6 +150,8 @@ fn render_question(table: &Table) -> Markup {
                     button type="button" name=(question.setting) value=(outcome.value) { (capitalize(&describe_setting(question.setting, &outcome.value))) }
                 }
             }
+        } @else if !table.untried.is_empty() {
+            span { "Some facts are unknown, and not all of their values were tried." }
         } @else {
             span { "Some facts are unknown, but none of them changes a cell by itself." }
         }

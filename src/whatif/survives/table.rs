@@ -17,6 +17,8 @@ pub(super) type Outcomes = [Option<Outcome>; ROW_COUNT];
 pub(super) struct Table {
     /// The first is the cluster as it was given.
     pub(super) variants: Vec<Variant>,
+    /// Unknown settings that may have a value for which there is no variant.
+    pub(super) untried: Vec<&'static str>,
     /// The rows that are done, each with an outcome for each variant.
     pub(super) rows: Vec<Vec<Option<Outcome>>>,
 }
@@ -85,9 +87,14 @@ impl Table {
         unknown.retain(|(name, _)| *name != "unready_pods" || query.model().has_ingesters_behind_service());
 
         let mut variants = vec![Variant::new(query.clone(), None)];
+        let mut untried = Vec::new();
         for (name, mut candidates) in unknown {
             if candidates.is_empty() && matches!(name, "replication_factor" | "zones") {
                 candidates = vec!["1".into(), "3".into()];
+            }
+            // No event reaches the stream limit.
+            if candidates.is_empty() && name != "stream_limit" {
+                untried.push(name);
             }
             for value in candidates {
                 let variant = Variant::new(query.with(&[(name, &value)]), Some(name));
@@ -97,8 +104,10 @@ impl Table {
                 }
             }
         }
+        untried.extend(variants.iter().skip(MAX_VARIANTS).filter_map(|variant| variant.setting));
+        untried.dedup();
         variants.truncate(MAX_VARIANTS);
-        Self { variants, rows: Vec::new() }
+        Self { variants, untried, rows: Vec::new() }
     }
 
     pub(super) fn given(&self) -> &Variant {

@@ -172,6 +172,21 @@ fn an_unknown_fact_that_changes_no_cell_is_not_asked_for() {
 }
 
 #[test]
+fn an_unknown_fact_without_values_to_try_is_named() {
+    let text = report(&format!("{ONE_POD}&storage=filesystem&facts=heartbeat_timeout:")).to_markdown();
+
+    assert!(text.starts_with("**Assuming a heartbeat timeout of 60"), "{text}");
+    assert!(text.contains("without trying every alternative: a heartbeat timeout"), "{text}");
+}
+
+#[test]
+fn unknown_facts_for_which_the_table_has_no_room_count_as_untried() {
+    let facts = "ingesters:4:5:6,replication_factor:1:2,heartbeat_timeout:30:90,volumes:on:off";
+
+    assert_eq!(Table::new(&query(&format!("facts={facts}"))).untried, ["volumes", "unready_pods"]);
+}
+
+#[test]
 fn a_cluster_that_already_fails_gets_no_table() {
     let text = report("mode=single-binary&ingesters=1").to_markdown();
 

@@ -1,7 +1,7 @@
 //! The headline above the table: the worst that an everyday event does.
 
 use super::table::{Outcomes, Table, Variant};
-use crate::base::text::{is_or_are, join_sentences, plural_without_separators as plural};
+use crate::base::text::{format_list, is_or_are, join_sentences, plural_without_separators as plural};
 use crate::change::judge::ClusterModel;
 use crate::change::outcome::{LineOutcome, Outcome};
 use crate::cluster::facts::Mode;
@@ -125,8 +125,8 @@ impl Table {
         let verdict = Verdict::of(self.outcomes(worst));
         let other = (0..self.variants.len()).find(|index| Verdict::of(self.outcomes(*index)) != verdict);
         let mut condition = query.caveat_condition().to_owned();
-        if let Some(name) =
-            other.and_then(|index| self.variants[index].setting.or(self.variants[worst].setting))
+        let deciding = other.and_then(|index| self.variants[index].setting.or(self.variants[worst].setting));
+        if let Some(name) = deciding.or(self.untried.first().copied())
             && condition.is_empty()
         {
             condition = format!("Assuming {}: ", describe_setting(name, query.text_value(name)));
@@ -152,6 +152,11 @@ impl Table {
     pub(super) fn describe_limits(&self) -> String {
         let Variant { model, ref query, .. } = *self.given();
         let mut sentences = Vec::new();
+        if !self.untried.is_empty() {
+            let values: Vec<_> =
+                self.untried.iter().map(|name| describe_setting(name, query.text_value(name))).collect();
+            sentences.push(format!("Assumed, without trying every alternative: {}.", format_list(&values)));
+        }
         if model.shape.ingesters > 1 {
             sentences.push("Each ingester has a node of its own.".to_owned());
         }
