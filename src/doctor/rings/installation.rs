@@ -192,7 +192,7 @@ pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diag
     }
     let step = Step::in_words("Check again in a minute, or once all {pods} are ready");
     Some(Diagnostic::new(Kind::JustStarted, Verdict::Wait, step).describe(move |text| {
-        text.state(format!("The cluster started {age_secs} s ago, and its pods are still joining."));
+        text.state(format!("All ingesters started in the last {age_secs} s, and pods are still joining."));
         text.state("Requests may fail until they are ready.");
         text.explain("The name in the join list may not resolve until a first pod is ready.");
     }))
