@@ -15,6 +15,8 @@ mod pods;
 mod referee;
 mod routes;
 mod storage;
+#[path = "../../src/sweep.rs"]
+mod sweep;
 
 use std::ffi::{OsStr, OsString};
 use std::process::Command;

@@ -16,12 +16,12 @@ use super::values::{Rendered, Values};
 use crate::client::agent;
 use crate::plain::processes::Processes;
 use crate::routes::numbered_lines::{STREAM_COUNT, numbers_in, push_body};
-use crate::{harness, wait, wait_until};
+use crate::{harness, sweep, wait, wait_until};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 const RESYNC: GoDuration = GoDuration::secs(50);
 /// Loki can lose lines if it restarts after a flush, before a checkpoint has ended. A route's 25 minutes hold five
-/// checkpoints, so the shorter waits here get about as many.
+/// checkpoints, so the shorter waits here get about as many. A full sweep keeps the waits and Loki's defaults.
 const CHECKPOINT_FLAG: &str = "-ingester.checkpoint-duration=45s";
 const MAX_PODS: usize = 3;
 /// Without containers, a command for a pod runs on the host.
@@ -55,7 +55,7 @@ impl Release {
         processes.variables = vec![
             ("S3", bucket.endpoint.clone()),
             ("FIRST_IP", processes.ip(0)),
-            ("RESYNC", RESYNC.to_string()),
+            ("RESYNC", sweep::size(RESYNC, IndexIntervals::default().resync_interval).to_string()),
         ];
         let midnight = unix_time().as_secs() / DAY.as_secs() * DAY.as_secs();
         let mut release = Self {
@@ -106,7 +106,7 @@ impl Release {
                     self.push(STREAM_COUNT / 2);
                 }
                 StageEnd::Elapsed(time) | StageEnd::Waited(time) => {
-                    self.push_for(time.min(time_until_indexed()))
+                    self.push_for(sweep::size(time.min(time_until_indexed()), time))
                 }
             }
         }
@@ -162,7 +162,8 @@ impl Release {
 
         let joins: Vec<_> =
             (1..MAX_PODS).map(|pod| format!("-memberlist.join={}", self.processes.ip(pod))).collect();
-        let flags: Vec<_> = joins.iter().map(String::as_str).chain([CHECKPOINT_FLAG]).collect();
+        let flags: Vec<_> =
+            joins.iter().map(String::as_str).chain(sweep::size(Some(CHECKPOINT_FLAG), None)).collect();
         self.processes.spawn(index, &flags);
     }
 
