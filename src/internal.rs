@@ -11,7 +11,7 @@ pub use crate::change::route::ChangeRoute;
 pub use crate::change::route::step::RouteTimers;
 pub use crate::change::stage::{Stage, StageEnd};
 pub use crate::cluster::access::served_configs::{CONFIGS_PATH, ServedConfigs, UnreadConfig};
-pub use crate::cluster::counters::CounterWatch;
+pub use crate::cluster::counters::{CounterWatch, FLUSH_RETRY_WINDOW};
 pub use crate::cluster::facts::{ClusterFacts, LineHarm};
 pub use crate::cluster::follow::answer::ServedCluster;
 pub use crate::cluster::services::{HttpService, PodSelection};

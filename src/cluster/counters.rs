@@ -15,6 +15,8 @@ const MAX_DELAY: Duration = Duration::from_secs(30);
 const MAX_QUEUE_PAUSE: Duration = Duration::from_secs(10);
 /// By default, Loki waits up to this long before it repeats a failed flush.
 const MAX_FLUSH_BACKOFF: Duration = Duration::from_secs(60);
+/// A flush that still fails does so again within this time: the backoff, and the wait for Loki's next sweep.
+pub const FLUSH_RETRY_WINDOW: Duration = Duration::from_secs(120);
 
 #[derive(Debug, Clone, Copy)]
 struct Reading {
@@ -22,6 +24,7 @@ struct Reading {
     process_start: u64,
     requests: Option<[RequestCounts; 2]>,
     flushes: RequestCounts,
+    /// Flushes that wait or are under way.
     queue_length: u64,
 }
 
@@ -34,9 +37,11 @@ impl Reading {
             flushes: RequestCounts::default(),
             queue_length: 0,
         };
+        let mut attempts = 0_u64;
         for line in metrics.lines() {
             let sum = match line.split(['{', ' ']).next().unwrap_or_default() {
                 "process_start_time_seconds" => &mut reading.process_start,
+                "loki_ingester_chunks_flush_requests_total" => &mut attempts,
                 "loki_ingester_chunks_flushed_total" => &mut reading.flushes.succeeded,
                 "loki_ingester_chunks_flush_failures_total" => &mut reading.flushes.failed,
                 "loki_ingester_flush_queue_length" | "cortex_ingester_flush_queue_length" => {
@@ -46,6 +51,11 @@ impl Reading {
             };
             *sum = sum.saturating_add(metric_value(line).unwrap_or(0));
         }
+
+        // A flush that hangs has left Loki's queue, which a few streams never fill.
+        let unfinished =
+            attempts.saturating_sub(reading.flushes.succeeded).saturating_sub(reading.flushes.failed);
+        reading.queue_length = reading.queue_length.saturating_add(unfinished);
         reading
     }
 
@@ -58,6 +68,7 @@ impl Reading {
 pub struct CounterWatch {
     /// The oldest first.
     readings: VecDeque<Reading>,
+    started_at: Option<WallTime>,
     /// Since when flushes have been waiting without any progress.
     queue_paused_at: Option<WallTime>,
     flush_failed_at: Option<WallTime>,
@@ -73,7 +84,7 @@ impl CounterWatch {
         };
         match self.readings.back().copied().filter(is_continued) {
             Some(last) => self.follow_flushes(&last, &new),
-            None => *self = Self::default(),
+            None => *self = Self { started_at: Some(now), ..Self::default() },
         }
 
         self.readings.push_back(new);
@@ -98,7 +109,7 @@ impl CounterWatch {
     }
 
     /// `None` if nothing speaks against the flushes. No counter moves between two attempts, so only a flush that
-    /// works ends a failure.
+    /// works ends a failure that was seen.
     fn flush_state(&self) -> Option<FlushState> {
         let last = self.readings.back()?;
         let has_ever_failed = last.flushes.failed > 0;
@@ -106,12 +117,13 @@ impl CounterWatch {
         let is_retrying = self
             .flush_failed_at
             .is_some_and(|at| self.flushed_at < Some(at) || last.time_since(at) < MAX_FLUSH_BACKOFF);
+        let may_retry = self.started_at.is_some_and(|at| last.time_since(at) < FLUSH_RETRY_WINDOW);
 
         if is_retrying || has_ever_failed && (is_stuck || last.flushes.succeeded == 0) {
             Some(FlushState::Failing)
         } else if is_stuck {
             Some(FlushState::Stuck)
-        } else if has_ever_failed && self.flushed_at.is_none() {
+        } else if has_ever_failed && may_retry && self.flushed_at.is_none() {
             Some(FlushState::FailedEarlier)
         } else {
             None

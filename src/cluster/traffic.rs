@@ -144,6 +144,18 @@ impl TrafficSample {
         self.unread.push(UnreadEndpoint { process: process.to_owned(), path: path.to_owned(), reason });
     }
 
+    /// Whether the counters leave open if a process's flushes still fail.
+    pub fn has_old_flush_failures(&self, process: &str) -> bool {
+        self.flushes.get(process) == Some(&FlushState::FailedEarlier)
+    }
+
+    /// `log` is all that the process wrote within the last `FLUSH_RETRY_WINDOW`. Loki logs each attempt that fails.
+    pub fn settle_old_flush_failures(&mut self, process: &str, log: &str) {
+        if self.has_old_flush_failures(process) && !log.contains("failed to flush") {
+            self.flushes.remove(process);
+        }
+    }
+
     /// Its name and its text, unless it is empty.
     pub fn to_file(&self) -> Option<(String, String)> {
         let text = serde_json::to_string(self).ok()?;

@@ -1,6 +1,6 @@
 //! Holds what `check` prints against what the client meets, and runs the commands that it prints.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::io::{self, Write as _};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,6 +17,8 @@ pub(crate) struct Referee {
     /// Gets the output, the truth and the archive of each check.
     pub(crate) folder: PathBuf,
     pub(crate) client: Arc<Client>,
+    /// The client can't see that, so the test says it.
+    pub(crate) do_flushes_fail: Cell<bool>,
     mistakes: RefCell<Vec<String>>,
 }
 
@@ -27,7 +29,7 @@ pub(crate) struct Report {
     /// Everything below the label.
     pub(crate) text: String,
     has_passed: bool,
-    /// Whether all of the client's requests succeeded.
+    /// Whether all of the client's requests succeeded, and flushes can.
     pub(crate) works: bool,
 }
 
@@ -37,7 +39,12 @@ impl Referee {
         harness::start();
         let folder = harness::file(name);
         fs::create_dir(&folder).unwrap();
-        Self { folder, client: Client::start(), mistakes: RefCell::default() }
+        Self {
+            folder,
+            client: Client::start(),
+            do_flushes_fail: Cell::new(false),
+            mistakes: RefCell::default(),
+        }
     }
 
     pub(crate) fn check(&self, situation: &str, arguments: &str) -> Report {
@@ -58,7 +65,7 @@ impl Referee {
             verdict: label.as_str().to_owned(),
             text: stdout[label.end()..].trim().to_owned(),
             has_passed: output.status.success(),
-            works: truth.keys().all(|(_, result)| result.is_ok()),
+            works: !self.do_flushes_fail.get() && truth.keys().all(|(_, result)| result.is_ok()),
         };
         let (name, headline) =
             (self.folder.file_name().unwrap().display(), report.text.lines().next().unwrap());

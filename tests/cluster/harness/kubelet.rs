@@ -5,9 +5,10 @@ use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 use std::{fs, thread};
 
+use ringside::base::time::WallTime;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
@@ -38,9 +39,16 @@ pub(crate) fn log_file(container_path: &str, is_previous: bool) -> PathBuf {
     file(container_path).with_extension(if is_previous { "previous.log" } else { "log" })
 }
 
-fn read_log(container_path: &str, is_previous: bool) -> ContainerLog {
+fn age_secs(line: &str) -> Option<u64> {
+    let time = line.split(' ').find_map(|field| field.strip_prefix("ts="))?;
+    let unix_secs = WallTime::parse_rfc3339(time).ok()?.unix_secs();
+    Some(UNIX_EPOCH.elapsed().unwrap().as_secs().saturating_sub_signed(unix_secs))
+}
+
+fn read_log(container_path: &str, is_previous: bool, max_age_secs: u64) -> ContainerLog {
     let text = fs::read_to_string(log_file(container_path, is_previous));
-    let lines = text.iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
+    let lines = text.iter().flat_map(|text| text.lines());
+    let lines = lines.filter(|line| age_secs(line) <= Some(max_age_secs)).map(str::to_owned).collect();
     ContainerLog { lines, has_restarted: text.is_ok(), latency: Duration::ZERO }
 }
 
@@ -91,8 +99,9 @@ fn respond(target: &str) -> (&'static str, String) {
     let parameters: BTreeMap<_, _> = query.split('&').filter_map(|pair| pair.split_once('=')).collect();
     let (path, is_previous) =
         (path.trim_start_matches("/containerLogs/"), parameters.contains_key("previous"));
+    let max_age_secs = parameters.get("sinceSeconds").map_or(u64::MAX, |secs| secs.parse().unwrap());
     let simulated = LOGS.lock().unwrap().get(path).cloned();
-    let log = simulated.unwrap_or_else(|| read_log(path, is_previous));
+    let log = simulated.unwrap_or_else(|| read_log(path, is_previous, max_age_secs));
     thread::sleep(log.latency);
     if is_previous && !log.has_restarted {
         return ("400 Bad Request", "previous terminated container not found".to_owned());

@@ -46,8 +46,12 @@ fn the_storage_takes_no_chunks() {
         agent().post(format!("http://{}:3100/flush", pod.ip)).send_empty().unwrap();
     });
     wait(45);
-    loki.diagnose("fault", &["flush"]);
+    loki.referee.do_flushes_fail.set(true);
+    loki.diagnose("fault", &["flush", "Don’t restart"]);
     fs::remove_file(tenant).unwrap();
+    // The next attempt can be a minute away.
+    wait(60);
+    loki.referee.do_flushes_fail.set(false);
     loki.expect_recovery("repaired");
 }
 

@@ -14,6 +14,19 @@ fn a_fresh_install_with_one_backend_becomes_healthy_by_itself() {
 }
 
 #[test]
+fn a_clean_rollout_is_no_reason_to_act() {
+    let loki = Loki::start("rollout", &SIMPLE_SCALABLE);
+    // Otherwise, pushes to the restarting pod fail.
+    loki.kubectl(r#"patch service loki-write --patch {"spec":{"publishNotReadyAddresses":false}}"#);
+    loki.expect_recovery("before");
+    loki.roll_out("statefulset/loki-write", &[]);
+    for round in 1..=20 {
+        assert_ne!(loki.check(&format!("rolling {round}")).verdict, "ACT NOW");
+    }
+    loki.expect_recovery("after");
+}
+
+#[test]
 fn queries_fail_without_a_backend_and_without_read_pods() {
     let loki = Loki::start("missing", &SIMPLE_SCALABLE);
     for (workload, component) in

@@ -7,6 +7,7 @@ use kube::client::{AuthError, Body};
 use ringside::base::query;
 use ringside::base::text::ellipsize;
 use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use ringside::internal::FLUSH_RETRY_WINDOW;
 use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -49,6 +50,8 @@ pub(super) enum Listing {
 pub(super) enum LogRange {
     /// The last `RECENT_SECS` of a running container.
     Recent,
+    /// The last `FLUSH_RETRY_WINDOW` of a running container.
+    FlushRetries,
     /// The last lines of a container that isn't running.
     End,
     /// The last lines before a container's restart.
@@ -57,6 +60,7 @@ pub(super) enum LogRange {
 
 /// How far back logs and events are read.
 pub(super) const RECENT_SECS: i64 = 15 * 60;
+pub(super) const MAX_LOG_LINES: usize = 2_000;
 
 #[derive(Clone, Copy)]
 pub(super) enum Request<'r> {
@@ -96,7 +100,10 @@ impl Request<'_> {
             Self::ConfigMap { namespace, name } => folder(namespace, "configmaps", name)? + name,
             Self::Log { pod, range } => {
                 let range = match range {
-                    LogRange::Recent => format!("sinceSeconds={RECENT_SECS}&tailLines=2000"),
+                    LogRange::Recent => format!("sinceSeconds={RECENT_SECS}&tailLines={MAX_LOG_LINES}"),
+                    LogRange::FlushRetries => {
+                        format!("sinceSeconds={}&tailLines={MAX_LOG_LINES}", FLUSH_RETRY_WINDOW.as_secs())
+                    }
                     LogRange::End => "tailLines=200".to_owned(),
                     LogRange::Previous => "previous=true&tailLines=200".to_owned(),
                 };

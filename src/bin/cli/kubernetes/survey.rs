@@ -7,9 +7,10 @@ use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
 use ringside::doctor::config::{FLAGS_COMMENT, examine, mask_config};
+use ringside::internal::TrafficSample;
 use serde_json::Value;
 
-use super::client::{Client, Listing, LogRange, RECENT_SECS, Request};
+use super::client::{Client, Listing, LogRange, MAX_LOG_LINES, RECENT_SECS, Request};
 use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
@@ -110,8 +111,9 @@ impl Survey {
                 pod.excuse_closed_port(budget.retry(|| client.proxy(pod, Endpoint::METRICS, "")).await)
             });
             let configs = read_configs(client, budget, &mut located, &processes);
-            let results = tokio::join!(logs, configs, traffic);
-            (located, processes, results)
+            let (logs, configs, mut traffic) = tokio::join!(logs, configs, traffic);
+            settle_old_flush_failures(client, budget, &serving, &mut traffic).await;
+            (located, processes, (logs, configs, traffic.to_file()))
         };
         let (stateful_sets, services, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
             installation.stateful_sets(client, budget),
@@ -130,6 +132,26 @@ impl Survey {
             configs,
             logs,
             traffic_file,
+        }
+    }
+}
+
+/// A counter keeps a failure until the pod restarts, and a quiet ingester rarely flushes during a check.
+async fn settle_old_flush_failures(
+    client: &Client,
+    budget: &Budget,
+    pods: &[LokiPod],
+    traffic: &mut TrafficSample,
+) {
+    let in_doubt = pods.iter().filter(|pod| traffic.has_old_flush_failures(&pod.name));
+    let logs = join_all(in_doubt.take(MAX_LOGS).map(|pod| async move {
+        (pod, budget.retry(|| client.get(Request::Log { pod, range: LogRange::FlushRetries })).await)
+    }));
+    for (pod, result) in logs.await {
+        if let Ok(log) = response_text(result)
+            && log.lines().count() < MAX_LOG_LINES
+        {
+            traffic.settle_old_flush_failures(&pod.name, &log);
         }
     }
 }

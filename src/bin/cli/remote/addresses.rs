@@ -64,7 +64,7 @@ impl Addresses {
             config_check,
         ];
         Snapshot {
-            files: files.chain(configs).chain(traffic).collect(),
+            files: files.chain(configs).chain(traffic.to_file()).collect(),
             // Without any response, the other lines would only repeat the first.
             checks: checks.into_iter().flatten().take(if has_response { usize::MAX } else { 1 }).collect(),
             obstacle: find_obstacle(&processes),

@@ -29,14 +29,13 @@ impl TrafficReader {
         Self { watches: BTreeMap::new(), max_readings: 2 }
     }
 
-    /// Returns the name and the text of a file for the diagnosis, unless there is nothing to say. It also names
-    /// what timed out among the `earlier` requests.
+    /// The sample also names what timed out among the `earlier` requests.
     pub(crate) async fn read<'a, P: Copy>(
         &mut self,
         processes: impl Iterator<Item = (&'a str, P)>,
         earlier: &[ProcessResponses],
         get_metrics: impl AsyncFn(P) -> Result<Response, Failure>,
-    ) -> Option<(String, String)> {
+    ) -> TrafficSample {
         let max_readings = self.max_readings;
         let follow = async |name, process, mut watch: CounterWatch| {
             for count in 1..=max_readings {
@@ -66,7 +65,7 @@ impl TrafficReader {
             self.watches.insert(name.to_owned(), watch);
         }
         add_timeouts(&mut sample, earlier);
-        sample.to_file()
+        sample
     }
 }
 

@@ -144,7 +144,7 @@ impl Cluster {
                 process.has_read(ring).then(|| (pod.name.clone(), process.transcript()))
             }));
             let (traffic, rings) = tokio::join!(traffic, rings);
-            let files = rings.into_iter().flatten().chain(traffic).collect();
+            let files = rings.into_iter().flatten().chain(traffic.to_file()).collect();
             self.observation.send_replace(Some((Instant::now(), files)));
             tokio::time::sleep(PODS_MAX_AGE).await;
         }

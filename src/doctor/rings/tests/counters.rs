@@ -105,7 +105,7 @@ fn between_two_attempts_the_queue_shows_that_flushes_fail() {
 }
 
 #[test]
-fn old_failures_are_only_over_once_a_flush_is_seen_to_work() {
+fn in_a_short_check_old_failures_are_only_over_once_a_flush_is_seen_to_work() {
     for (readings, expected) in [
         ([0, 0, 0].map(|queued| flushes(9, 4, queued)), (Verdict::CantTell, "flushes")),
         ([8, 5, 2].map(|queued| flushes(9, 4, queued)), (Verdict::CantTell, "flushes")),
@@ -113,6 +113,34 @@ fn old_failures_are_only_over_once_a_flush_is_seen_to_work() {
         ([9, 20, 30].map(|flushed| flushes(flushed, 4, 8)), (Verdict::Healthy, "service")),
     ] {
         assert_eq!(outcome(&diagnose_readings(&readings)), expected);
+    }
+}
+
+#[test]
+fn old_failures_are_over_after_two_minutes_without_a_retry() {
+    let readings = vec![flushes(9, 4, 0); 25];
+    assert_eq!(diagnose_readings(&readings[1..]).verdict, Verdict::CantTell);
+    assert_eq!(diagnose_readings(&readings).verdict, Verdict::Healthy);
+}
+
+#[test]
+fn a_quiet_log_settles_old_failures_but_not_new_ones() {
+    for (failed, log, expected) in [
+        (4, "level=info msg=\"uploading tables\"", Verdict::Healthy),
+        (4, "level=error msg=\"failed to flush\" retries=3", Verdict::CantTell),
+        (8, "", Verdict::Act),
+    ] {
+        let mut sample = sample(&watch(&[flushes(9, 4, 0), flushes(9, failed, 0)]));
+        sample.settle_old_flush_failures("loki-1", log);
+        assert_eq!(diagnose(healthy_pods(), &sample).verdict, expected, "{log}");
+    }
+}
+
+#[test]
+fn a_flush_that_hangs_counts_although_the_queue_is_empty() {
+    for (attempts, expected) in [(9, Verdict::Healthy), (10, Verdict::CantTell)] {
+        let metrics = format!("{}loki_ingester_chunks_flush_requests_total {attempts}", flushes(9, 0, 0));
+        assert_eq!(diagnose_readings(&vec![metrics; 3]).verdict, expected);
     }
 }
 
