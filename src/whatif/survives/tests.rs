@@ -173,7 +173,7 @@ fn an_unknown_fact_that_changes_no_cell_is_not_asked_for() {
 
 #[test]
 fn an_unknown_fact_without_values_to_try_is_named() {
-    let text = report(&format!("{ONE_POD}&storage=filesystem&facts=heartbeat_timeout:")).to_markdown();
+    let text = report(&format!("{ONE_POD}&storage=filesystem&facts=heartbeat_timeout%3A")).to_markdown();
 
     assert!(text.starts_with("**Assuming a heartbeat timeout of 60"), "{text}");
     assert!(text.contains("without trying every alternative: a heartbeat timeout"), "{text}");
