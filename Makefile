@@ -70,7 +70,7 @@ help: ## This list
 
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change; PAGE=simulator only rebuilds that module
 	$(if $(filter-out $(MODULE_NAMES),$(PAGE))$(word 2,$(PAGE)),$(error PAGE must be one of: $(MODULE_NAMES). My cluster is `web`))
-	@test -d target/quick || echo 'On 2 cores, the first build takes up to 9 minutes for Simulate, and 13 for the whole site.'
+	@test -d target/quick || echo 'On 2 cores, the first build takes 8 to 10 minutes for Simulate, and 11 to 15 for the whole site.'
 	@$(PARALLEL) quick-modules trunk wasm-bindgen
 	@cargo fetch --quiet --locked
 	@rm -rf target/served
