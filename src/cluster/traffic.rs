@@ -151,7 +151,9 @@ impl TrafficSample {
 
     /// `log` is all that the process wrote within the last `FLUSH_RETRY_WINDOW`. Loki logs each attempt that fails.
     pub fn settle_old_flush_failures(&mut self, process: &str, log: &str) {
-        if self.has_old_flush_failures(process) && !log.contains("failed to flush") {
+        // A kubelet that can't read a log ends the response with its own error, and status 200.
+        let is_whole = log.lines().last().is_none_or(|line| line.contains("level"));
+        if self.has_old_flush_failures(process) && is_whole && !log.contains("failed to flush") {
             self.flushes.remove(process);
         }
     }

@@ -128,6 +128,8 @@ fn a_quiet_log_settles_old_failures_but_not_new_ones() {
     for (failed, log, expected) in [
         (4, "level=info msg=\"uploading tables\"", Verdict::Healthy),
         (4, "level=error msg=\"failed to flush\" retries=3", Verdict::CantTell),
+        (4, "unable to retrieve container logs for containerd://4f2a", Verdict::CantTell),
+        (4, "", Verdict::Healthy),
         (8, "", Verdict::Act),
     ] {
         let mut sample = sample(&watch(&[flushes(9, 4, 0), flushes(9, failed, 0)]));
