@@ -133,16 +133,10 @@ clean: ## Delete what was built, but keep the tools
 # Long sweeps over seeds and scenarios take a `sample`, or are `full`.
 SWEEPS ?= $(if $(filter test-all screenshots,$(MAKECMDGOALS)),full,sample)
 export RINGSIDE_SWEEPS ?= $(SWEEPS)
-# Each commit takes another sample; without git, it is the first. Tests read this as they run, so nothing is rebuilt.
-ifndef SWEEP_OFFSET
-SWEEP_OFFSET := $(or $(RINGSIDE_SWEEP_OFFSET),$(shell commit=$$(git rev-parse --verify --quiet HEAD 2>/dev/null); echo $$((16#0$${commit:0:6}))))
-endif
-export RINGSIDE_SWEEP_OFFSET := $(SWEEP_OFFSET)
 
 ONLY_ARGS = --lib --bins --test cli -- '$(ONLY)'
 
 test: rust ## Tests of the engine, the library, the command line and the site generator; needs nothing but Rust; ONLY=whatif only runs the unit and CLI tests with that word in their path
-	@$(if $(filter full,$(RINGSIDE_SWEEPS)),,echo 'Sweeps take the sample at offset $(SWEEP_OFFSET). To repeat it, set RINGSIDE_SWEEP_OFFSET=$(SWEEP_OFFSET).')
 ifdef ONLY
 	@cargo test --locked --quiet $(ONLY_ARGS) --list | grep ': test$$' >/dev/null || { echo 'No test has `$(ONLY)` in its path.' >&2; exit 1; }
 endif

@@ -244,7 +244,7 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
 #[test]
 fn the_cause_of_user_visible_failures_is_named() {
     let built_in = catalog::all().map(|scenario| (scenario, false));
-    let random = crate::sweep::fixed_seeds(DEFAULT_SEED_COUNT / 4, DEFAULT_SEED_COUNT)
+    let random = crate::sweep::seeds(DEFAULT_SEED_COUNT / 4, DEFAULT_SEED_COUNT)
         .map(|seed| (swarm::generate_scenario(seed), true));
     let results: Vec<_> = built_in
         .chain(random)

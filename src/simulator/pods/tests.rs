@@ -80,7 +80,7 @@ fn assert_cards_fit(picture: &PodsPicture, context: &str) {
 fn in_random_runs_the_ticks_and_crosses_equal_the_engines_record_of_the_request() {
     let mut painted_marks = BTreeSet::new();
     // In run 605, tokens change while no state does.
-    for seed in sweep::fixed_and_other_seeds(30, 300).into_iter().chain([605]) {
+    for seed in sweep::seeds(30, 300).chain([605]) {
         let spec = generate_run(seed);
         let mut simulation = spec.start().unwrap();
         // One watcher for the whole run, so that a trace that it keeps for too long is caught.

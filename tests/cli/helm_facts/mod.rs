@@ -35,7 +35,7 @@ fn every_fact_read_from_values_is_what_helm_renders_or_unknown() {
     let mut fact_count = 0;
     let mut mismatches = Vec::new();
 
-    for seed in sweep::fixed_seeds(SET_COUNT, SET_COUNT) {
+    for seed in sweep::seeds(SET_COUNT, SET_COUNT) {
         let chart = &charts[seed as usize % charts.len()];
         let case = format!("{} seed {seed}", chart.label());
         let (values, truth) = first_valid_set(chart, seed, &root.join(seed.to_string()));

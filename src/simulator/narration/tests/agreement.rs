@@ -136,7 +136,7 @@ fn assert_nothing_announced_has_happened(simulator: &Simulator, events: &[Event]
 #[test]
 fn status_lanes_events_and_copies_agree_with_the_engine_after_several_faults() {
     let mut levels = Vec::new();
-    for seed in sweep::fixed_and_other_seeds(12, 100) {
+    for seed in sweep::seeds(12, 100) {
         let mut prng = Prng::stream(seed, "faults", 0);
         let mut simulator = Simulator::from_spec(random_cluster(&mut prng)).unwrap();
         let mut forecast = Forecast::default();

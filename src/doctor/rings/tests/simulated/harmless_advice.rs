@@ -346,10 +346,10 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
     /// diagnosis can be checked.
     const MIN_CHECKED_INSTANTS: u32 = 100;
 
-    let seeds = sweep::fixed_seeds(4, FULL_SEED_COUNT);
+    let seeds = sweep::seeds(4, FULL_SEED_COUNT);
     let mut verdict_counts = BTreeMap::<(Verdict, &str), u32>::new();
     let (mut failures, mut skipped_seeds) = (Vec::new(), Vec::new());
-    for seed in sweep::fixed_and_other_seeds(4, FULL_SEED_COUNT) {
+    for seed in seeds.clone() {
         let has_network_faults = seed % 4 == 3;
         let scenario = random_scenario(seed, has_network_faults);
         let mut simulation = match Simulation::from_scenario(&scenario) {
@@ -370,7 +370,7 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
             let (full_diagnosis, new_failures) =
                 check_diagnoses_at(&mut simulation, &scenario, second, has_network_faults, &mut prng);
             failures.extend(new_failures.iter().map(|failure| format!("seed {seed}, {second} s, {failure}")));
-            if !has_network_faults && seeds.contains(&seed) {
+            if !has_network_faults {
                 *verdict_counts
                     .entry((
                         full_diagnosis.verdict,

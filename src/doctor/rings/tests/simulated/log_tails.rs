@@ -78,7 +78,7 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
     const COPY_DELAY_SECS: u64 = 8;
 
     let (mut failures, mut verdict_counts) = (Vec::new(), BTreeMap::<&str, u32>::new());
-    for seed in sweep::fixed_and_other_seeds(8, 40) {
+    for seed in sweep::seeds(8, 40) {
         let mut scenario = harmless_advice::random_scenario(seed, false);
         scenario.steps.clear();
         let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
