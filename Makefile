@@ -172,6 +172,7 @@ test-e2e: page browsers nginx caddy ## Tests of the built page in Chromium, Fire
 
 test-helm: toolchain charts ## Tests of `plan --chart` and of reading values, with the real Helm; CHARTS=FOLDER uses your unpacked charts; needs micromamba
 	cargo test --locked --quiet --test cli helm -- --ignored --nocapture
+	@$(MAKE) --no-print-directory check-charts
 
 test-traefik: toolchain .tools/traefik-$(TRAEFIK) ## The example for Traefik, with the real one; needs micromamba
 	cargo test --locked --quiet --test reach traefik -- --ignored
@@ -304,6 +305,9 @@ wasm-bindgen: .tools/wasm-bindgen-$(WASM_BINDGEN)
 charts: .tools/helm-$(HELM)
 	@$(if $(CHARTS),,scripts/pull-charts.sh .tools/charts \
 		$(addprefix $(GRAFANA_CHARTS_URL)/,$(GRAFANA_CHARTS)) $(addprefix $(COMMUNITY_CHARTS_URL)/,$(COMMUNITY_CHARTS)))
+
+check-charts:
+	@scripts/check-charts.sh '$(or $(CHARTS),.tools/charts)' $(GRAFANA_CHARTS) $(COMMUNITY_CHARTS)
 
 node:
 	@command -v npm >/dev/null || scripts/install.sh conda nodejs $(NODE) node npm npx

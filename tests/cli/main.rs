@@ -18,6 +18,8 @@ mod helm;
 mod helm_facts;
 #[cfg(unix)]
 mod install;
+#[cfg(unix)]
+mod missing_charts;
 mod nothing_changes;
 mod outages;
 mod pasted;
