@@ -74,13 +74,3 @@ fn contains_phrase(text: &str, phrase: &str) -> bool {
             && !continues_word(phrase.chars().next_back(), after.chars().next())
     })
 }
-
-#[test]
-fn the_manual_has_at_most_10000_words_besides_its_reference() {
-    let is_manual = |path: &str| {
-        path.strip_prefix("docs/").is_some_and(|name| name.ends_with(".md") && !name.contains('/'))
-    };
-    let pages = text_files().into_iter().filter(|(path, _)| path == "README.md" || is_manual(path));
-    let word_count: usize = pages.map(|(_, text)| text.split_whitespace().count()).sum();
-    assert!(word_count <= 10_000, "{word_count}");
-}

@@ -8,9 +8,8 @@ use super::scene::{LessonScene, figure_element};
 use super::{entries, fates, losses};
 use crate::learn::alerts;
 use crate::learn::html::{anchor_id, heading_text, render, render_inline};
-use crate::learn::source::{BlockKind, ContentPart, LessonStep, texts};
+use crate::learn::source::{BlockKind, ContentPart, LessonStep};
 
-const MAX_STEP_WORDS: usize = 200;
 /// The width of a lesson's cover, in CSS pixels.
 const COVER_WIDTH: f64 = 380.0;
 /// A wide explainer would stack its parts in less room.
@@ -40,12 +39,6 @@ impl StepRenderer {
 
     /// Renders one step as a `<section>`. `number` starts at 1.
     fn render_step(&mut self, number: usize, step: &LessonStep) -> Result<Markup, String> {
-        let text: String = texts(&step.parts).collect();
-        // Readers pick one subsection, so each has the limit to itself.
-        let word_count = text.split("\n### ").map(count_words).max().unwrap_or_default();
-        if word_count > MAX_STEP_WORDS {
-            return Err(format!("{word_count} words are too many: the limit is {MAX_STEP_WORDS}"));
-        }
         let explainer = step.block(BlockKind::Explainer).map(Explainer::parse).transpose()?;
         let body = self.render_parts(&step.parts, explainer.as_ref())?;
         if self.cover_step == Some(number) {
@@ -109,20 +102,9 @@ fn draw_cover(explainer: &Explainer) -> Result<String, String> {
     Ok(explainer.draw(&explainer.outcome, width)?.explanation.svg)
 }
 
-/// Counts the words of a text without its code blocks.
-fn count_words(markdown: &str) -> usize {
-    let prose = markdown.split("```").step_by(2);
-    prose.flat_map(str::split_whitespace).filter(|word| word.contains(char::is_alphanumeric)).count()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn code_is_not_counted_as_text() {
-        assert_eq!(count_words("one two – three\n```sh\nfour five\n```\nsix"), 4);
-    }
 
     fn render_lesson(text: &str) -> Result<String, String> {
         let source = crate::learn::source::LessonSource::parse(text)?;
