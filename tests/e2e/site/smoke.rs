@@ -1,5 +1,7 @@
 //! Smoke tests: the site starts, logs no errors, stays small, and contacts no other host.
 
+use std::fs;
+
 use serde_json::json;
 
 use super::screens::ROUTES;
@@ -37,30 +39,52 @@ fn site_contacts_no_other_host() {
     assert!(external.is_empty(), "{external:?}");
 }
 
-/// The bytes of a figure's module with Brotli and with gzip, as the manual gives them.
-fn published_figure_sizes() -> [u32; 2] {
-    let page = include_str!("../../../docs/benchmarks.md");
-    let row = page.lines().find_map(|line| line.strip_prefix("| a figure |")).unwrap();
-    let sizes: Vec<u32> = row.split_whitespace().filter_map(|word| word.parse().ok()).collect();
-    [sizes[0] * 1000, sizes[1] * 1000]
+/// The most that each WASM module may weigh, in kB with Brotli and with gzip. A change that passes a budget has to get
+/// smaller. Raising one is a decision of its own, made in an issue beforehand.
+const MODULE_BUDGETS: [(&str, u32, u32); 9] = [
+    ("explainer", 151, 179),
+    ("figure", 564, 701),
+    ("gossip", 548, 684),
+    ("plan", 849, 1_078),
+    ("runner", 397, 500),
+    ("simulator", 1_171, 1_503),
+    ("views", 723, 903),
+    ("web", 1_403, 1_805),
+    ("whatif", 873, 1_101),
+];
+
+#[test]
+fn every_module_stays_within_its_size_budget() {
+    let site = Site::start();
+    let files =
+        fs::read_dir(dist_dir()).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
+    let modules: Vec<_> = files.filter(|file| file.ends_with("_bg.wasm")).collect();
+    assert!(modules.len() >= MODULE_BUDGETS.len(), "{modules:?}");
+
+    let mut excesses = Vec::new();
+    for file in modules {
+        let name = file.split(['-', '_']).nth(1);
+        let budget = MODULE_BUDGETS.into_iter().find(|(module, ..)| name == Some(module));
+        let (_, brotli, gzip) = budget.unwrap_or_else(|| panic!("{file} has no budget"));
+        for (encoding, kilobytes) in [("br", brotli), ("gzip", gzip)] {
+            let size = site.transfer_size(&file, encoding);
+            if size > kilobytes * 1000 {
+                excesses.push(format!("{file}: {size} bytes with {encoding}, not {kilobytes} kB"));
+            }
+        }
+    }
+    assert!(excesses.is_empty(), "{excesses:#?}");
 }
 
 #[test]
-fn figure_and_home_page_stay_within_their_size_limits() {
+fn the_figures_loader_and_the_home_page_stay_within_their_size_limits() {
     let site = Site::start();
     // The limits are in bytes. Lower a limit if its file becomes much smaller.
-    let loader_script = fetch_text(&format!("{}ringside.js", site.address));
-    let wasm_path = loader_script.split('"').find(|text| text.ends_with("_bg.wasm")).unwrap();
-    let wasm_size = |encoding| site.transfer_size(wasm_path, encoding);
     assert!(
         site.transfer_size("ringside.js", "gzip") < 6_500,
         "{}",
         site.transfer_size("ringside.js", "gzip")
     );
-    for (encoding, published) in ["br", "gzip"].into_iter().zip(published_figure_sizes()) {
-        let size = wasm_size(encoding);
-        assert!(size <= published + published / 200, "docs/benchmarks.md must say {size} for {encoding}");
-    }
     let html = fetch_text(&site.address);
     let files = html.split('"').filter(|text| text.ends_with(".css") || text.ends_with("start.js"));
     let total_bytes = site.transfer_size("index.html", "gzip")
@@ -160,12 +184,12 @@ fn no_wasm_module_names_a_folder_of_the_machine_that_built_it() {
     let home = std::env::var("HOME").unwrap();
     let folders =
         [format!("{home}/.cargo"), format!("{home}/.rustup"), env!("CARGO_MANIFEST_DIR").to_owned()];
-    let files = std::fs::read_dir(dist_dir()).unwrap().map(|entry| entry.unwrap().path());
+    let files = fs::read_dir(dist_dir()).unwrap().map(|entry| entry.unwrap().path());
     let modules: Vec<_> =
         files.filter(|path| path.extension().is_some_and(|extension| extension == "wasm")).collect();
     assert!(!modules.is_empty());
     for module in modules {
-        let text = String::from_utf8_lossy(&std::fs::read(&module).unwrap()).into_owned();
+        let text = String::from_utf8_lossy(&fs::read(&module).unwrap()).into_owned();
         assert!(folders.iter().all(|folder| !text.contains(folder)), "{}", module.display());
     }
 }
