@@ -115,16 +115,11 @@ const quotes = (terms, { kind, title, fields: [titleTerms] }) => {
 };
 
 /**
- * The sentence with the most matches.
+ * The first paragraph. A later sentence may match better, but it may also be a fix that does harm without the
+ * condition that comes before it.
  * @param {string} text
- * @param {Set<string>} matches
  */
-const findExcerpt = (text, matches) => {
-  /** @param {string} sentence */
-  const count = (sentence) => new Set(toTerms(sentence).filter((term) => matches.has(term))).size;
-  const sentences = text.replace(/([.?]) /g, "$1\n").split("\n");
-  return sentences.reduce((best, sentence) => (count(sentence) > count(best) ? sentence : best));
-};
+const openingOf = (text) => text.split("\n", 1)[0];
 
 /**
  * A What if page is one answer, and several of them repeat a section.
@@ -155,5 +150,5 @@ export const rank = (index, text) => {
   const found = [...scores].sort((a, b) => b[1] - a[1]);
   const close = found.filter(([, score]) => score >= found[0][1] * MIN_RELATIVE_SCORE).map(([entry]) => entry);
   const distinct = close.filter((entry, place) => close.findIndex((other) => isSameAnswer(entry, other)) === place);
-  return distinct.slice(0, MAX_RESULTS).map((entry) => ({ ...entry, excerpt: findExcerpt(entry.text, matches), isMatch: (word) => matches.has(stem(word.toLowerCase())) }));
+  return distinct.slice(0, MAX_RESULTS).map((entry) => ({ ...entry, excerpt: openingOf(entry.text), isMatch: (word) => matches.has(stem(word.toLowerCase())) }));
 };

@@ -58,6 +58,21 @@ fn a_fragment_a_typo_or_a_whole_line_finds_its_page_first() {
 }
 
 #[test]
+fn a_preview_is_the_opening_of_its_section_and_never_a_fix_from_further_down() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
+    let script = "return (async () => {
+        const { buildIndex, rank } = await import(new URL('../ranking.js', location.href));
+        const index = buildIndex(await (await fetch('../learn/search.json')).json());
+        const results = arguments[0].flatMap((text) => rank(index, text));
+        return results.filter(({ text, excerpt }) => !text.startsWith(excerpt)).map(({ excerpt }) => excerpt);
+    })()";
+    let searches =
+        ["memberlist join members", "remove join_members", "inmemory replication factor 1", "forget"];
+    assert_eq!(page.eval(script, &[json!(searches)]), json!([]));
+}
+
+#[test]
 fn the_slash_key_and_enter_lead_from_any_page_to_the_fix() {
     let page = Page::open(&format!("{}learn/words.html", serve_as_static_host("/a/b")), Screen::DESKTOP);
     page.press("/");

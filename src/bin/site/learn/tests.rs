@@ -145,6 +145,20 @@ fn the_search_has_every_step_of_every_lesson() {
 }
 
 #[test]
+fn the_preview_of_an_error_page_says_what_the_message_means() {
+    let index = search::build_index(SITE.1.iter(), &SITE.0.gallery);
+    let items: Vec<[String; 5]> = serde_json::from_str(&index).unwrap();
+    let preview_of = |page: &str| {
+        let [.., text, _] = items.iter().find(|[_, address, ..]| address.ends_with(page)).unwrap();
+        text.lines().next().unwrap()
+    };
+    assert_eq!(
+        preview_of("errors/empty-ring.html").replace('’', "'"),
+        "This process doesn't know of any ingesters, so its pushes and queries fail."
+    );
+}
+
+#[test]
 fn the_sitemap_lists_only_pages() {
     let xml = render_sitemap(
         "https://x.example/",

@@ -14,7 +14,7 @@ use super::gallery::{GALLERY_FILE, Gallery};
 use super::glossary::GLOSSARY_FILE;
 use crate::questions;
 
-/// `address` is relative to `learn/`.
+/// `address` is relative to `learn/`. The first line of `text` is the preview.
 fn item(kind: &str, [title, address, subtitle, text]: [&str; 4]) -> Value {
     json!([title, address, subtitle, text.trim(), kind].map(|field| field.replace('`', "")))
 }
