@@ -96,3 +96,21 @@ fn escape_sequences_in_a_config_do_not_reach_the_terminal() {
     let output = run_config(&["-"], "memberlist:\n  \"a\\e[31mb\": 1\n");
     assert!(!stdout_text(&output).contains('\u{1b}'), "{}", stdout_text(&output));
 }
+
+#[test]
+fn the_advice_for_a_diff_reaches_the_terminal_although_patch_takes_the_output() {
+    let output = run_config(&[concat!(env!("CARGO_MANIFEST_DIR"), "/content/values.yaml")], "");
+    assert!(stdout_text(&output).contains("OnDelete\n"), "{}", stdout_text(&output));
+    let warnings = String::from_utf8(output.stderr).unwrap();
+    assert!(warnings.contains("Apply the operator’s custom resource definitions first"), "{warnings}");
+}
+
+#[test]
+fn each_diff_has_one_line_on_standard_error_and_nothing_else_has() {
+    let without_diff = fixture_path("shipped/local.yaml");
+    for (arguments, line_count) in [(&["-"][..], 1), (&["-", "--json"], 0), (&[&*without_diff], 0)] {
+        let input = if arguments[0] == "-" { MISSPELLED_CONFIG } else { "" };
+        let warnings = String::from_utf8(run_config(arguments, input).stderr).unwrap();
+        assert_eq!(warnings.lines().count(), line_count, "{arguments:?}: {warnings}");
+    }
+}

@@ -1,5 +1,6 @@
 //! `ringside config`: checks Loki configuration files and prints the findings and effective values.
 
+use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 
 use clap::Args;
@@ -8,7 +9,8 @@ use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;
 use ringside::doctor::config::{
-    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES, Severity, ValueOrigin,
+    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, Fix, MAX_BYTES, Severity,
+    ValueOrigin,
 };
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
@@ -20,7 +22,7 @@ use serde_json::Value as Json;
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::terminal::{format_table, json_line};
+use crate::terminal::{format_table, json_line, print_error};
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
 #[derive(Args)]
@@ -132,6 +134,9 @@ impl ConfigCommand {
         let text = if self.json {
             format_json(&files, &cross_file_findings).into()
         } else {
+            if !io::stdout().is_terminal() {
+                repeat_advice_for_diffs(&files);
+            }
             self.format_report(&files, &cross_file_findings, &errors)
         };
         Ok((text, outcome))
@@ -237,7 +242,7 @@ fn add_findings(document: &mut Document, subject: &str, name: &str, findings: &[
 }
 
 fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
-    let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix } = finding;
+    let ConfigFinding { rule, severity, line, what: summary, why: reason, advice, source, fix: _ } = finding;
     let location = match line {
         Some(line) => format!("{name}:{line} "),
         None if name.is_empty() => String::new(),
@@ -252,10 +257,27 @@ fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
     if let Some(scenario) = finding.scenario() {
         add_scenario(document, &row_prefix("try"), &scenario);
     }
-    // Users pipe the whole output into `patch`, so notes, which need no change, get no diff.
-    if let Some(fix) = fix.as_ref().filter(|_| verdict.needs_attention()) {
+    if let Some(fix) = shown_fix(finding) {
         document.blank_line();
         document.diff(fix.diff(name));
+    }
+}
+
+/// Users pipe the whole output into `patch`, so notes, which need no change, get no diff.
+fn shown_fix(finding: &ConfigFinding) -> Option<&Fix> {
+    if Verdict::from(finding.severity).needs_attention() { finding.fix.as_ref() } else { None }
+}
+
+/// `patch` drops the text around a diff, which may say what has to be done first, or when the diff doesn't apply.
+/// Standard error bypasses the pipe.
+fn repeat_advice_for_diffs(files: &[(String, ConfigReport)]) {
+    for (name, report) in files {
+        for finding in report.findings.iter().filter(|finding| shown_fix(finding).is_some()) {
+            let ConfigFinding { rule, what, advice, .. } = finding;
+            print_error(&format!(
+                "read this before you deploy the diff for {name} ({rule}): {what} {advice}"
+            ));
+        }
     }
 }
 
