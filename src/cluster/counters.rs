@@ -18,6 +18,9 @@ const MAX_FLUSH_BACKOFF: Duration = Duration::from_secs(60);
 /// A flush that still fails does so again within this time: the backoff, and the wait for Loki's next sweep.
 pub const FLUSH_RETRY_WINDOW: Duration = Duration::from_secs(120);
 
+const FLUSH_FAILURES: &str = "loki_ingester_chunks_flush_failures_total";
+const QUEUE_LENGTH: &str = "loki_ingester_flush_queue_length";
+
 #[derive(Debug, Clone, Copy)]
 struct Reading {
     at: WallTime,
@@ -26,6 +29,8 @@ struct Reading {
     flushes: RequestCounts,
     /// Flushes that wait or are under way.
     queue_length: u64,
+    has_ingester: bool,
+    counts_failed_flushes: bool,
 }
 
 impl Reading {
@@ -36,17 +41,22 @@ impl Reading {
             requests: RequestCounts::parse(metrics),
             flushes: RequestCounts::default(),
             queue_length: 0,
+            has_ingester: false,
+            counts_failed_flushes: false,
         };
         let mut attempts = 0_u64;
         for line in metrics.lines() {
-            let sum = match line.split(['{', ' ']).next().unwrap_or_default() {
+            let name = line.split(['{', ' ']).next().unwrap_or_default();
+            // Loki 2 exports the queue's length from every process, under Cortex's name.
+            reading.has_ingester |= name.starts_with("loki_ingester_wal_") || name == QUEUE_LENGTH;
+            reading.counts_failed_flushes |= name == FLUSH_FAILURES;
+
+            let sum = match name {
                 "process_start_time_seconds" => &mut reading.process_start,
                 "loki_ingester_chunks_flush_requests_total" => &mut attempts,
                 "loki_ingester_chunks_flushed_total" => &mut reading.flushes.succeeded,
-                "loki_ingester_chunks_flush_failures_total" => &mut reading.flushes.failed,
-                "loki_ingester_flush_queue_length" | "cortex_ingester_flush_queue_length" => {
-                    &mut reading.queue_length
-                }
+                FLUSH_FAILURES => &mut reading.flushes.failed,
+                QUEUE_LENGTH | "cortex_ingester_flush_queue_length" => &mut reading.queue_length,
                 _ => continue,
             };
             *sum = sum.saturating_add(metric_value(line).unwrap_or(0));
@@ -125,6 +135,8 @@ impl CounterWatch {
             Some(FlushState::Stuck)
         } else if has_ever_failed && may_retry && self.flushed_at.is_none() {
             Some(FlushState::FailedEarlier)
+        } else if last.has_ingester && !last.counts_failed_flushes {
+            Some(FlushState::Unchecked)
         } else {
             None
         }
@@ -147,7 +159,7 @@ impl CounterWatch {
         let has_only_open_pushes = latest.is_some_and(|[pushes, _]| pushes.in_flight > 0)
             && self.requests().is_some_and(|[pushes, _]| pushes.succeeded == 0 && !pushes.fails());
         let may_be_stuck = match self.flush_state() {
-            None => self.queue_paused_at.is_some(),
+            None | Some(FlushState::Unchecked) => self.queue_paused_at.is_some(),
             Some(state) => state == FlushState::FailedEarlier,
         };
         self.has_too_few_readings() || has_only_open_pushes || may_be_stuck

@@ -34,6 +34,8 @@ pub(crate) enum FlushState {
     Stuck,
     /// Some failed before the first reading, and none has run since that reading.
     FailedEarlier,
+    /// Before Loki 3.1, nothing counts the flushes that fail, and they leave the queue until the next sweep.
+    Unchecked,
 }
 
 /// An endpoint that timed out or failed, as opposed to one that isn't offered.
@@ -144,16 +146,16 @@ impl TrafficSample {
         self.unread.push(UnreadEndpoint { process: process.to_owned(), path: path.to_owned(), reason });
     }
 
-    /// Whether the counters leave open if a process's flushes still fail.
-    pub fn has_old_flush_failures(&self, process: &str) -> bool {
-        self.flushes.get(process) == Some(&FlushState::FailedEarlier)
+    /// Whether the counters leave open if a process's flushes fail, which its log can tell.
+    pub fn has_unsettled_flushes(&self, process: &str) -> bool {
+        matches!(self.flushes.get(process), Some(FlushState::FailedEarlier | FlushState::Unchecked))
     }
 
     /// `log` is all that the process wrote within the last `FLUSH_RETRY_WINDOW`. Loki logs each attempt that fails.
-    pub fn settle_old_flush_failures(&mut self, process: &str, log: &str) {
+    pub fn settle_flushes(&mut self, process: &str, log: &str) {
         // A kubelet that can't read a log ends the response with its own error, and status 200.
         let is_whole = log.lines().last().is_none_or(|line| line.contains("level"));
-        if self.has_old_flush_failures(process) && is_whole && !log.contains("failed to flush") {
+        if self.has_unsettled_flushes(process) && is_whole && !log.contains("failed to flush") {
             self.flushes.remove(process);
         }
     }

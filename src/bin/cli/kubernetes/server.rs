@@ -228,16 +228,23 @@ impl LokiPod {
         self.product == Product::Loki && self.runs_any(&["distributor", "write", "query-frontend", "read"])
     }
 
-    /// The main port of such a pod, as in a LokiStack, is usually closed to all but its gateway.
-    pub(super) const fn has_internal_server(&self) -> bool {
-        self.internal_server.is_some()
+    /// The main port of a pod with an internal server, as in a LokiStack, is usually closed to all but its gateway.
+    /// Only a refusal shows that. A timeout or an error may just as well come from a Loki in trouble.
+    pub(super) fn is_closed_by_design(&self, failure: &Failure) -> bool {
+        let is_refusal = match failure {
+            Failure::NeedsClientCertificate => true,
+            // These are Go's words, which the API server passes on.
+            Failure::Tls(reason) => reason.contains("remote error"),
+            Failure::Unreachable(reason) => reason == "connection refused",
+            _ => false,
+        };
+        is_refusal && self.internal_server.is_some()
     }
 
     /// Takes a main port that is closed by design for a refusal, which doesn't speak against the cluster.
     pub(crate) fn excuse_closed_port(&self, result: Result<Response, Failure>) -> Result<Response, Failure> {
         match result {
-            Ok(response) if response.status.is_success() => Ok(response),
-            _ if self.has_internal_server() => Err(Failure::Forbidden { user: None }),
+            Err(failure) if self.is_closed_by_design(&failure) => Err(Failure::Forbidden { user: None }),
             other => other,
         }
     }
@@ -335,6 +342,38 @@ mod tests {
                 HttpServer { port: 3101, prefix: String::new(), has_tls: true }
             );
             assert_eq!(pod.server_for(Endpoint::CONFIG).port, 3100);
+        }
+    }
+
+    #[test]
+    fn an_internal_server_only_excuses_a_main_port_that_is_closed() {
+        use std::time::Duration;
+
+        use axum::http::StatusCode;
+
+        use crate::remote::{NoText, response_text};
+
+        let ports = json!([{"name": "healthchecks", "containerPort": 3101}]);
+        let probe = json!({"httpGet": {"path": "/ready", "port": 3101}});
+        let pod = pod(json!({"image": "loki", "ports": ports, "readinessProbe": probe}));
+        let pod = LokiPod::new(&pod, &ServerSettings::default()).unwrap();
+        let answer = |status| Ok(Response { status, content_type: None, body: "".into() });
+
+        for (result, is_excused) in [
+            (Err(Failure::NeedsClientCertificate), true),
+            (Err(Failure::Tls("remote error: tls: unknown certificate authority".into())), true),
+            (Err(Failure::Unreachable("connection refused".into())), true),
+            (Err(Failure::Timeout(Duration::from_secs(5))), false),
+            (Err(Failure::Deadline), false),
+            (Err(Failure::Unreachable("i/o timeout".into())), false),
+            (Err(Failure::Unreachable("EOF".into())), false),
+            (Err(Failure::ApiServerLost("connection refused".into())), false),
+            (Err(Failure::TooLarge), false),
+            (answer(StatusCode::INTERNAL_SERVER_ERROR), false),
+        ] {
+            let case = format!("{result:?}");
+            let text = response_text(pod.excuse_closed_port(result));
+            assert_eq!(matches!(text, Err(NoText::NotOffered(_))), is_excused, "{case}");
         }
     }
 }

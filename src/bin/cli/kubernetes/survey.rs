@@ -112,7 +112,7 @@ impl Survey {
             });
             let configs = read_configs(client, budget, &mut located, &processes);
             let (logs, configs, mut traffic) = tokio::join!(logs, configs, traffic);
-            settle_old_flush_failures(client, budget, &serving, &mut traffic).await;
+            settle_flushes(client, budget, &serving, &mut traffic).await;
             (located, processes, (logs, configs, traffic.to_file()))
         };
         let (stateful_sets, services, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
@@ -136,14 +136,10 @@ impl Survey {
     }
 }
 
-/// A counter keeps a failure until the pod restarts, and a quiet ingester rarely flushes during a check.
-async fn settle_old_flush_failures(
-    client: &Client,
-    budget: &Budget,
-    pods: &[LokiPod],
-    traffic: &mut TrafficSample,
-) {
-    let in_doubt = pods.iter().filter(|pod| traffic.has_old_flush_failures(&pod.name));
+/// A counter keeps a failure until the pod restarts, and a quiet ingester rarely flushes during a check. An old Loki
+/// has no such counter at all.
+async fn settle_flushes(client: &Client, budget: &Budget, pods: &[LokiPod], traffic: &mut TrafficSample) {
+    let in_doubt = pods.iter().filter(|pod| traffic.has_unsettled_flushes(&pod.name));
     let logs = join_all(in_doubt.take(MAX_LOGS).map(|pod| async move {
         (pod, budget.retry(|| client.get(Request::Log { pod, range: LogRange::FlushRetries })).await)
     }));
@@ -151,7 +147,7 @@ async fn settle_old_flush_failures(
         if let Ok(log) = response_text(result)
             && log.lines().count() < MAX_LOG_LINES
         {
-            traffic.settle_old_flush_failures(&pod.name, &log);
+            traffic.settle_flushes(&pod.name, &log);
         }
     }
 }
@@ -285,6 +281,7 @@ pub(crate) async fn read_config(
     let first = pods.first().filter(|pod| pod.product == Product::Loki)?;
     if let Some(pod) = pods.iter().find(|pod| pod.is_running && may_ask(pod)) {
         let result = budget.retry(|| client.proxy(pod, Endpoint::CONFIG, "")).await;
+        let is_closed = result.as_ref().is_err_and(|failure| pod.is_closed_by_design(failure));
         let masked = response_text(result).and_then(|text| {
             let masked = mask_config(&text, &pod.ip, &mut |key, value| secrets.add(key, value));
             masked.filter(|text| examine(text).is_ok()).ok_or_else(NoText::unparsable)
@@ -296,9 +293,7 @@ pub(crate) async fn read_config(
                     text: secrets.mask(&text),
                 });
             }
-            Err(NoText::Failed(reason))
-                if pod.has_internal_server() && matches!(config_file, Some((_, Ok(_)))) =>
-            {
+            Err(NoText::Failed(reason)) if is_closed && matches!(config_file, Some((_, Ok(_)))) => {
                 missing_configs.push((pod.name.clone(), NoText::NotOffered(reason)));
             }
             Err(reason) => missing_configs.push((pod.name.clone(), reason)),

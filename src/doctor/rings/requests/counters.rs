@@ -20,24 +20,25 @@ fn flushes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let worst = *states.values().min()?;
     let names = pod_names(evidence, states.keys().filter(|name| states[*name] == worst));
 
-    let step = Step::new(
-        format!(
-            "Don’t restart or remove ingesters. See {} {} can’t flush",
-            if worst == FlushState::FailedEarlier { "whether" } else { "why" },
-            names[0]
-        ),
-        Action::FlushLines.on(&names[0]),
-    );
-    let mut diagnostic = match worst {
-        FlushState::Failing => Diagnostic::new(Kind::Flushes, Verdict::Act, step),
-        // A store that still fails looks the same between two retries.
-        FlushState::Stuck | FlushState::FailedEarlier => {
-            Diagnostic::new(Kind::Flushes, Verdict::CantTell, step)
+    let pod = &names[0];
+    let step = match worst {
+        FlushState::Failing | FlushState::Stuck => {
+            format!("Don’t restart or remove ingesters. See why {pod} can’t flush")
         }
+        FlushState::FailedEarlier => {
+            format!("Don’t restart or remove ingesters. See whether {pod} can’t flush")
+        }
+        FlushState::Unchecked => format!("See whether flushes fail on {pod}"),
     };
-    // The step of any other finding could lead to a restart.
-    if worst == FlushState::Failing {
-        diagnostic.stage = Stage::RootCause;
+    // A store that still fails looks the same between two retries.
+    let verdict = if worst == FlushState::Failing { Verdict::Act } else { Verdict::CantTell };
+    let mut diagnostic = Diagnostic::new(Kind::Flushes, verdict, Step::new(step, Action::FlushLines.on(pod)));
+    match worst {
+        // The step of any other finding could lead to a restart.
+        FlushState::Failing => diagnostic.stage = Stage::RootCause,
+        // It holds for every check of such a Loki, so any other finding says more.
+        FlushState::Unchecked => diagnostic.stage = Stage::Aside,
+        FlushState::Stuck | FlushState::FailedEarlier => {}
     }
 
     Some(diagnostic.about(&names).describe(move |text| {
@@ -60,6 +61,13 @@ fn flushes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
                 text.state(format!("Flushes failed earlier on {names}, and none ran during the check."));
                 return text
                     .explain("Loki retries every minute, so if the log has no recent failure, it is over.");
+            }
+            FlushState::Unchecked => {
+                text.state(format!("Flushes weren’t checked on {names}."));
+                return text.explain(
+                    "Loki only counts failed flushes from version 3.1, and these metrics lack that counter. \
+                     If the log has no recent “failed to flush”, none fails.",
+                );
             }
         }
         text.explain(

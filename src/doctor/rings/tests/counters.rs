@@ -133,7 +133,43 @@ fn a_quiet_log_settles_old_failures_but_not_new_ones() {
         (8, "", Verdict::Act),
     ] {
         let mut sample = sample(&watch(&[flushes(9, 4, 0), flushes(9, failed, 0)]));
-        sample.settle_old_flush_failures("loki-1", log);
+        sample.settle_flushes("loki-1", log);
+        assert_eq!(diagnose(healthy_pods(), &sample).verdict, expected, "{log}");
+    }
+}
+
+/// The metrics of an ingester before Loki 3.1.
+fn uncounted_flushes(queued: u32) -> String {
+    format!(
+        "{}loki_ingester_wal_records_logged_total 7\ncortex_ingester_flush_queue_length {queued}\n",
+        pushes(204, 1)
+    )
+}
+
+#[test]
+fn an_ingester_that_counts_no_failed_flushes_is_not_called_healthy() {
+    let readings = vec![uncounted_flushes(0); 2];
+    let diagnosis = diagnose_readings(&readings);
+    assert_eq!(outcome(&diagnosis), (Verdict::CantTell, "flushes"));
+    assert!(diagnosis.headline.starts_with("Flushes weren’t checked on loki-1"), "{}", diagnosis.headline);
+    assert!(!watch(&readings).is_undecided());
+    assert!(watch(&vec![uncounted_flushes(8); 2]).is_undecided(), "its queue can still show a fault");
+}
+
+#[test]
+fn a_process_without_an_ingester_needs_no_counter_of_flushes() {
+    let metrics = pushes(204, 1) + "cortex_ingester_flush_queue_length 0";
+    assert_eq!(diagnose_readings(&vec![metrics; 2]).verdict, Verdict::Healthy);
+}
+
+#[test]
+fn a_quiet_log_stands_in_for_the_counter_of_failed_flushes() {
+    for (log, expected) in [
+        ("level=info msg=\"uploading tables\"", Verdict::Healthy),
+        ("level=error msg=\"failed to flush user\"", Verdict::CantTell),
+    ] {
+        let mut sample = sample(&watch(&vec![uncounted_flushes(0); 2]));
+        sample.settle_flushes("loki-1", log);
         assert_eq!(diagnose(healthy_pods(), &sample).verdict, expected, "{log}");
     }
 }
