@@ -125,6 +125,10 @@ pub(crate) struct Overlays {
     pub keeps_strip: bool,
     /// The ingesters on the other side of a cut network.
     pub unreachable: Vec<u32>,
+    /// The ingesters that look healthy, but refuse pushes or answer them too late.
+    pub impaired: Vec<u32>,
+    /// Set if any pushes fail, whatever the reason.
+    pub has_failing_pushes: bool,
     pub unready: Unready,
     /// Without them, even a dense band shows the owner of each token.
     pub tracks: Option<Arc<Tracks>>,
@@ -239,7 +243,7 @@ impl<'a> RingPainter<'a> {
     }
 
     fn parts(&self) -> Vec<Part> {
-        let Overlays { unreachable, unready, outlook, .. } = self.overlays;
+        let Overlays { unreachable, impaired, unready, outlook, .. } = self.overlays;
         let supposed_lost = outlook.as_ref().map_or(&[][..], |outlook| &outlook.lost);
         let selected =
             if supposed_lost.is_empty() { self.interaction.selected.as_slice() } else { supposed_lost };
@@ -249,7 +253,7 @@ impl<'a> RingPainter<'a> {
             is_supposed_lost: false,
         };
         let mut parts: Vec<_> = self.view.ingesters.iter().zip(0..).map(part_of).collect();
-        for index in unreachable {
+        for index in unreachable.iter().chain(impaired) {
             parts[*index as usize].is_available = false;
         }
         for index in selected {
@@ -264,6 +268,7 @@ impl<'a> RingPainter<'a> {
         match &self.overlays.outlook {
             Some(outlook) => outlook.caption.is_none() && !tracks.has_failures(),
             None if self.overlays.is_compact || self.cloud().is_some() => false,
+            None if self.overlays.has_failing_pushes => tracks.has_failures(),
             None => tracks.has_failures() || self.overlays.push.is_none_or(|push| push.is_acknowledged),
         }
     }

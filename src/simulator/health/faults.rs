@@ -1,6 +1,8 @@
-//! Finds the faults that leave the ring healthy: full disks, slow ingesters and hung pods.
+//! Finds the faults that leave the ring healthy: full disks, slow ingesters, hung pods and the object store.
 
-use ringside_engine::internal::{QUERY_TIMEOUT, gets_requests, is_throttled, response_delay};
+use ringside_engine::internal::{
+    ObjectStoreFault, QUERY_TIMEOUT, gets_requests, is_throttled, object_store_fault, response_delay,
+};
 
 use crate::dskit::ring::Ring;
 use crate::sim::{Pod, Process, Simulation};
@@ -37,6 +39,11 @@ pub(crate) fn hung_pod(simulation: &Simulation, request: ClientRequest) -> Optio
 
 pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {
     pod.process.as_deref().is_some_and(is_throttled)
+}
+
+/// Whether such requests succeed without the logs that are only in the object store.
+pub(crate) fn lacks_flushed_logs(simulation: &Simulation, request: ClientRequest) -> bool {
+    request == ClientRequest::Query && object_store_fault(simulation) == Some(ObjectStoreFault::Everything)
 }
 
 /// For each instance of the ring, whether it responds, and does so in time and without an error.

@@ -120,15 +120,28 @@ pub(crate) fn describe_impaired_ingesters(simulation: &Simulation) -> Option<Sen
 pub(crate) fn describe_object_store(simulation: &Simulation) -> Option<Sentences> {
     let fault = match object_store_fault(simulation)? {
         ObjectStoreFault::Nothing => return None,
-        ObjectStoreFault::Writes => "The object store refuses writes.",
-        ObjectStoreFault::Everything => "The object store is down.",
+        ObjectStoreFault::Writes => Sentences::new("The object store refuses writes."),
+        ObjectStoreFault::Everything => {
+            Sentences::new("The object store is down.").then("Queries can’t read older logs.")
+        }
     };
     let is_flushing = |pod: &Pod| pod.process.as_deref().is_some_and(is_in_final_flush);
     let effect = match name_ingesters(simulation, &is_flushing, ["stays", "stay"]) {
         Some(stuck) => format!("{stuck} LEAVING, because the last flush can’t end."),
-        None => "Ingesters can’t flush, so they keep all their lines.".to_owned(),
+        None => "Ingesters can’t flush, so their memory grows.".to_owned(),
     };
-    Some(Sentences::new(fault).then(effect))
+    Some(fault.then(effect))
+}
+
+/// One sentence, for a story that is about something else. `None` while the object store works.
+pub(crate) fn object_store_note(simulation: &Simulation) -> Option<&'static str> {
+    match object_store_fault(simulation)? {
+        ObjectStoreFault::Nothing => None,
+        ObjectStoreFault::Writes => Some("Ingesters can’t flush, because the object store refuses writes."),
+        ObjectStoreFault::Everything => {
+            Some("Queries can’t read older logs, because the object store is down.")
+        }
+    }
 }
 
 pub(crate) fn describe_store_down(simulation: &Simulation) -> String {

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use crate::loki::service::{Availability, ServiceLevel};
-use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences};
+use crate::simulator::health::faults::lacks_flushed_logs;
+use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, object_store_note};
 use crate::simulator::health::status::{Cause, ClientRequest};
 use crate::simulator::health::usual_tokens::{describe_usual_share, has_few_tokens, mean_failing_share};
 use crate::simulator::health::verdicts::{
@@ -57,6 +58,12 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
         } else if matches!(health.cause, Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. }))
         {
             verdict.sentence = format!("{} {ZONE_AWARENESS_NOTE}", verdict.sentence);
+        }
+        if verdict.service != Availability::Fails && lacks_flushed_logs(simulation, request) {
+            let note = object_store_note(simulation).unwrap_or_default().to_owned();
+            verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, note));
+            verdict.service = Availability::NoSpare;
+            verdict.word = "queries lack flushed logs".to_owned();
         }
         let ids = verdict.culprits.iter().filter_map(|instance| Some(worst?.1.0.id(*instance)));
         Chip { culprit: first_pod(run, ids), verdict }

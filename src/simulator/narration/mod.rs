@@ -19,7 +19,7 @@ use ringside_engine::internal::{capitalize_ascii, ring_config};
 
 use super::health::reasons::{
     ZONE_AWARENESS_NOTE, cause_sentences, describe_impaired_ingesters, describe_object_store,
-    describe_store_down, describe_unheard,
+    describe_store_down, describe_unheard, object_store_note,
 };
 use super::health::status::{Cause, ClientRequest, ServiceStatus};
 use super::run::branch::Branch;
@@ -118,7 +118,9 @@ pub fn describe_remaining_faults(run: &Branch, diagram: &ClusterDiagram) -> Stri
             let still_lost = describe_still_lost(&losses, run.simulation());
             Sentences::new(format!("{}.", still_lost.at_start()))
         }
-        _ if is_all_well(&narrator.status) => return String::new(),
+        _ if is_all_well(&narrator.status) => {
+            return object_store_note(run.simulation()).unwrap_or_default().to_owned();
+        }
         _ => narrator.describe_causes(),
     };
     narrator.with_impact(text).to_string()
@@ -337,7 +339,7 @@ impl<'r> Narrator<'r> {
             .or_else(|| self.describe_stale_entries())
             .or_else(|| self.describe_store_outage())
             .or_else(|| self.describe_false_unhealthy())
-            .or_else(|| Some(self.with_impact(describe_object_store(self.simulation())?)))
+            .or_else(|| Some(self.with_request_impact(describe_object_store(self.simulation())?)))
             .or_else(|| self.describe_transitions())
     }
 
@@ -374,18 +376,36 @@ impl<'r> Narrator<'r> {
         self.simulation().pod(&ingester.name)
     }
 
-    /// Appends the description of which requests fail to `text`.
+    /// Appends to `text` what fails: the object store, and requests.
     fn with_impact(&self, text: Sentences) -> Sentences {
+        self.with_request_impact(text.then(self.describe_unnoticed_store_fault()))
+    }
+
+    /// Empty while requests fail, because that matters more and needs the room.
+    fn describe_unnoticed_store_fault(&self) -> &'static str {
+        if self.status.has_failures() { "" } else { object_store_note(self.simulation()).unwrap_or_default() }
+    }
+
+    fn is_object_store_failing(&self) -> bool {
+        object_store_note(self.simulation()).is_some()
+    }
+
+    /// Appends the description of which requests fail to `text`.
+    fn with_request_impact(&self, text: Sentences) -> Sentences {
         let needs_zone_awareness = matches!(
             self.status.failure_cause(),
             Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. })
         );
         let impact = match next_loss_warning(&self.status).filter(|_| !has_observed_failures(&self.status)) {
             _ if is_all_well(&self.status) => match self.line_level() {
+                level if !level.has_gaps() && self.is_object_store_failing() => {
+                    "Pushes still work.".to_owned()
+                }
                 level if !level.has_gaps() => "Nothing fails.".to_owned(),
                 _ if self.has_headline => "No request fails.".to_owned(),
                 level => format!("No request fails, but some log lines are {}.", level.word()),
             },
+            Some(warning) if self.is_object_store_failing() => format!("{}.", capitalize_ascii(warning)),
             Some(warning) => format!("Nothing fails yet, but {warning}."),
             None => self.describe_failing_requests(),
         };
@@ -477,7 +497,7 @@ impl<'r> Narrator<'r> {
             let still_down = describe_still_lost(&losses, self.simulation());
             text = text.then(format!("{}{risk_clause}.", still_down.at_start()));
         }
-        Some(text.then(self.describe_failing_requests()))
+        Some(text.then(self.describe_unnoticed_store_fault()).then(self.describe_failing_requests()))
     }
 
     /// The most recent fix within `FIX_WINDOW` before `recovered_at`: its time, and a clause such as
@@ -629,7 +649,10 @@ impl<'r> Narrator<'r> {
         };
         let text = Sentences::new(describe_store_down(self.simulation())).then(consequence);
         // Without heartbeats, requests will fail eventually, so the text says "yet".
-        Some(if is_all_well(&self.status) { text.then("Nothing fails yet.") } else { self.with_impact(text) })
+        if is_all_well(&self.status) && !self.is_object_store_failing() {
+            return Some(text.then("Nothing fails yet."));
+        }
+        Some(self.with_impact(text))
     }
 
     /// Describes running ingesters that the ring marks as UNHEALTHY.

@@ -26,7 +26,7 @@ use crate::dskit::ring::Desc;
 use crate::loki::service::{Availability, RequestPrediction, describe_failures};
 use crate::sim::{Pod, Simulation};
 use crate::simulator::clock::Speed;
-use crate::simulator::health::status::ServiceStatus;
+use crate::simulator::health::status::{ClientRequest, ServiceStatus};
 use crate::simulator::health::verdicts::AffectedStreams;
 use crate::simulator::story::sentences::Sentences;
 
@@ -231,6 +231,10 @@ impl ClusterDiagram {
         let rings = self.partitions.iter().map(|partition| partition.view_builder.evaluated_ring());
         let islands: Vec<_> = islands.iter().zip(rings).collect();
         self.service_status = self.status_probe.measure(simulation, &islands);
+        let has_failing_pushes = self.service_status.of(ClientRequest::Push).level.has_failures();
+        for partition in &mut self.partitions {
+            partition.overlays.has_failing_pushes = has_failing_pushes;
+        }
     }
 
     /// A text alternative for the diagram, as a list of sentences.

@@ -213,6 +213,7 @@ impl RingViewBuilder {
         Overlays {
             walk: self.walk.take(),
             tracks: self.tracks.clone(),
+            impaired: self.impaired_positions(),
             store: store_name.map(|name| Store { name, is_down: simulation.world.central.is_down() }),
             push: sender.zip(status).map(|(sender, status)| Push {
                 sender,
@@ -220,6 +221,14 @@ impl RingViewBuilder {
             }),
             ..Overlays::default()
         }
+    }
+
+    /// The positions of the ingesters that respond, but take no pushes.
+    fn impaired_positions(&self) -> Vec<u32> {
+        let Some((_, outcome)) = self.evaluated_ring() else { return Vec::new() };
+        let takes_pushes = &outcome.serving[ClientRequest::Push as usize];
+        let is_impaired = |instance: &usize| outcome.responding[*instance] && !takes_pushes[*instance];
+        (0..self.positions.len()).filter(is_impaired).map(|instance| self.positions[instance]).collect()
     }
 
     /// The ring of the last update, with what becomes of requests.

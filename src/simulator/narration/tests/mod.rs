@@ -3,6 +3,7 @@
 mod agreement;
 mod lines;
 mod truth;
+mod unseen_faults;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

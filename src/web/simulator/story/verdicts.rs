@@ -10,6 +10,7 @@ use crate::draw::timeline::LineLevel;
 use crate::loki::service::{Availability, ServiceLevel};
 use crate::simulator::Branch;
 use crate::simulator::actions::menu::MenuTarget;
+use crate::simulator::health::faults::lacks_flushed_logs;
 use crate::simulator::health::status::ClientRequest;
 use crate::simulator::narration::chips::{Chip, readiness_chip, request_chips, usual_push_share};
 use crate::web::simulator::session::open_panels::StageTab;
@@ -92,7 +93,9 @@ fn rows(state: &SimulatorState, is_compared: bool) -> Option<[Option<Row>; 4]> {
     let status = run.record().with_observed_failures(diagram.service_status(), run.simulation());
     let request_row = |request: ClientRequest, mut chip: Chip, short_label| {
         let health = status.of(request);
-        let has_no_spare = health.level == ServiceLevel::NoSpare && health.cause.is_none();
+        let has_no_spare = health.level == ServiceLevel::NoSpare
+            && health.cause.is_none()
+            && !lacks_flushed_logs(run.simulation(), request);
         if has_no_spare {
             chip.verdict.word = format!("{} work", request.plural());
             chip.verdict.service = Availability::NoSpare;
