@@ -5,6 +5,7 @@
 
 #![allow(clippy::print_stdout, reason = "what a pass proves depends on the charts, so the test names them")]
 
+mod advice;
 mod generator;
 mod manifests;
 
