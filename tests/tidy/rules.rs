@@ -78,6 +78,14 @@ fn machine_specific_path_is_caught() {
     assert!(find_machine_paths("README.md", &text)[0].starts_with("README.md:2: "));
 }
 
+#[test]
+fn the_files_of_a_containers_first_process_are_not_a_path_of_one_machine() {
+    assert_no_violations(find_machine_paths("README.md", "cd /proc/1/root/var/loki"));
+
+    let with_both = ["cp /proc/1/root/var/loki /ro", "ot/notes"].concat();
+    assert_eq!(find_machine_paths("README.md", &with_both).len(), 1);
+}
+
 fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
     if source_path(path).is_none()
         || matches!(
@@ -123,9 +131,14 @@ fn find_unfinished_work(path: &str, text: &str) -> Vec<String> {
 fn find_machine_paths(path: &str, text: &str) -> Vec<String> {
     // The prefixes are split in two, so that this file doesn't violate the rule itself.
     let prefixes = [["/ro", "ot/"], ["/wo", "rk/"], ["/tmp", "/s/"]].map(|halves| halves.concat());
+    let has_machine_path = |line: &str| {
+        // This is how a debug container reaches the files of its target, on any machine.
+        let line = line.replace("/proc/1/root/", "/");
+        prefixes.iter().any(|prefix| line.contains(prefix))
+    };
     (1..)
         .zip(text.lines())
-        .filter(|(_, line)| prefixes.iter().any(|prefix| line.contains(prefix)))
+        .filter(|(_, line)| has_machine_path(line))
         .map(|(number, line)| format!("{path}:{number}: a path of one machine: {}", line.trim()))
         .collect()
 }
