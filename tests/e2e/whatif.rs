@@ -317,7 +317,7 @@ fn what_a_paste_says_about_dead_entries_and_the_storage_outlasts_an_edit() {
     paste(&format!(r#"{{"shards": [{}]}}"#, [0, 1, 2].map(entry).join(",")));
     page.wait_for_text("#carried", "acme-0 is UNHEALTHY");
     page.click("[aria-label='After: Ingesters: one more']");
-    page.wait_for_text("#route li", "acme-0 is UNHEALTHY");
+    page.wait_for_text("#route li:nth-child(2)", "acme-0 is UNHEALTHY");
     assert_eq!(page.eval("return location.search.includes('acme')", &[]), false);
 
     paste(

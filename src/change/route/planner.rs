@@ -59,7 +59,8 @@ impl Planner {
         let min_copies = start.shape.replica_count();
         let mut planner =
             Self { steps: Vec::new(), risk: Risk::default(), current: start, goal, chart, min_copies };
-        if !goal.lists_unready_pods {
+        // Any upgrade may replace a pod, so none comes before the copy of an emptyDir.
+        if !goal.lists_unready_pods && start.shape.chunks() != ChunkStore::Ephemeral {
             planner.set_services();
         }
         planner.move_chunks();

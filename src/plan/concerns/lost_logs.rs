@@ -22,7 +22,8 @@ pub(in crate::plan) const FLUSH_STEP: &str = "POST /flush to every ingester, and
 /// The same for a Loki that lacks `prepare_shutdown`.
 fn old_flush_step() -> String {
     format!(
-        "Stop the clients, POST /flush to every ingester, and check that no flush fails. Then wait {} for the index.",
+        "Stop the clients, POST /flush to every ingester, and check that no flush fails. Then wait {} for the index. \
+         Clients that don’t save their position in each file skip the lines from that time.",
         Wait::IndexAfterFlush.describe_default()
     )
 }

@@ -3,13 +3,19 @@
 use super::deployment::Obstacle;
 use super::keys::{describe_edits, retired_chart, service_edits, unready_components};
 use super::model::{Comparison, Metric, Row};
-use super::steps::StepText;
+use super::steps::{NO_RESTART, StepText};
 use super::storage::describe_storage_assumptions;
 use super::words::format_ratio;
 use crate::base::text::join_sentences;
 use crate::change::release::{Chart, Mode, Release};
 use crate::change::route::step::Action;
+use crate::cluster::facts::ChunkStore;
 use crate::doctor::config::AUTO_DELETE_KEY;
+
+/// The chart's version is a label in each pod's template.
+const PIN_VERSION: &str = "Give every `helm upgrade` the `--version` that `helm list` shows now. Another chart version \
+    restarts the pods, which deletes any emptyDir with the logs on it. If Flux or Argo CD manages the release, suspend it \
+    until it has the final values.";
 
 impl Comparison {
     /// It stands above the first step.
@@ -46,7 +52,7 @@ impl Comparison {
                      a disk deletes its logs."
             }
             Some(_) if self.route.copies_chunks() => {
-                &describe_storage_assumptions(self.route.start, self.route.end(), deployment.assumed_chart())
+                describe_storage_assumptions(self.route.end(), deployment.assumed_chart())
             }
             Some(_) => "",
         };
@@ -120,6 +126,7 @@ impl Comparison {
     /// The steps that come first, and that aren't simulated.
     pub(super) fn preparations(&self) -> Vec<StepText> {
         let steps = [
+            ("Pin the version", Some(PIN_VERSION.into())),
             ("Repair the ring", self.describe_repair()),
             ("Keep the claims", self.describe_claims()),
             ("Apply the CRDs", self.describe_crds()),
@@ -146,6 +153,8 @@ impl Comparison {
         let removes_pods = after.ingesters < now.ingesters || self.route.start.mode != deployment.mode;
         if deployment.mode != Mode::SingleBinary
             || !now.has_volumes
+            // The claim then has no chunks, and an upgrade before their copy could delete them.
+            || now.chunks() == ChunkStore::Ephemeral
             || !(removes_pods || self.route.copies_chunks())
         {
             return None;
@@ -164,7 +173,7 @@ impl Comparison {
                  removed. On those, set"
             }
         };
-        Some(format!("{charts} `{AUTO_DELETE_KEY}: false` in an upgrade of its own. It restarts nothing."))
+        Some(format!("{charts} `{AUTO_DELETE_KEY}: false` in an upgrade of its own. {NO_RESTART}"))
     }
 
     fn describe_crds(&self) -> Option<String> {
@@ -184,13 +193,14 @@ impl Comparison {
             by_default
         };
         let components = unready_components(&self.route);
-        if !stay_listed || components.is_empty() {
+        // After a halt, no client sends requests until the pods are back, and an earlier upgrade could delete their logs.
+        if !stay_listed || components.is_empty() || self.route.has(&Action::Halt) {
             return None;
         }
         let reason =
             "This chart’s Services also send requests to pods that aren’t ready, and those requests fail.";
         let remedy = if self.fits_chart() && by_default {
-            format!("{} It restarts nothing.", describe_edits(&service_edits(&components, false)))
+            format!("{} {NO_RESTART}", describe_edits(&service_edits(&components, false)))
         } else {
             "Turn off their `publishNotReadyAddresses`.".to_owned()
         };

@@ -1,12 +1,13 @@
 //! "From this cluster to that one": two clusters side by side, and the steps from one to the other.
 //!
-//! `model` decides with types, `words`, `conditions`, `steps`, `storage`, `keys` and `verdict` phrase the result, and `views` lays it out.
+//! `model` decides with types, `words`, `conditions`, `steps`, `storage`, `requests`, `keys` and `verdict` phrase the result, and `views` lays it out.
 
 mod conditions;
 pub(super) mod deployment;
 mod keys;
 mod links;
 mod model;
+mod requests;
 pub(super) mod ring_state;
 mod size;
 mod steps;

@@ -7,6 +7,7 @@ use super::keys::{
     serving_components, volume_gibibytes,
 };
 use super::model::Comparison;
+use super::requests::{SHUTDOWN_PATH, first_flush_commands, request_commands};
 use super::storage::{copy_commands, describe_copy, describe_storage_caveats, storage_edits};
 use super::words::{describe_size, describe_strategy};
 use crate::base::text::{join_sentences, plural_without_separators as plural};
@@ -17,7 +18,7 @@ use crate::change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, T
 use crate::change::stage::Stage;
 use crate::draw::rollout::{StepMark, short_name};
 
-const SHUTDOWN: &str = "`POST /ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false`";
+pub(super) const NO_RESTART: &str = "With the same chart version, it restarts nothing.";
 /// `/flush` answers before it has begun, and a flush leaves the queue while it is retried.
 const FLUSH_PROOF: &str = "The flush has worked when `loki_ingester_flush_queue_length` is 0, and \
     `loki_ingester_chunks_flush_failures_total` hasn’t risen. If it has, stop here, and repair the object store.";
@@ -27,8 +28,17 @@ const DRAIN_PROOF: &str = "The flush has worked once it answers 204, or `/servic
 /// Loki exits with status 0 even if this upload fails.
 const INDEX_PROOF: &str = "A pod uploads its index as it exits, so don’t force-delete it, and follow its log. If \
     `finished uploading table` doesn’t follow `stopping table manager`, stop here, and keep all remaining disks.";
-const STOP_CLIENTS: &str = "Stop the clients, so that they don’t drop lines. They catch up later, except on files that \
-    are rotated away meanwhile.";
+const STOP_CLIENTS: &str = "Stop the clients, so that they don’t drop lines. A client only catches up later if it saves \
+    its position in each file, and the file isn’t rotated away meanwhile. With their charts’ defaults, the OpenTelemetry \
+    Collector and Fluent Bit save none, and skip every line from the pause. So first turn on \
+    `presets.logsCollection.storeCheckpoints` for the Collector, or give Fluent Bit’s `tail` input a `DB` on the node.";
+/// A pod is Ready, and returns new lines from its memory, even if it can't reach its storage.
+const FIRST_FLUSH: &str = "Once the clients push again, send every ingester `POST /flush`. The flush has worked when \
+    `loki_ingester_chunks_stored_total` is above 0, and no ingester logs `failed to flush`. Otherwise, repair the storage, \
+    and keep the pods’ disks: they have the only copy of the new lines.";
+const LAST_QUERY: &str = "When all waits are over, query for an old line, from before the first step, and for a new line, \
+    pushed just now. An empty answer also has status 200, so look for the lines themselves. Keep all remaining volumes \
+    and copies until both are returned.";
 
 pub(super) struct StepText {
     pub(super) title: String,
@@ -40,6 +50,7 @@ pub(super) struct StepText {
 #[derive(Debug, Clone)]
 pub struct StepData {
     pub edits: Vec<ValueEdit>,
+    /// Only those that copy logs, because `stages` has the requests.
     pub commands: Option<String>,
     pub stages: Vec<Stage>,
 }
@@ -75,7 +86,7 @@ impl Comparison {
     pub(super) fn step_data(&self) -> Vec<StepData> {
         let to_data = |step: &Step| StepData {
             edits: self.edits(step),
-            commands: copy_commands(step, self.key_context().chart),
+            commands: copy_commands(step),
             stages: step.rounds(self.route.timers).into_iter().flat_map(|round| round.stages).collect(),
         };
         self.route.steps.iter().map(to_data).collect()
@@ -94,9 +105,33 @@ impl Comparison {
                 describe_check(step),
                 &*describe_wait(step, self.route.timers, index + 1 == steps.len()),
             ]);
-            StepText { title: title(step), text, commands: copy_commands(step, context.chart) }
+            let commands = copy_commands(step)
+                .or_else(|| request_commands(&step.action, context.chart == Chart::Retired));
+            StepText { title: title(step), text, commands }
         };
-        self.preparations().into_iter().chain(steps.iter().enumerate().map(to_text)).collect()
+
+        let mut texts = self.preparations();
+        texts.extend(steps.iter().enumerate().map(to_text));
+        texts.extend(self.last_check());
+        texts
+    }
+
+    /// The step that ends a route which moves logs. It isn't simulated.
+    fn last_check(&self) -> Option<StepText> {
+        let moves_logs = |step: &Step| !matches!(step.action, Action::Upgrade(_) | Action::Forget(_));
+        if !self.route.steps.iter().any(moves_logs) {
+            return None;
+        }
+
+        let title = "Check the logs".to_owned();
+        if !self.route.has(&Action::Recreate) {
+            return Some(StepText { title, text: LAST_QUERY.into(), commands: None });
+        }
+        let time = DurationStyle::Words.format(Wait::IndexAfterFlush.duration(self.route.timers));
+        let text = format!(
+            "{FIRST_FLUSH} {LAST_QUERY} After a flush that has worked, restart no ingester for {time}."
+        );
+        Some(StepText { title, text, commands: Some(first_flush_commands()) })
     }
 }
 
@@ -192,7 +227,7 @@ fn describe_action(step: &Step, chart: Chart) -> String {
              delete or upgrade a pod yet."
         ),
         Action::Halt => format!(
-            "{STOP_CLIENTS} Then send every ingester {SHUTDOWN}. The flush has worked once it answers 204, or `/services` \
+            "{STOP_CLIENTS} Then send every ingester `POST {SHUTDOWN_PATH}`. The flush has worked once it answers 204, or `/services` \
              shows `ingester => Terminated`. Don’t delete or upgrade a pod yet."
         ),
         Action::Recreate if step.after.shape.ingesters > step.before.shape.ingesters => {
@@ -215,7 +250,7 @@ fn describe_action(step: &Step, chart: Chart) -> String {
         ),
         Action::Remove => {
             format!(
-                "Send {SHUTDOWN} to the pod with the highest number. {DRAIN_PROOF} Then lower the replicas by one."
+                "Send `POST {SHUTDOWN_PATH}` to the pod with the highest number. {DRAIN_PROOF} Then lower the replicas by one."
             )
         }
         Action::Drain(batches) => {
@@ -224,7 +259,7 @@ fn describe_action(step: &Step, chart: Chart) -> String {
                 names => names.join(", then to "),
             };
             format!(
-                "Send {SHUTDOWN} to {order}. {DRAIN_PROOF} A drained pod has left the ring, but keeps running."
+                "Send `POST {SHUTDOWN_PATH}` to {order}. {DRAIN_PROOF} A drained pod has left the ring, but keeps running."
             )
         }
         Action::Replace(batches, farewell) => {
@@ -232,7 +267,7 @@ fn describe_action(step: &Step, chart: Chart) -> String {
             let (it, is) = if batches[0].len() == 1 { ("it", "it is") } else { ("them", "they are") };
             let delete = match farewell {
                 Farewell::Nothing => "Delete".to_owned(),
-                Farewell::Drain => format!("Send {SHUTDOWN} to {it}. {DRAIN_PROOF} Then delete"),
+                Farewell::Drain => format!("Send `POST {SHUTDOWN_PATH}` to {it}. {DRAIN_PROOF} Then delete"),
             };
             format!(
                 "Begin with {first}, and go upwards. Each time, check first that all other pods are ready. {delete} {it}, \

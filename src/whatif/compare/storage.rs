@@ -9,17 +9,23 @@ use crate::simulator::setup::shape::Storage;
 const NEW_PERIOD: &str =
     r#"{from: "TOMORROW", store: tsdb, object_store: s3, schema: v13, index: {prefix: index_, period: 24h}}"#;
 
-/// On a disk, Loki encodes the chunks' names (`FSEncoder`, loki pkg/storage/chunk/client/object_client.go). The index is
-/// taken first, so that it names no chunk that the copy lacks.
+/// Loki's image has no shell, so a second container reaches its files through its process.
+const CHUNKS_FROM_OUTSIDE: &str = "/proc/1/root/YOUR_CHUNKS";
+
+/// On a disk, Loki encodes the chunks' names (`FSEncoder`, loki pkg/storage/chunk/client/object_client.go). rclone decodes
+/// those in folders. Up to schema v11, the encoded name includes the folder, which rclone refuses, so those get a link.
+/// The index is taken first, so that it names no chunk that the copy lacks.
 const UPLOAD: &str = r#"copy=$(mktemp -d)
 cp -R index "$copy"
-find . -type f ! -path './index/*' ! -name '*.json' |
+find . -maxdepth 1 -type f ! -name '*.json' |
 while read -r file; do
-  link="$copy/${file%/*}/$(echo "${file##*/}" | base64 -d)"
+  link="$copy/$(echo "${file#./}" | base64 -d)"
   mkdir -p "${link%/*}"
   ln -s "$PWD/$file" "$link"
 done
-rclone copy --copy-links --s3-env-auth "$copy" :s3:YOUR_BUCKET
+rclone copy --s3-env-auth --exclude '/*' --exclude '/index/**' \
+  --name-transform file,base64decode "$PWD" :s3:YOUR_BUCKET
+rclone copy --s3-env-auth --copy-links "$copy" :s3:YOUR_BUCKET
 echo Copied"#;
 
 fn adds_period(step: &Step) -> bool {
@@ -48,8 +54,7 @@ pub(super) fn storage_edits(step: &Step, chart: Chart) -> Vec<ValueEdit> {
     }
     if adds_period(step) {
         // With another type of storage, the chart no longer names the directory.
-        let directory = chunks_directory(before, chart);
-        edits.push(ValueEdit::Set(format!("loki.storage_config.filesystem.directory: {directory}")));
+        edits.push(ValueEdit::Set("loki.storage_config.filesystem.directory: YOUR_CHUNKS".into()));
         edits.push(ValueEdit::Append { list, item: NEW_PERIOD });
     } else if leaves_disk(step) {
         edits.push(ValueEdit::SetInEach { list, value: "object_store: s3" });
@@ -62,43 +67,49 @@ fn bucket_values(mode: Mode, chart: Chart) -> Vec<String> {
         return vec![
             "loki.storage.type: s3".into(),
             "loki.storage.bucketNames: {chunks: YOUR_BUCKET, ruler: YOUR_BUCKET}".into(),
-            "loki.storage.s3.region: YOUR_REGION".into(),
+            "loki.storage.s3: {region: YOUR_REGION, endpoint: YOUR_ENDPOINT, s3ForcePathStyle: true, \
+             accessKeyId: YOUR_KEY, secretAccessKey: YOUR_SECRET}"
+                .into(),
         ];
     }
     let settings = retired_chart(mode).settings;
     vec![
-        format!("{settings}.storage_config.aws: {{bucketnames: YOUR_BUCKET, region: YOUR_REGION}}"),
+        format!(
+            "{settings}.storage_config.aws: {{bucketnames: YOUR_BUCKET, region: YOUR_REGION, endpoint: YOUR_ENDPOINT, \
+             s3forcepathstyle: true, access_key_id: YOUR_KEY, secret_access_key: YOUR_SECRET}}"
+        ),
         format!("{settings}.storage_config.boltdb_shipper.shared_store: s3"),
         format!("{settings}.compactor.shared_store: s3"),
     ]
 }
 
-fn chunks_directory(release: Release, chart: Chart) -> &'static str {
-    match (release.shape.storage, chart, release.mode) {
+/// A link doesn't carry the folder that the values name, and a wrong one hides the old logs without an error.
+fn describe_chunks_directory(release: Release, chart: Chart) -> String {
+    let source =
+        "`YOUR_CHUNKS` is the `directory` that the pod’s `/config` shows under `storage_config.filesystem`";
+    let default = match (release.shape.storage, chart, release.mode) {
         (Storage::Filesystem, Chart::Retired, Mode::SingleBinary) => "/data/loki/chunks",
         (Storage::Filesystem, ..) => "/var/loki/chunks",
-        _ => "/YOUR_CHUNKS",
-    }
+        _ => return format!("{source}."),
+    };
+    format!("{source}, by default `{default}`.")
 }
 
-/// Loki's image has no shell, so a second container reaches its files through its process.
 fn debug_command(mode: Mode, options: &str, command: &str) -> String {
     let container = if mode == Mode::Distributed { "ingester" } else { "loki" };
     format!("kubectl debug POD {options} --target={container} --profile=restricted -- {command}")
 }
 
-pub(super) fn copy_commands(step: &Step, chart: Chart) -> Option<String> {
+pub(super) fn copy_commands(step: &Step) -> Option<String> {
     let Action::Copy(transfer) = step.action else { return None };
-    let directory = format!("$files{}", chunks_directory(step.before, chart));
-    let files = "files=/proc/1/root";
     let start = debug_command(step.before.mode, "-c copy --image=busybox", "sleep 86400");
     Some(match transfer {
-        Transfer::ToBucket => format!("sh -e <<'END'\n{files}\ncd {directory}\n{UPLOAD}\nEND"),
+        Transfer::ToBucket => format!("sh -e <<'END'\ncd {CHUNKS_FROM_OUTSIDE}\n{UPLOAD}\nEND"),
         Transfer::Save => {
-            format!("{start}\n{files}\nkubectl exec POD -c copy -- tar -cC {directory} . > POD.tar")
+            format!("{start}\nkubectl exec POD -c copy -- tar -cC {CHUNKS_FROM_OUTSIDE} . > POD.tar")
         }
         Transfer::Restore => {
-            format!("{start}\n{files}\nkubectl exec POD -c copy -i -- tar -xC {directory} < POD.tar")
+            format!("{start}\nkubectl exec POD -c copy -i -- tar -xC {CHUNKS_FROM_OUTSIDE} < POD.tar")
         }
     })
 }
@@ -109,7 +120,8 @@ pub(super) fn describe_copy(transfer: Transfer, release: Release) -> String {
         Transfer::ToBucket => format!(
             "A plain copy is unreadable, because chunks have other names on a disk. Run `{}` for a shell in {pod}. \
              Export `RCLONE_S3_REGION`, your AWS credentials, and outside AWS `RCLONE_S3_ENDPOINT`. Then run this, and go \
-             on only if it prints `Copied`. Without this copy, you give up all logs from before {}.",
+             on only if it prints `Copied`. Without this copy, you give up all logs from before {}. With schema v11 or \
+             older, a million chunks need about 4\u{202f}GB of the node’s disk and an hour before the upload begins.",
             debug_command(release.mode, "-it --image=rclone/rclone", "sh"),
             if release.has_bucket_period { "that midnight" } else { "the next step" },
         ),
@@ -127,12 +139,19 @@ pub(super) fn describe_copy(transfer: Transfer, release: Release) -> String {
 pub(super) fn describe_storage_caveats(step: &Step, chart: Chart) -> String {
     let Step { before, after, .. } = *step;
 
+    let directory = describe_chunks_directory(before, chart);
     let mut sentences = Vec::new();
+    if adds_period(step) || matches!(step.action, Action::Copy(_)) {
+        sentences.push(&*directory);
+    }
     if adds_period(step) {
         sentences.push("`TOMORROW` is a date whose 00:00 UTC is still ahead when the upgrade ends.");
     }
     if names_bucket(step) {
-        sentences.push("Add your credentials beside the region. Outside AWS, also add the `endpoint`.");
+        sentences.push(
+            "`YOUR_ENDPOINT` is the store’s URL, with `http://` or `https://`. On AWS, leave out the endpoint and the path \
+             style. If the pods get their credentials in another way, leave out the key and the secret.",
+        );
         sentences.push("If your values have no periods, first copy them from Loki’s configuration.");
         if chart != Chart::Retired {
             sentences.push(
@@ -157,15 +176,10 @@ pub(super) fn describe_storage_caveats(step: &Step, chart: Chart) -> String {
     join_sentences(sentences)
 }
 
-pub(super) fn describe_storage_assumptions(start: Release, end: Release, chart: Chart) -> String {
-    let directory = format!(
-        "The steps take the chunks to be in `{}`; `/config` shows yours under `storage_config.filesystem`.",
-        chunks_directory(start, chart)
-    );
-    let bucket = match chart {
+pub(super) fn describe_storage_assumptions(end: Release, chart: Chart) -> &'static str {
+    match chart {
         _ if end.shape.storage != Storage::ObjectStore => "",
         Chart::Retired => "Create an empty S3 bucket first.",
-        _ => "They need Loki 3 without `use_thanos_objstore`. Create an empty S3 bucket first.",
-    };
-    join_sentences([&*directory, bucket])
+        _ => "The steps need Loki 3 without `use_thanos_objstore`. Create an empty S3 bucket first.",
+    }
 }

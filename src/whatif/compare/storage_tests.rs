@@ -1,5 +1,6 @@
 use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Trend};
+use super::steps::StepText;
 use super::{compare, comparison_as_markdown};
 use crate::change::release::{Mode, Release};
 use crate::change::route::step::{Action, Purpose};
@@ -120,4 +121,120 @@ fn no_summary_asks_for_a_change_before_an_empty_dir_is_copied() {
     let comparison = compare(&query(&format!("storage=filesystem&volumes=off&streams=9000&{TO_THREE}")));
 
     assert!(!comparison.detail().contains("stream limit"), "{}", comparison.detail());
+}
+
+fn steps(settings: &str) -> Vec<StepText> {
+    compare(&query(settings)).step_texts()
+}
+
+fn find_step(settings: &str, title: &str) -> StepText {
+    steps(settings).into_iter().find(|step| step.title == title).unwrap()
+}
+
+/// Together, they have every action that moves logs.
+fn routes_that_move_logs() -> Vec<String> {
+    let others = [
+        "mode=distributed&ingesters=6&replication_factor=3&after_ingesters=4",
+        "mode=distributed&ingesters=6&replication_factor=3&after_zones=3",
+        "mode=distributed&ingesters=3&replication_factor=3&volumes=off&after_volumes=on",
+        "storage=object-store&after_ingesters=3&after_replication_factor=3",
+        "storage=object-store&chart=grafana&volumes=off&after_flush_on_shutdown=on",
+        "storage=object-store&chart=retired&volumes=off&after_volumes=on",
+    ];
+    others.map(String::from).into_iter().chain(moves_off_a_disk()).collect()
+}
+
+#[test]
+fn every_route_begins_by_pinning_the_chart_version() {
+    let only_services = "storage=filesystem&volumes=off&unready_pods=on&after_unready_pods=off";
+    for settings in routes_that_move_logs().into_iter().chain([only_services.into()]) {
+        let first = steps(&settings).swap_remove(0).text;
+
+        assert!(
+            ["`--version`", "Flux", "Argo CD"].iter().all(|it| first.contains(it)),
+            "{settings}: {first}"
+        );
+    }
+}
+
+#[test]
+fn no_upgrade_comes_before_the_copy_of_an_empty_dir() {
+    for chart in ["unknown", "grafana", "community", "retired"] {
+        for disk in ["storage=filesystem&volumes=off", "storage=empty-dir&volumes=on"] {
+            for services in ["", "unready_pods=on&after_unready_pods=off"] {
+                let settings = format!("chart={chart}&{disk}&{services}&{TO_THREE}");
+                let comparison = compare(&query(&settings));
+
+                assert_eq!(comparison.route.steps[0].action, Action::Halt, "{settings}");
+                assert_eq!(comparison.describe_services(), None, "{settings}");
+                assert_eq!(comparison.describe_claims(), None, "{settings}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_step_that_stops_the_clients_names_those_that_do_not_catch_up() {
+    let text = find_step("storage=filesystem&volumes=off&after_volumes=on", "Stop and flush").text;
+
+    assert!(
+        ["position", "OpenTelemetry Collector", "Fluent Bit"].iter().all(|it| text.contains(it)),
+        "{text}"
+    );
+}
+
+#[test]
+fn every_route_to_a_bucket_has_the_keys_for_a_store_outside_aws() {
+    for settings in moves_off_a_disk().iter().filter(|it| it.contains("after_storage=object-store")) {
+        let data = compare(&query(settings)).step_data();
+        let edits: Vec<_> = data.into_iter().flat_map(|step| step.edits).collect();
+        let keys = format!("{edits:?}").to_lowercase();
+
+        assert!(keys.contains("endpoint: ") && keys.contains("s3forcepathstyle: true"), "{settings}: {keys}");
+    }
+}
+
+/// Links carry no folders, so the steps can't know which one the values name.
+#[test]
+fn no_key_or_command_assumes_the_folder_of_the_chunks() {
+    for settings in moves_off_a_disk() {
+        for step in compare(&query(&settings)).step_data() {
+            let printed = format!("{:?} {:?}", step.edits, step.commands);
+
+            assert!(!printed.contains("/loki/chunks"), "{settings}: {printed}");
+        }
+    }
+}
+
+#[test]
+fn the_copy_only_makes_links_for_the_chunks_of_old_schemas() {
+    let commands = find_step(&format!("storage=filesystem&{TO_THREE}"), "Copy old logs").commands.unwrap();
+
+    assert!(commands.contains("find . -maxdepth 1 ") && commands.contains("file,base64decode"), "{commands}");
+}
+
+#[test]
+fn every_request_to_an_ingester_has_its_command() {
+    let mut count = 0;
+    for step in routes_that_move_logs().iter().flat_map(|settings| steps(settings)) {
+        let commands = step.commands.unwrap_or_default();
+        for rest in step.text.split("`POST ").skip(1) {
+            let (path, _) = rest.split_once('`').unwrap();
+            count += 1;
+
+            assert!(commands.contains(&format!("{path}\" -f /dev/null")), "{}: {commands}", step.text);
+        }
+    }
+    assert!(count > 0);
+}
+
+#[test]
+fn every_route_that_moves_logs_ends_with_a_query_for_an_old_line_and_a_new_one() {
+    for settings in routes_that_move_logs() {
+        let last = steps(&settings).pop().unwrap().text;
+        let starts_again = compare(&query(&settings)).route.has(&Action::Recreate);
+
+        assert!(last.contains("an old line") && last.contains("a new line"), "{settings}: {last}");
+        assert_eq!(last.contains("`POST /flush`"), starts_again, "{settings}: {last}");
+    }
 }

@@ -336,7 +336,7 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
 fn the_operator_gets_its_crds_first_and_is_checked_last() {
     let steps = compare(&query("compare", "zones=3&after_how=zone-after-zone")).step_texts();
 
-    assert!(steps[0].text.contains("helm show crds"));
+    assert!(steps[1].text.contains("helm show crds"));
     assert!(steps.last().unwrap().text.contains("operator’s pod is ready"));
 }
 
@@ -376,7 +376,7 @@ fn the_summary_sends_the_reader_to_the_steps_unless_one_upgrade_does_it() {
 }
 
 #[test]
-fn entries_that_are_not_active_are_named_before_any_step_but_not_in_links() {
+fn entries_that_are_not_active_are_named_before_any_change_but_not_in_links() {
     let entry = |index: u32| {
         let state = if index < 2 { "UNHEALTHY" } else { "ACTIVE" };
         json!({ "id": format!("acme-{index}"), "state": state, "tokens": [index * 600_000_000] })
@@ -391,7 +391,7 @@ fn entries_that_are_not_active_are_named_before_any_step_but_not_in_links() {
     let comparison = compare(&asked);
     let from_link = compare(&query("compare", &asked.to_query_string()));
 
-    for text in [comparison.detail(), comparison.step_texts().swap_remove(0).text] {
+    for text in [comparison.detail(), comparison.step_texts().swap_remove(1).text] {
         assert!(
             text.contains("acme-0 is UNHEALTHY and acme-1 is UNHEALTHY. Queries and some pushes fail."),
             "{text}"

@@ -1,8 +1,10 @@
 //! A bucket on a real S3 server, SeaweedFS.
 
 use std::fs::{self, File};
+use std::io::Write as _;
 use std::path::Path;
 use std::process::{Child, Command};
+use std::sync::Once;
 use std::sync::atomic::{AtomicU16, Ordering};
 
 use serde_json::json;
@@ -11,6 +13,8 @@ use crate::{harness, mortal_command, wait_until};
 
 pub(super) const NAME: &str = "logs";
 pub(super) const REGION: &str = "us-east-1";
+pub(super) const KEY: &str = "test-key";
+pub(super) const SECRET: &str = "test-secret";
 
 pub(super) struct Bucket {
     server: Child,
@@ -24,7 +28,7 @@ impl Bucket {
 
         let port = PORTS.fetch_add(10, Ordering::Relaxed);
         let services = ["s3", "master", "volume", "filer"].into_iter().zip(port..);
-        let credentials = json!([{ "accessKey": "test", "secretKey": "test" }]);
+        let credentials = json!([{ "accessKey": KEY, "secretKey": SECRET }]);
         let users =
             json!({ "identities": [{ "name": "test", "credentials": credentials, "actions": ["Admin"] }] });
         fs::create_dir(folder).unwrap();
@@ -38,7 +42,10 @@ impl Bucket {
             .stderr(File::create(folder.join("server.log")).unwrap())
             .spawn();
 
-        let bucket = Self { server: server.unwrap(), endpoint: format!("http://{ip}:{port}") };
+        // Clients put the bucket's name before a host name, but never before an IP address.
+        let host = format!("store-{port}.test");
+        add_host(&host, ip);
+        let bucket = Self { server: server.unwrap(), endpoint: format!("http://{host}:{port}") };
         let create = format!("rclone mkdir --s3-env-auth :s3:{NAME}");
         wait_until("the bucket exists", || bucket.shell(&create).output().unwrap().status.success());
         bucket
@@ -49,9 +56,23 @@ impl Bucket {
         let mut shell = harness::command("sh");
         shell.args(["-ec", script]).env("TMPDIR", harness::file(""));
         shell.envs([("RCLONE_S3_REGION", REGION), ("RCLONE_S3_ENDPOINT", &self.endpoint)]);
-        shell.envs([("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", "test")]);
+        shell.envs([("AWS_ACCESS_KEY_ID", KEY), ("AWS_SECRET_ACCESS_KEY", SECRET)]);
         shell
     }
+}
+
+/// Only this very name resolves, as for a Service. The tests have mounts of their own, so the machine's file stays as it is.
+fn add_host(name: &str, ip: &str) {
+    static MOUNT: Once = Once::new();
+
+    let hosts = harness::file("hosts");
+    MOUNT.call_once(|| {
+        fs::write(&hosts, "127.0.0.1 localhost\n").unwrap();
+        let status = harness::command("mount").arg("--bind").arg(&hosts).arg("/etc/hosts").status();
+        assert!(status.unwrap().success());
+    });
+    let mut file = File::options().append(true).open(hosts).unwrap();
+    file.write_all(format!("{ip} {name}\n").as_bytes()).unwrap();
 }
 
 impl Drop for Bucket {

@@ -21,6 +21,7 @@ fn assert_every_line_is_kept(name: &str, values: Values, settings: &str) {
     let mut release = Release::install(name, values);
 
     steps.iter().for_each(|step| release.follow(step));
+    release.prepare_last_query();
 
     let count_missing =
         |release: &Release, pod| release.accepted.difference(&release.lines_from(pod)).count();

@@ -11,8 +11,8 @@ use ringside::internal::{StageEnd, StepData};
 use ringside::sim::{Command, GoDuration};
 use ringside_engine::internal::{Change, IndexIntervals, RunAction};
 
-use super::bucket::{self, Bucket};
-use super::values::{Rendered, Values};
+use super::bucket::Bucket;
+use super::values::{Rendered, Values, fill_placeholders};
 use crate::client::agent;
 use crate::plain::processes::Processes;
 use crate::routes::numbered_lines::{STREAM_COUNT, numbers_in, push_body};
@@ -36,6 +36,7 @@ pub(super) struct Release {
     pods_with_volume: BTreeSet<usize>,
     /// Until the route waits for midnight, lines are dated a minute before the last one.
     backdated_to: Option<Duration>,
+    has_halted: bool,
     sent_count: usize,
     pub(super) accepted: BTreeSet<usize>,
 }
@@ -65,6 +66,7 @@ impl Release {
             values,
             pods_with_volume: BTreeSet::new(),
             backdated_to: Some(Duration::from_secs(midnight - 60)),
+            has_halted: false,
             sent_count: 0,
             accepted: BTreeSet::new(),
         };
@@ -89,9 +91,8 @@ impl Release {
         step.edits.iter().for_each(|edit| self.values.edit(edit));
         self.rendered = self.values.render(&self.processes.folder);
         if let Some(commands) = &step.commands {
-            let commands = commands
-                .replace("$files/var/loki", self.disk(0).to_str().unwrap())
-                .replace("YOUR_BUCKET", bucket::NAME);
+            let commands =
+                fill_placeholders(commands).replace("/proc/1/root//var/loki", self.disk(0).to_str().unwrap());
             let mut shell = self.bucket.shell(&format!("{KUBECTL}\n{commands}"));
             assert!(shell.current_dir(&self.processes.folder).status().unwrap().success());
         }
@@ -113,6 +114,32 @@ impl Release {
         assert_eq!(self.pod_count(), self.rendered.replicas);
     }
 
+    /// What the last step asks for before its query: new lines, and after a halt, a flush that reaches the storage.
+    pub(super) fn prepare_last_query(&mut self) {
+        let earlier_count = self.accepted.len();
+        self.push(STREAM_COUNT);
+        assert_eq!(self.accepted.len(), earlier_count + STREAM_COUNT);
+
+        if self.has_halted {
+            self.post_to_all("/flush");
+            wait_until("each pod has stored a chunk", || {
+                (0..self.pod_count()).all(|index| self.has_stored_chunks(index))
+            });
+        }
+        for index in 0..self.pod_count() {
+            let path = self.processes.log_path(index);
+            assert!(!fs::read_to_string(&path).unwrap().contains("failed to flush"), "{}", path.display());
+        }
+    }
+
+    fn has_stored_chunks(&self, index: usize) -> bool {
+        let mut response = agent().get(self.processes.url(index) + "/metrics").call().unwrap();
+        let metrics = response.body_mut().read_to_string().unwrap();
+        metrics
+            .lines()
+            .any(|line| line.starts_with("loki_ingester_chunks_stored_total") && !line.ends_with(" 0"))
+    }
+
     fn act(&mut self, action: &RunAction) {
         match action {
             // The settings have to come from the step's keys.
@@ -121,6 +148,7 @@ impl Release {
             RunAction::Change(Change::Shutdown { flush, delete_ring_tokens, .. }) => {
                 let query = format!("flush={flush}&delete_ring_tokens={delete_ring_tokens}&terminate=false");
                 self.post_to_all(&format!("/ingester/shutdown?{query}"));
+                self.has_halted = true;
                 self.backdated_to = None;
             }
             RunAction::Command(Command::Scale { count, .. }) => {

@@ -9,6 +9,9 @@ use serde_json::Value;
 use super::bucket;
 use crate::harness;
 
+/// It isn't the chart's default, so that a step which assumes that one fails.
+pub(super) const CHUNKS: &str = "/var/loki/data";
+
 pub(super) struct Values {
     chart_version: &'static str,
     tree: Value,
@@ -24,6 +27,7 @@ impl Values {
     pub(super) fn of_one_pod(chart_version: &'static str, has_volume: bool) -> Self {
         let mut tree = parse(include_str!("values.yaml"));
         tree["singleBinary"]["persistence"]["enabled"] = has_volume.into();
+        tree["loki"]["storage"]["filesystem"]["chunks_directory"] = CHUNKS.into();
         Self { chart_version, tree }
     }
 
@@ -82,6 +86,17 @@ fn entry<'a>(tree: &'a mut Value, key: &str) -> &'a mut Value {
 
 fn set(tree: &mut Value, assignment: &str) {
     let (key, value) = assignment.split_once(": ").unwrap();
-    *entry(tree, key) =
-        parse(&value.replace("YOUR_BUCKET", bucket::NAME).replace("YOUR_REGION", bucket::REGION));
+    *entry(tree, key) = parse(&fill_placeholders(value));
+}
+
+pub(super) fn fill_placeholders(text: &str) -> String {
+    let answers = [
+        ("YOUR_BUCKET", bucket::NAME),
+        ("YOUR_REGION", bucket::REGION),
+        ("YOUR_ENDPOINT", "'${S3}'"),
+        ("YOUR_KEY", bucket::KEY),
+        ("YOUR_SECRET", bucket::SECRET),
+        ("YOUR_CHUNKS", CHUNKS),
+    ];
+    answers.iter().fold(text.to_owned(), |text, (placeholder, answer)| text.replace(placeholder, answer))
 }

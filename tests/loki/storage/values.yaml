@@ -10,8 +10,6 @@ loki:
   commonConfig: {replication_factor: 1}
   storage:
     type: filesystem
-    # The steps leave the endpoint and the credentials to the reader.
-    s3: {endpoint: "${S3}", accessKeyId: test, secretAccessKey: test, s3ForcePathStyle: true, insecure: true}
   schemaConfig:
     configs:
       - {from: "2024-04-01", store: tsdb, object_store: filesystem, schema: v13, index: {prefix: index_, period: 24h}}
