@@ -3,7 +3,7 @@
 use crate::cluster::platform::{Platform, PlatformCli, is_valid_namespace};
 
 /// Fragments of kubectl commands, and their Docker equivalents. The replacements are applied in order.
-const KUBECTL_TO_DOCKER: [(&str, &str); 18] = [
+const KUBECTL_TO_DOCKER: [(&str, &str); 21] = [
     ("Ask all pods ", "Ask all containers "),
     (
         "ns=loki; for pod in $(kubectl -n $ns get pods -o name)",
@@ -23,6 +23,9 @@ const KUBECTL_TO_DOCKER: [(&str, &str); 18] = [
     ("kubectl -n loki logs -p ", "docker logs --tail 50 "),
     ("kubectl -n loki logs ", "docker logs "),
     (" --previous", ""),
+    (" --all-containers", ""),
+    (" --ignore-errors", ""),
+    (" --profile=restricted", ""),
     ("kubectl -n loki top pod", "docker stats --no-stream"),
     ("kubectl top pod", "docker stats --no-stream"),
     ("kubectl -n loki debug ", "docker run --rm --network container:"),

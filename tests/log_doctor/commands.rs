@@ -35,7 +35,10 @@ fn assert_suggests(texts: &[&str], command: &str) {
 
 #[test]
 fn a_list_of_pods_gives_the_platform_to_the_steps_for_a_log() {
-    assert_suggests(&[OC_PODS, NO_INTERFACE], "`kubectl -n logs debug POD -it --image=busybox -- ip addr`");
+    assert_suggests(
+        &[OC_PODS, NO_INTERFACE],
+        "`kubectl -n logs debug POD -it --image=busybox --profile=restricted -- ip addr`",
+    );
     assert_suggests(&["Last State: Terminated Reason: OOMKilled", OC_PODS], "`oc -n logs adm top pod`");
     assert_suggests(&[DOCKER_PS, FAILED_SERVICE], "`docker logs CONTAINER 2>&1 | grep level=error | head`");
 }

@@ -40,8 +40,6 @@ pub(crate) enum Action {
     RecentLines,
     /// Shows the end of the log of a pod's previous run.
     LastLines,
-    /// Like `LastLines`, for all of the pod's containers.
-    LastLinesOfAll,
     FirstErrors,
     ClusterLabelLines,
     ConflictLines,
@@ -97,7 +95,7 @@ impl Action {
             Self::Describe => Some("look at its state, and at how it last ended"),
             Self::Usage => Some("look at its CPU and memory"),
             Self::RecentLines => Some("read the end of its log"),
-            Self::LastLines | Self::LastLinesOfAll => Some("read the last lines before it stopped"),
+            Self::LastLines => Some("read the last lines before it stopped"),
             Self::ConflictLines => Some("search the logs for “Conflicting address”"),
             Self::InstanceLines => Some("search its log for “instance=”"),
             Self::FlushLines => Some("search its log for “failed to flush”"),

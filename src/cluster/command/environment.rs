@@ -166,13 +166,14 @@ impl Environment {
 
 /// The first argument of a `logs` command that is neither a flag nor the value of one.
 fn first_operand<'w>(arguments: &[&'w str]) -> Option<&'w str> {
-    const SWITCHES: [&str; 9] = [
+    const SWITCHES: [&str; 10] = [
         "-f",
         "-p",
         "-t",
         "--all-containers",
         "--details",
         "--follow",
+        "--ignore-errors",
         "--prefix",
         "--previous",
         "--timestamps",

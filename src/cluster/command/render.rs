@@ -62,7 +62,7 @@ impl Renderer<'_> {
         let config = |filter: &str| Some(format!("{} | {filter}", self.fetch("config", "")));
         match self.command.action {
             Action::RecentLines => self.logs(Last(100), None),
-            Action::LastLines | Action::LastLinesOfAll => self.logs(BeforeRestart, None),
+            Action::LastLines => self.logs(BeforeRestart, None),
             Action::FirstErrors => self.logs(Whole, Some("grep level=error | head")),
             Action::ClusterLabelLines => self.logs(Whole, Some("grep cluster_label")),
             Action::ConflictLines => self.logs(Whole, Some("grep 'Conflicting address'")),
@@ -212,12 +212,17 @@ impl Renderer<'_> {
         let limit = |flag: &str| line_count.map_or_else(String::new, |count| format!(" {flag}={count}"));
         let logs = match self.cli {
             Cli::Kubernetes(cli) => {
+                // On some charts the first container is a sidecar, and Loki's isn't always called `loki`.
                 let container = match &self.command.container {
                     Some(container) => format!(" -c {}", quote(container)),
-                    None if self.command.action == Action::LastLinesOfAll => " --all-containers".to_owned(),
-                    None => String::new(),
+                    None => " --all-containers".to_owned(),
                 };
-                let previous = if matches!(range, LogRange::BeforeRestart) { " --previous" } else { "" };
+                let previous = match (range, &self.command.container) {
+                    // kubectl would stop at the first container that has never restarted.
+                    (LogRange::BeforeRestart, None) => " --previous --ignore-errors",
+                    (LogRange::BeforeRestart, Some(_)) => " --previous",
+                    _ => "",
+                };
                 format!("{} logs {}{container}{previous}{}", self.scoped(cli), self.pod(), limit("--tail"))
             }
             // Loki logs to standard error, and these tools keep it there.
@@ -236,7 +241,7 @@ impl Renderer<'_> {
             // With a selector, kubectl reads only 10 lines of each pod unless it gets `--tail`.
             Cli::Kubernetes(cli) => {
                 format!(
-                    "{} logs -l app.kubernetes.io/name=loki --prefix --since=2m --tail=-1",
+                    "{} logs -l app.kubernetes.io/name=loki --all-containers --prefix --since=2m --tail=-1",
                     self.scoped(cli)
                 )
             }
@@ -324,8 +329,9 @@ impl Renderer<'_> {
     fn in_pod_network(&self, tool: &str) -> Option<String> {
         match self.cli {
             // `oc debug` would start a copy of the pod, which has another address.
+            // kubectl's default profile adds a capability that Pod Security's baseline refuses.
             Cli::Kubernetes(_) => Some(format!(
-                "{} debug {} -it --image=busybox -- {tool}",
+                "{} debug {} -it --image=busybox --profile=restricted -- {tool}",
                 self.scoped(&with_cluster_flags("kubectl", self.environment)),
                 self.pod()
             )),

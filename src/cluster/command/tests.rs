@@ -134,10 +134,13 @@ fn a_text_loses_the_commands_that_the_platform_lacks() {
 #[test]
 fn a_copied_prompt_gives_the_platform_the_namespace_and_the_pod() {
     for (prompt, expected) in [
-        ("$ kubectl logs read-0 -n tools", "kubectl -n tools logs read-0 --tail=100"),
-        ("me@host:~$ oc -n obs logs -f -c loki pod/write-1 | grep x", "oc -n obs logs write-1 --tail=100"),
-        ("$ kubectl logs -l app=loki --tail 5", "kubectl logs POD --tail=100"),
-        ("$ kubectl logs deploy/loki", "kubectl logs POD --tail=100"),
+        ("$ kubectl logs read-0 -n tools", "kubectl -n tools logs read-0 --all-containers --tail=100"),
+        (
+            "me@host:~$ oc -n obs logs -f -c loki pod/write-1 | grep x",
+            "oc -n obs logs write-1 --all-containers --tail=100",
+        ),
+        ("$ kubectl logs -l app=loki --tail 5", "kubectl logs POD --all-containers --tail=100"),
+        ("$ kubectl logs deploy/loki", "kubectl logs POD --all-containers --tail=100"),
         ("$ sudo podman logs --since=1h loki", "podman logs --tail=100 loki"),
         ("$ docker compose logs loki", "docker logs --tail=100 CONTAINER"),
         ("# journalctl -xeu grafana-loki.service", "journalctl -u grafana-loki.service --lines=100"),

@@ -80,7 +80,7 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     (
         "decode",
         &[
-            ("Explain the logs of a pod", "kubectl -n loki logs loki-0 | ringside decode"),
+            ("Explain the logs of a pod", "kubectl -n loki logs loki-0 --all-containers | ringside decode"),
             ("Write a report for a ticket", "ringside decode --markdown loki-0.log.gz > ticket.md"),
         ],
     ),

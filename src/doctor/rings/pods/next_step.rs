@@ -25,12 +25,9 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<Step> {
             "{description}. The events at the end of its description say so"
         )));
     }
-    // A pod list doesn't name the init container.
-    let is_in_init = || pod.is_down.as_ref().is_some_and(|status| status.starts_with(reasons::INIT_PREFIX));
     let command = |action| command_for(pod, name, action);
     let last_lines = match &pod.container {
         Some(container) => command(Action::LastLines).with_container(container),
-        None if is_in_init() => command(Action::LastLinesOfAll),
         None => command(Action::LastLines),
     };
     let step = Step::in_words(description);

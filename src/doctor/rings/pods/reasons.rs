@@ -61,7 +61,7 @@ static REASONS: LazyLock<ReasonTable> =
     LazyLock::new(|| serde_json::from_str(include_str!("reasons.json")).expect("reasons.json is valid"));
 
 /// The prefix that Kubernetes adds to the status of an init container.
-pub(crate) const INIT_PREFIX: &str = "Init:";
+const INIT_PREFIX: &str = "Init:";
 
 /// The entry that explains why a pod isn't running, or why it restarted.
 pub(crate) fn lookup(pod: &ListedPod) -> &'static PodReason {

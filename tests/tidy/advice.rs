@@ -1,0 +1,91 @@
+//! Checks the commands and the advice that pages spell out, for mistakes that only show on some charts.
+
+use serde_json::Value;
+
+use crate::{Files, assert_no_violations, text_files};
+
+/// The pages, the CLI's help, and the snapshots that list the doctor's commands and What if's steps.
+fn texts_with_commands() -> Files {
+    const PREFIXES: [&str; 6] = [
+        "README.md",
+        "content/",
+        "docs/",
+        "src/bin/cli/terminal/help.rs",
+        "tests/snapshots/doctor/commands/",
+        "tests/snapshots/whatif/",
+    ];
+
+    let has_commands = |path: &str| PREFIXES.iter().any(|prefix| path.starts_with(prefix));
+    text_files().into_iter().filter(|(path, _)| has_commands(path)).collect()
+}
+
+fn lessons() -> Files {
+    text_files().into_iter().filter(|(path, _)| path.starts_with("content/lessons/")).collect()
+}
+
+fn find_lines(files: &Files, is_wrong: impl Fn(&str) -> bool) -> Vec<String> {
+    let mut violations = Vec::new();
+    for (path, text) in files {
+        for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| is_wrong(line)) {
+            violations.push(format!("{path}:{number}: {}", line.trim()));
+        }
+    }
+    violations
+}
+
+/// The arguments of each `kubectl VERB` in a line. Prose that only names the command has none.
+fn arguments_of<'l>(verb: &str, line: &'l str) -> Vec<Vec<&'l str>> {
+    let to_arguments = |rest: &'l str| {
+        let words: Vec<_> = rest.split(['`', '|', ';']).next()?.split_whitespace().collect();
+        match &words[..] {
+            ["-n", _, name, arguments @ ..] | [name, arguments @ ..] => {
+                (*name == verb && !arguments.is_empty()).then(|| arguments.to_vec())
+            }
+            [] => None,
+        }
+    };
+    line.split("kubectl ").skip(1).filter_map(to_arguments).collect()
+}
+
+/// On some charts the first container is a sidecar, and Loki's container isn't always called `loki`.
+#[test]
+fn no_command_leaves_it_to_kubectl_whose_log_it_reads() {
+    let names_containers = |arguments: &Vec<&str>| {
+        let has = |flag| arguments.contains(&flag);
+        // kubectl otherwise stops at the first container that has never restarted.
+        has("-c") || has("--all-containers") && (!has("--previous") || has("--ignore-errors"))
+    };
+
+    assert_no_violations(find_lines(&texts_with_commands(), |line| {
+        !arguments_of("logs", line).iter().all(names_containers)
+    }));
+}
+
+/// kubectl's default profile adds a capability that Pod Security's baseline refuses.
+#[test]
+fn every_debug_container_has_the_restricted_profile() {
+    assert_no_violations(find_lines(&texts_with_commands(), |line| {
+        arguments_of("debug", line).iter().any(|arguments| !arguments.contains(&"--profile=restricted"))
+    }));
+}
+
+#[test]
+fn a_lesson_that_advises_a_restart_warns_of_an_empty_dir() {
+    const ADVICE: [&str; 3] = ["restart the pod", "restart one pod after", "Raise the memory limit"];
+
+    assert_no_violations(find_lines(&lessons(), |line| {
+        ADVICE.iter().any(|advice| line.contains(advice)) && !line.contains("emptyDir")
+    }));
+}
+
+#[test]
+fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
+    let releases = &text_files()["src/doctor/config/helm/releases.json"];
+    let rows = releases.lines().filter_map(|line| serde_json::from_str(line.trim_end_matches(',')).ok());
+    let is_late = |row: &Value| row["from"].as_str().is_some_and(|it| it.starts_with("6.") && it != "6.0.0");
+    let keys: Vec<_> =
+        rows.filter(is_late).filter_map(|row| Some(format!("`{}.", row["value"].as_str()?))).collect();
+    assert!(!keys.is_empty());
+
+    assert_no_violations(find_lines(&lessons(), |line| keys.iter().any(|key| line.contains(key))));
+}
