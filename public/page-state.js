@@ -13,6 +13,7 @@ import { ask, lazyWorker } from "./workers.js";
  * @property {string} [comparison] The settings with which Compare starts from here.
  * @property {boolean} isExample
  * @property {unknown} [ring]
+ * @property {unknown} [finding] The words of a finding that stops Loki.
  * @property {string} [carried] Where the settings came from.
  * @property {string | null} [ask] The HTML of an open question, unless the answer brings that.
  * @property {Record<string, string>} [strip] The HTML of the facts, by ID.

@@ -22,7 +22,7 @@ const outdate = () => {
 
 const update = async () => {
   const mine = turn;
-  const request = { name: "survives", settings: settings() };
+  const request = { name: "survives", settings: settings(), finding: state.finding };
   try {
     const worker = await simulator();
     /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>}} */

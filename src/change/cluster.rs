@@ -7,11 +7,12 @@ use ringside_engine::internal::{
     Change, ChunkStorage, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec, pod_name,
 };
 
+use crate::cluster::facts::ASSUMED_FLUSH_SECS;
 use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
 use crate::simulator::setup::shape::Strategy;
 
 /// How long a WAL replay or a last flush is assumed to take.
-pub(crate) const DISK_WORK: GoDuration = GoDuration::secs(30);
+pub(crate) const DISK_WORK: GoDuration = GoDuration::secs(ASSUMED_FLUSH_SECS);
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.
 pub(crate) const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);

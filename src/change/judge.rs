@@ -9,7 +9,7 @@ use super::harm::Harm;
 use super::outcome::Outcome;
 use super::release::Release;
 use super::upgrade::Upgrade;
-use crate::cluster::facts::{ChunkStore, LineHarm, Mode};
+use crate::cluster::facts::{ChunkStore, LineHarm, Mode, flush_ends_in_time};
 use crate::draw::rollout::{RequestMark, RolloutLanes};
 use crate::sim::{GoDuration, LifecyclerOptions, SimulationError, StoreKind};
 use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
@@ -58,6 +58,7 @@ pub(crate) struct ClusterModel {
     pub(crate) has_wal: bool,
     pub(crate) ring_store: StoreKind,
     pub(crate) heartbeat_period: GoDuration,
+    pub(crate) grace_secs: u64,
     pub(crate) flush_time: GoDuration,
     pub(crate) replay_time: GoDuration,
 }
@@ -73,31 +74,60 @@ pub(crate) struct JudgedEvent {
 
 impl ClusterModel {
     pub(crate) fn new(shape: ClusterShape, mode: Mode) -> Self {
+        // Only Distributed mode has zones.
+        let mode = if shape.zones > 1 { Mode::Distributed } else { mode };
         Self {
             shape,
-            // Only Distributed mode has zones.
-            mode: if shape.zones > 1 { Mode::Distributed } else { mode },
+            mode,
             has_wal: true,
             ring_store: StoreKind::Memberlist,
             heartbeat_period: LifecyclerOptions::default().heartbeat_period,
+            grace_secs: mode.default_grace_secs(),
             flush_time: DISK_WORK,
             replay_time: DISK_WORK,
         }
     }
 
-    /// The last flush is assumed to finish, as in the rule for log lines.
+    /// `None` keeps the chart's default.
+    pub(crate) fn with_grace(self, secs: Option<u64>) -> Self {
+        Self { grace_secs: secs.unwrap_or(self.grace_secs), ..self }
+    }
+
+    fn does_last_flush_end(self) -> bool {
+        flush_ends_in_time(self.flush_time.0.as_secs(), self.grace_secs)
+    }
+
+    /// What it does to earlier lines that every pod is replaced.
+    pub(crate) fn restart_lines(self) -> LineHarm {
+        self.shape.restart_lines().with_last_flush(self.does_last_flush_end())
+    }
+
+    /// Whether a restart only loses lines because pods are killed before they have flushed.
+    pub(crate) fn cuts_flush_short(self) -> bool {
+        self.restart_lines() != self.shape.restart_lines()
+    }
+
+    /// Whether recent lines only outlast the event because every ingester with a copy replays its WAL.
+    pub(crate) fn replays_every_copy(self, event: Event) -> bool {
+        let is_flushed = self.shape.flushes_on_shutdown && self.does_last_flush_end();
+        match event {
+            _ if !self.has_wal => false,
+            Event::Upgrade => self.restart_lines() == LineHarm::None && !is_flushed,
+            Event::Crash { pods } => pods >= self.shape.replica_count(),
+            _ => false,
+        }
+    }
+
     pub(crate) fn cluster(self) -> Cluster {
         let mut cluster = Release::new(self.shape, self.mode).cluster(1);
         let options = &mut cluster.options;
         options.store = self.ring_store;
         options.lifecycler.heartbeat_period = self.heartbeat_period;
+        options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs);
         options.ingester.wal = self.has_wal;
         options.ingester.flush_duration = self.flush_time;
         if self.shape.has_volumes {
             options.ingester.wal_replay = self.replay_time;
-        }
-        if self.shape.restart_lines() == LineHarm::EarlierHidden {
-            options.deployment.termination_grace_period = GoDuration::secs(300);
         }
         cluster
     }
@@ -153,7 +183,7 @@ impl ClusterModel {
         let loses_chunks =
             chunks == ChunkStore::Ephemeral || chunks == ChunkStore::OnVolume && event == Event::NodeLoss;
         let lines = match event {
-            Event::Upgrade => self.shape.restart_lines(),
+            Event::Upgrade => self.restart_lines(),
             Event::NodeLoss | Event::NodeOutage if loses_chunks && simulated.is_loss() => LineHarm::AllLost,
             _ => LineHarm::None,
         };

@@ -109,11 +109,9 @@ impl Release {
         options.lifecycler.persist_tokens = true;
         options.ingester.flush_on_shutdown = shape.flushes_on_shutdown;
         options.deployment.restart_backoff = GoDuration::ZERO;
+        options.deployment.termination_grace_period = GoDuration::secs(self.mode.default_grace_secs());
         if !shape.has_volumes {
             options.ingester.wal_replay = GoDuration::ZERO;
-        }
-        if self.mode == Mode::SingleBinary {
-            options.deployment.termination_grace_period = GoDuration::secs(30);
         }
 
         let mut cluster = Cluster::new(options, shape.strategy);

@@ -15,7 +15,7 @@ use super::tolerance::{LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
 use crate::change::upgrade::Upgrade;
 use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::facts::{Fact, Judgement, LineHarm, Wal};
+use crate::cluster::facts::{ASSUMED_FLUSH_SECS, Fact, Judgement, LineHarm, Wal};
 use crate::doctor::config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
     is_loki_value,
@@ -194,8 +194,8 @@ impl ClusterComparison {
     }
 
     pub(super) fn flush_secs(&self) -> u64 {
-        self.settings.count("flush").unwrap_or(if self.current().flushes_on_shutdown() { 30 } else { 0 })
-            as u64
+        let assumed = if self.current().flushes_on_shutdown() { ASSUMED_FLUSH_SECS } else { 0 };
+        self.settings.count("flush").map_or(assumed, |secs| secs as u64)
     }
 
     pub(super) fn wal_replay_secs(&self) -> u64 {
@@ -251,7 +251,7 @@ impl ClusterComparison {
                 _ => Fact::Stated(Wal::Ephemeral, None),
             };
         }
-        Some(durability.judge_restart())
+        Some(durability.judge_restart_with(self.flush_secs()))
     }
 
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage

@@ -9,15 +9,16 @@ use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
 use crate::base::text::plural_without_separators;
 use crate::change::release::Release;
-use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
+use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal};
 use crate::cluster::version::Version;
 use crate::doctor::config::examine::{Examined, examine_without_fixes};
+use crate::doctor::config::setup::read_layers;
 use crate::doctor::config::{
     self, ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
     RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
 };
 use crate::dskit::ring::{RingConfig, push_quorum};
-use crate::sim::{Options, PodGroup, Target};
+use crate::sim::{GoDuration, Options, PodGroup, Target};
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
@@ -124,6 +125,10 @@ impl DeployedCluster {
         self.is_persistent = facts.durability.wal.candidates() == [Wal::Persistent];
         if let Some(flushes) = facts.durability.flush_on_shutdown.as_read() {
             self.options.ingester.flush_on_shutdown = flushes;
+        }
+        if let Some(secs) = facts.durability.grace_secs.as_read() {
+            self.options.deployment.termination_grace_period =
+                GoDuration::secs((secs as u64).min(MAX_GRACE_SECS));
         }
         // The newest chart comes last. A strategy without candidates is a doubt of its own.
         match facts.update.candidates().last() {
@@ -262,6 +267,32 @@ impl DeployedCluster {
     /// The findings of the configuration's rules that need action.
     pub(super) fn blocking_findings(&self) -> impl Iterator<Item = &ConfigFinding> {
         self.report.findings.iter().filter(|finding| finding.severity == Severity::Act)
+    }
+
+    /// A sentence about what stops Loki or its requests, even while all ingesters are up.
+    pub(super) fn describe_stoppage(&self) -> Option<String> {
+        let of_facts = self.facts.as_ref().and_then(|facts| facts.stopped_by.clone());
+        if let Some(finding) = of_facts.or_else(|| self.report.stopping_finding()) {
+            return Some(finding.words.what);
+        }
+
+        let installation = self.installation.as_ref()?;
+        if installation.is_scaled_to_zero(Target::has_distributor) {
+            Some("No pod takes pushes.".to_owned())
+        } else if installation.is_scaled_to_zero(Target::has_querier) {
+            Some("No pod answers queries.".to_owned())
+        } else {
+            None
+        }
+    }
+
+    /// The same, unless it rests on a guessed version or number of processes. Files that are in use speak against a guess.
+    pub(super) fn describe_proven_stoppage(&self) -> Option<String> {
+        let stoppage = self.describe_stoppage()?;
+        if self.installation.is_some() || self.chart().is_some_and(|chart| chart.is_named) {
+            return Some(stoppage);
+        }
+        Some(read_layers(&[("", &self.text)]).ok()?.stopped_by?.words.what)
     }
 
     /// Helm refuses such values, so they aren't what runs.

@@ -376,6 +376,7 @@ impl WhatIfQuery {
             has_wal: !self.sources.has(Caveat::NoWal),
             ring_store: serde_json::from_value(self.text_value("store").into()).unwrap_or(usual.ring_store),
             heartbeat_period: time("heartbeat_period", usual.heartbeat_period),
+            grace_secs: self.sources.grace_secs.unwrap_or(usual.grace_secs),
             flush_time: time("flush_time", usual.flush_time),
             replay_time: time("wal_replay", usual.replay_time),
             ..usual

@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::counting::replica_sets::ReplicaMap;
 use crate::base::markdown::{TextSpan, parse_spans};
+use crate::change::judge::ClusterModel;
 use crate::draw::timeline::format_share;
 use crate::simulator::setup::shape::Storage;
 
@@ -14,6 +15,13 @@ pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
 pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines after 4 to 9 minutes.";
 pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
+
+/// It follows any word that lines are safe because every copy is replayed. The simulator doesn't have this bug of Loki's.
+const REPLAY_EXCEPTION: &str =
+    "One exception: a WAL replay can drop the newest lines of a stream that had just been idle.";
+/// Where the manual explains that: on the site, and in the repository.
+pub(super) const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can-miss";
+pub(super) const REPLAY_FILE: &str = "docs/accuracy.md#what-a-wal-replay-can-miss";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct AnswerNote {
@@ -33,8 +41,22 @@ pub(super) fn text(text: &str) -> Markup {
     }
 }
 
-pub(super) fn render_notes(notes: &[AnswerNote]) -> Markup {
-    html! { @for note in notes { div { h2 { (note.title) } p { (text(&note.text)) } } } }
+pub(super) fn render_replay_exception() -> Markup {
+    html! { " " (REPLAY_EXCEPTION) " " a href={ "../" (REPLAY_PAGE) } { "See when that happens." } }
+}
+
+pub(super) fn describe_replay_exception(address: &str) -> String {
+    format!("{REPLAY_EXCEPTION} See {address}.")
+}
+
+/// For a cluster that only loses lines in a restart because its last flush is cut short.
+pub(super) fn describe_short_grace(model: ClusterModel) -> String {
+    format!(
+        "Pods are killed after {}\u{202f}s, but a flush is assumed to take {}\u{202f}s. Raise \
+         terminationGracePeriodSeconds. That is itself a restart, so send POST /flush first.",
+        model.grace_secs,
+        model.flush_time.0.as_secs()
+    )
 }
 
 /// The first two rows have the headings and the rule. The columns are padded, so that it also reads well in a terminal.
@@ -57,6 +79,11 @@ pub(super) fn describe_streams(share: f64) -> String {
         0.01.. => format!("about {} of streams", format_share(share)),
         _ => "a few streams".into(),
     }
+}
+
+/// Whether some stream has all its copies on the `lost` ingesters.
+pub(super) fn loses_every_copy(map: &ReplicaMap, lost: u128) -> bool {
+    map.share_with_copies_up_to(0, lost | map.already_down).is_some()
 }
 
 /// What becomes of the unflushed lines of the `lost` ingesters. `mean_lost_share` is that of all rings, if it is known.

@@ -7,7 +7,7 @@
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
-//! | a request for `survives`, plus the `"rows"` of its last response | `{"html", "rows"}`: the next step; the last has `"share"` |
+//! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` | `{"html", "rows"}`: the next step; the last has `"share"` |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
 //! | `{"state", "edits"}` | the page's next state |
@@ -28,6 +28,7 @@ use super::supplement::{AnswerTable, Supplement};
 use super::survives::page::take_step;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use crate::change::outcome::Outcome;
+use crate::cluster::facts::FindingWords;
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
 use crate::draw::svg::{self, SvgColours};
@@ -64,6 +65,8 @@ struct WorkerRequest {
     table: bool,
     /// The finished rows of what a cluster survives.
     rows: Option<Vec<Vec<Option<Outcome>>>>,
+    /// What the page's state has of a finding that stops Loki.
+    finding: Option<FindingWords>,
 }
 
 /// Handles a JSON request from the web UI. A request with a `plan` field asks about a change to a Helm values
@@ -104,7 +107,7 @@ fn handle_request(
 ) -> Result<Value, WhatifError> {
     let query = request.experiment.into_query()?;
     if query.is_survival() {
-        return take_step(&query, request.rows);
+        return take_step(&query, request.rows, request.finding);
     }
     if query.is_comparison() {
         let depth = if request.first {

@@ -4,7 +4,7 @@ use maud::{Markup, html};
 use ringside_engine::internal::format_short_number;
 
 use super::metrics::describe_metric;
-use super::notes::{AnswerNote, render_notes};
+use super::notes::{AnswerNote, REPLAY_FILE, describe_replay_exception, render_replay_exception, text};
 use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
 use crate::base::text::capitalize;
 
@@ -12,6 +12,8 @@ use crate::base::text::capitalize;
 pub struct Supplement {
     pub notes: Vec<AnswerNote>,
     pub picture: Markup,
+    /// Whether the first note calls lines safe because every copy is replayed from a WAL.
+    pub(super) rests_on_replay: bool,
 }
 
 impl Supplement {
@@ -20,7 +22,26 @@ impl Supplement {
     }
 
     pub fn notes_html(&self) -> Markup {
-        render_notes(&self.notes)
+        html! {
+            @for (index, note) in self.notes.iter().enumerate() {
+                div {
+                    h2 { (note.title) }
+                    p { (text(&note.text)) @if index == 0 && self.rests_on_replay { (render_replay_exception()) } }
+                }
+            }
+        }
+    }
+
+    /// A paragraph for each note.
+    pub fn notes_text(&self) -> Vec<String> {
+        let mut paragraphs: Vec<_> =
+            self.notes.iter().map(|note| format!("{}: {}", note.title, note.text)).collect();
+        if let Some(first) = paragraphs.first_mut()
+            && self.rests_on_replay
+        {
+            *first += &format!(" {}", describe_replay_exception(REPLAY_FILE));
+        }
+        paragraphs
     }
 }
 

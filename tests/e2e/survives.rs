@@ -91,3 +91,24 @@ fn an_answer_settles_a_cell_and_the_cluster_follows_to_the_other_questions() {
     page.wait_for_text("#headline", "Lose 2 of 3 ingesters");
     page.assert_console_is_clean();
 }
+
+#[test]
+fn clusters_that_fail_or_lose_logs_are_not_called_safe_and_a_working_one_gets_its_table() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
+
+    paste(&page, include_str!("../fixtures/clusters/ring-in-memory.yaml"));
+    page.wait_for_text("#headline", "rings in memory");
+    assert_eq!(page.eval("return document.querySelectorAll('#events .cells').length", &[]), 0);
+
+    paste(&page, include_str!("../fixtures/clusters/short-grace.yaml"));
+    page.wait_for_text("#headline", "Each upgrade loses your recent logs");
+    page.wait_for_text("#detail", "terminationGracePeriodSeconds");
+    page.wait_for_text("#event-0", "Recent ones lost");
+
+    paste(&page, include_str!("../fixtures/clusters/one-pod.yaml"));
+    page.wait_for_text("#headline", "but not a lost disk");
+    page.wait_for_text("#event-1", "replayed from the WAL");
+    page.wait_for_text("#limits", "One exception");
+    page.assert_console_is_clean();
+}

@@ -117,9 +117,9 @@ impl WhatifCommand {
         } else {
             document.heading(&answer.headline);
             document.paragraph(&answer.detail);
-            for note in Supplement::of(&query).notes {
+            for note in Supplement::of(&query).notes_text() {
                 document.blank_line();
-                document.paragraph(format!("{}: {}", note.title, note.text));
+                document.paragraph(note);
             }
             document.blank_line();
             document.verbatim(AnswerTable::of(&answer).to_text());

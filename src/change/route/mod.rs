@@ -28,6 +28,8 @@ pub struct ChangeRoute {
     pub timers: RouteTimers,
     pub(crate) start: Release,
     pub(crate) steps: Vec<Step>,
+    /// `None` for the chart's default.
+    pub(crate) grace_secs: Option<u64>,
     lacks_spare: bool,
 }
 
@@ -39,7 +41,13 @@ impl ChangeRoute {
         let start = Release::new(now, mode);
         let Planner { steps, risk, .. } =
             Planner::plan(start, if after.spare().is_some() { after } else { now }, chart);
-        Self { timers: RouteTimers::default(), start, steps, lacks_spare: risk.stops_without_spare > 0 }
+        Self {
+            timers: RouteTimers::default(),
+            start,
+            steps,
+            grace_secs: None,
+            lacks_spare: risk.stops_without_spare > 0,
+        }
     }
 
     pub(crate) fn end(&self) -> Release {
@@ -115,6 +123,9 @@ impl ChangeRoute {
         // A run has one storage. What was flushed and indexed before a copy outlasts its disk, as in an object store.
         if self.copies_chunks() {
             cluster.settings.chunks = ChunkStorage::ObjectStore;
+        }
+        if let Some(secs) = self.grace_secs {
+            cluster.options.deployment.termination_grace_period = GoDuration::secs(secs);
         }
         cluster.options.lifecycler.rings.clear();
         cluster.options.ingester.flush_after = MAX_CHUNK_AGE;

@@ -4,6 +4,16 @@ use serde::{Deserialize, Serialize};
 
 use super::fact::{Fact, Reason};
 
+/// How long a last flush is assumed to take, unless the user knows better.
+pub(crate) const ASSUMED_FLUSH_SECS: u64 = 30;
+/// A longer grace period changes no run.
+pub(crate) const MAX_GRACE_SECS: u64 = 86_400;
+
+/// Whether the flush of a stopping ingester ends before Kubernetes kills it. A test holds this to the simulator.
+pub(crate) const fn flush_ends_in_time(flush_secs: u64, grace_secs: u64) -> bool {
+    flush_secs < grace_secs
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Wal {
     /// Loki then always flushes on shutdown.
@@ -18,6 +28,15 @@ pub(crate) enum ChunkStore {
     ObjectStore,
     OnVolume,
     /// It is deleted with its pod.
+    Ephemeral,
+}
+
+/// The MinIO that the chart can install as its object store, from the least risk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Minio {
+    Off,
+    OnClaims,
+    /// Its data is deleted with its pod.
     Ephemeral,
 }
 
@@ -36,13 +55,21 @@ pub enum LineHarm {
 }
 
 impl LineHarm {
-    /// What it does to earlier lines that every pod is replaced. A test holds this to the simulator.
+    /// What it does to earlier lines that every pod is replaced, if each flush ends. A test holds this to the simulator.
     pub(crate) const fn of_restart(wal: Wal, chunks: ChunkStore, flushes_on_shutdown: bool) -> Self {
         match (chunks, wal) {
             (ChunkStore::Ephemeral, _) => Self::AllLost,
             (_, Wal::Persistent) => Self::None,
             (_, Wal::Ephemeral) if !flushes_on_shutdown => Self::UnflushedLost,
             (_, Wal::Ephemeral | Wal::Off) => Self::EarlierHidden,
+        }
+    }
+
+    /// The harm of a restart, given whether its last flush ends. Lines are only hidden if that flush saves them.
+    pub(crate) const fn with_last_flush(self, ends_in_time: bool) -> Self {
+        match self {
+            Self::EarlierHidden if !ends_in_time => Self::UnflushedLost,
+            harm => harm,
         }
     }
 
@@ -68,6 +95,7 @@ pub(crate) struct Durability {
     pub(crate) wal: Fact<Wal>,
     pub(crate) chunks: Fact<ChunkStore>,
     pub(crate) flush_on_shutdown: Fact<bool>,
+    pub(crate) grace_secs: Fact<usize>,
 }
 
 /// The harm for all candidates of the facts.
@@ -100,25 +128,71 @@ impl Durability {
                 vec![ChunkStore::ObjectStore, ChunkStore::OnVolume, ChunkStore::Ephemeral],
             ),
             flush_on_shutdown: Fact::Unknown(Reason::NotInFiles, vec![true, false]),
+            grace_secs: Fact::Unknown(Reason::NotInFiles, Vec::new()),
         }
     }
 
-    pub(crate) fn judge_restart(&self) -> Judgement {
-        let mut best = LineHarm::AllLost;
-        let mut worst = LineHarm::None;
+    /// Whether the values set a grace period that can't be evaluated. Several candidates are the defaults of several
+    /// modes instead.
+    pub(crate) fn has_unreadable_grace(&self) -> bool {
+        matches!(&self.grace_secs, Fact::Unknown(Reason::Key(_), candidates) if candidates.len() < 2)
+    }
+
+    /// Whether a restart can depend on a flush for which the grace period may be too short.
+    pub(crate) fn may_cut_flush_short(&self) -> bool {
+        self.harms_if_flush_ends().contains(&LineHarm::EarlierHidden)
+            && self.last_flush_ends(ASSUMED_FLUSH_SECS).candidates().contains(&false)
+    }
+
+    fn last_flush_ends(&self, flush_secs: u64) -> Fact<bool> {
+        match &self.grace_secs {
+            // Without values, the pages say that the lines depend on the flush.
+            Fact::Unknown(Reason::NotInFiles, _) => Fact::Default(true),
+            Fact::Unknown(reason, _) if self.has_unreadable_grace() => {
+                Fact::Unknown(reason.clone(), vec![true, false])
+            }
+            grace => grace.map(&|secs| flush_ends_in_time(flush_secs, secs as u64)),
+        }
+    }
+
+    fn harms_if_flush_ends(&self) -> Vec<LineHarm> {
+        let mut harms = Vec::new();
         for &wal in self.wal.candidates() {
             for &chunks in self.chunks.candidates() {
                 for &flushes in self.flush_on_shutdown.candidates() {
-                    let harm = LineHarm::of_restart(wal, chunks, flushes);
-                    best = best.min(harm);
-                    worst = worst.max(harm);
+                    harms.push(LineHarm::of_restart(wal, chunks, flushes));
                 }
+            }
+        }
+        harms
+    }
+
+    pub(crate) fn judge_restart(&self) -> Judgement {
+        self.judge_restart_with(ASSUMED_FLUSH_SECS)
+    }
+
+    pub(crate) fn judge_restart_with(&self, flush_secs: u64) -> Judgement {
+        let harms = self.harms_if_flush_ends();
+        let flush_ends = self.last_flush_ends(flush_secs);
+
+        let mut best = LineHarm::AllLost;
+        let mut worst = LineHarm::None;
+        for harm in &harms {
+            for &ends_in_time in flush_ends.candidates() {
+                best = best.min(harm.with_last_flush(ends_in_time));
+                worst = worst.max(harm.with_last_flush(ends_in_time));
             }
         }
 
         let chunks_reason = if worst == LineHarm::AllLost { self.chunks.reason() } else { None };
-        let reasons =
-            [self.wal.reason(), chunks_reason, self.flush_on_shutdown.reason(), self.chunks.reason()];
+        let grace_reason = if harms.contains(&LineHarm::EarlierHidden) { flush_ends.reason() } else { None };
+        let reasons = [
+            self.wal.reason(),
+            chunks_reason,
+            self.flush_on_shutdown.reason(),
+            grace_reason,
+            self.chunks.reason(),
+        ];
         match reasons.into_iter().flatten().find(|reason| **reason != Reason::UnreadValues) {
             Some(reason) if best != worst => Judgement::Depends { best, worst, reason: reason.clone() },
             _ if reasons.contains(&Some(&Reason::UnreadValues)) => Judgement::AsRead(worst),

@@ -7,8 +7,11 @@ mod fact;
 use std::fmt;
 
 pub use durability::LineHarm;
-pub(crate) use durability::{ChunkStore, Durability, Judgement, Wal};
+pub(crate) use durability::{
+    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, MAX_GRACE_SECS, Minio, Wal, flush_ends_in_time,
+};
 pub(crate) use fact::{Fact, Reason};
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::version::Version;
@@ -25,9 +28,9 @@ pub struct ClusterFacts {
     pub(crate) durability: Durability,
     /// Whether an earlier schema period has left chunks on the pods' disks.
     pub(crate) has_old_chunks_on_disk: bool,
+    pub(crate) minio: Fact<Minio>,
     pub(crate) claim_deletion: Fact<ClaimDeletion>,
     pub(crate) update: Fact<Update>,
-    pub(crate) grace_secs: Fact<usize>,
     pub(crate) heartbeat_timeout_secs: Fact<usize>,
     pub(crate) stream_limit: Fact<usize>,
     /// Whether the Service that takes pushes has `publishNotReadyAddresses`.
@@ -36,6 +39,22 @@ pub struct ClusterFacts {
     pub(crate) layers: Vec<String>,
     /// The names of the files, Secrets and patches that also decide, but weren't read.
     pub(crate) unread: Vec<String>,
+    pub(crate) stopped_by: Option<StoppingFinding>,
+}
+
+/// A finding that stops Loki or its requests. No other fact matters until it is fixed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct StoppingFinding {
+    pub(crate) rule: &'static str,
+    pub(crate) words: FindingWords,
+}
+
+/// They can quote the user's files, so they stay out of links.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct FindingWords {
+    pub(crate) what: String,
+    /// Why it matters, and what to do.
+    pub(crate) explanation: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -86,6 +105,14 @@ impl Mode {
         Self::NAMES[self as usize]
     }
 
+    /// The chart's `terminationGracePeriodSeconds` for the pods with ingesters.
+    pub(crate) const fn default_grace_secs(self) -> u64 {
+        match self {
+            Self::Distributed | Self::SimpleScalable => 300,
+            Self::SingleBinary => 30,
+        }
+    }
+
     /// The section of the chart's values for the pods with ingesters.
     pub(crate) const fn component(self) -> &'static str {
         match self {
@@ -111,7 +138,8 @@ impl ClusterFacts {
         self.durability.flush_on_shutdown.widen(&other.durability.flush_on_shutdown, reason);
         self.claim_deletion.widen(&other.claim_deletion, reason);
         self.update.widen(&other.update, reason);
-        self.grace_secs.widen(&other.grace_secs, reason);
+        self.durability.grace_secs.widen(&other.durability.grace_secs, reason);
+        self.minio.widen(&other.minio, reason);
         self.heartbeat_timeout_secs.widen(&other.heartbeat_timeout_secs, reason);
         self.lists_unready_pods.widen(&other.lists_unready_pods, reason);
         self.stream_limit.widen(&other.stream_limit, reason);
@@ -129,7 +157,8 @@ impl ClusterFacts {
         self.durability.flush_on_shutdown.doubt(is_on_top);
         self.claim_deletion.doubt(is_on_top);
         self.update.doubt(is_on_top);
-        self.grace_secs.doubt(is_on_top);
+        self.durability.grace_secs.doubt(is_on_top);
+        self.minio.doubt(is_on_top);
         self.heartbeat_timeout_secs.doubt(is_on_top);
         self.lists_unready_pods.doubt(is_on_top);
         self.stream_limit.doubt(is_on_top);
@@ -168,7 +197,7 @@ impl ClusterFacts {
             "flush_on_shutdown": to_json(&self.durability.flush_on_shutdown),
             "claims": to_json(&claims),
             "update": to_json(&update),
-            "grace_seconds": to_json(&self.grace_secs),
+            "grace_seconds": to_json(&self.durability.grace_secs),
             "heartbeat_timeout": to_json(&self.heartbeat_timeout_secs),
             "unready_pods": to_json(&self.lists_unready_pods),
             "stream_limit": to_json(&self.stream_limit),

@@ -151,7 +151,7 @@ pub(super) fn examine_with(
 
 /// Reads the facts, adds their findings, and lowers the urgent findings that are less certain than required.
 fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> Examined {
-    let facts = read_facts(&file);
+    let mut facts = read_facts(&file);
     if certainty == Certainty::Proven {
         assumed_version::qualify(&mut file, &mut report, examine_file);
         // The versions that were tried may deploy other pods.
@@ -160,6 +160,12 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
         let context = rules::RuleContext { values, file: &file, invalid_values: Vec::new() };
         rules::chart_doubts::qualify(&context, &mut report.findings);
         rules::peers::qualify(&context, &mut report.findings);
+    }
+    // What stops Loki in the values that were read still replaces an answer, which then names its condition.
+    if let Some(facts) = &mut facts {
+        facts.stopped_by = rules::stopping::find(&file, &report);
+    }
+    if certainty == Certainty::Proven {
         rules::cluster::qualify(&file, &mut report.findings);
     }
     if let Some(facts) = &facts {

@@ -44,6 +44,7 @@ pub use helm::{ComponentReplicas, DeploymentMode, Topology};
 pub(crate) use request_path::{RequestPath, ServingComponent, UNREADY_KEY_SINCE};
 pub(super) use rules::build_finding;
 pub(crate) use rules::misplaced::intended_path;
+pub(crate) use rules::stopping::find_rule;
 pub use scenario::{ConfigScenario, build_scenario};
 pub(crate) use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;

@@ -8,7 +8,6 @@ use ringside_engine::internal::sort;
 use super::examine::{
     Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
 };
-use super::facts::read_facts;
 use super::release::grouping::{self, Part, PartKind};
 use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
@@ -261,10 +260,18 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         all_facts.extend(facts.map(|facts| (report.may_run(RingUser::Ingester), facts)));
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
-    let reports = reports.collect();
+    let reports: Vec<_> = reports.collect();
     let facts =
         all_facts.into_iter().min_by_key(|(is_ingester, facts)| (facts.charts.is_empty(), !is_ingester));
-    Setup { reports, facts: facts.map(|(_, facts)| facts) }
+    let mut facts = facts.map(|(_, facts)| facts);
+
+    // Without a chart, the files that start Loki and the configurations of its other processes can also stop it.
+    if let Some(facts) = &mut facts
+        && facts.charts.is_empty()
+    {
+        facts.stopped_by = reports.iter().find_map(|report| report.examined.stopping_finding());
+    }
+    Setup { reports, facts }
 }
 
 /// Why files don't describe a cluster.
@@ -283,8 +290,7 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
         Part::read(text).is_some() || ConfigFile::parse(text).is_ok_and(|it| it.chart_values.is_some())
     };
     let facts = if files.len() > 1 && files.iter().any(is_release) {
-        let joined = JoinedFiles::new(files);
-        let file = joined.parse().map_err(|cause| {
+        let examined = JoinedFiles::new(files).examine().map_err(|cause| {
             // An error's line only fits if its file is read alone.
             let mut errors =
                 files.iter().filter_map(|(name, text)| Some((*name, ConfigFile::parse(text).err()?)));
@@ -293,7 +299,7 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
                 .unwrap_or((files[0].0, cause));
             in_file(name, cause)
         })?;
-        read_facts(&file)
+        examined.into_iter().find_map(|file| file.facts)
     } else {
         let read = |(name, text): &(&str, &str)| match SetupFile::read(name, text) {
             Ok(file)

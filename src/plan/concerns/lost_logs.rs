@@ -7,7 +7,7 @@ use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
 use crate::base::text::{capitalize, format_short_list, join_sentences};
 use crate::base::time::DurationStyle;
 use crate::change::route::step::Wait;
-use crate::cluster::facts::{Judgement, Reason};
+use crate::cluster::facts::{Judgement, Reason, flush_ends_in_time};
 use crate::dskit::ring::push_quorum;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::deployment::RolloutStrategy;
@@ -78,7 +78,7 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
             .usual_if(is_version, "restart-chart-version");
         return Some(question.with_step(if is_version { WITH_VERSION } else { WITH_MANIFESTS }));
     }
-    if comparison.restarts_pods() && comparison.loses_volumes() {
+    if comparison.restarts_pods() && comparison.loses_volumes() && flush_cut_short(comparison).is_none() {
         let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
         let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
         let volumes_sentence =
@@ -96,7 +96,6 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         return None;
     }
     let (rings, is_removed) = (&comparison.rings_before, |name: &str| comparison.is_removed(name));
-    let lost_copies = rings.weakest_replica_set(is_removed).into_iter().filter(|it| is_removed(it)).count();
     let names = format_short_list(&removed_names, 3);
     let (explanation, order) = match removed_names.len() {
         1 => ("goes away without flushing its logs", ""),
@@ -119,8 +118,16 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         "Merge. Queries can lack those logs for up to {} after the last exit.",
         Wait::IndexAfterExit.describe_default()
     );
-    (lost_copies >= push_quorum(comparison.current().options.replication_factor))
+    removes_quorum(comparison)
         .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, &merge_step]))
+}
+
+/// Whether the ingesters that go away can be the only ones with an accepted line.
+fn removes_quorum(comparison: &ClusterComparison) -> bool {
+    let is_removed = |name: &str| comparison.is_removed(name);
+    let replicas = comparison.rings_before.weakest_replica_set(is_removed);
+    let lost_copies = replicas.into_iter().filter(|name| is_removed(name)).count();
+    lost_copies >= push_quorum(comparison.current().options.replication_factor)
 }
 
 /// Ingesters whose only copy of their logs goes with them are killed before they have flushed.
@@ -128,18 +135,32 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     let current = comparison.current();
     let grace = comparison.transition.leaving_grace_seconds.map(Duration::from_secs);
     let grace = grace.unwrap_or(current.options.deployment.termination_grace_period.0);
-    let flush = Duration::from_secs(comparison.settings.count("flush")? as u64);
-    let stops_for_good = comparison.restarts_pods() && comparison.transition.loses_wal
-        || !comparison.removed_members.is_empty();
-    if !(current.flushes_on_shutdown() && flush > grace && stops_for_good) {
+    let flush = Duration::from_secs(comparison.flush_secs());
+    // A flush to the pod's own disk saves nothing, however long it may take.
+    if !current.flushes_on_shutdown()
+        || flush_ends_in_time(flush.as_secs(), grace.as_secs())
+        || comparison.transition.loses_chunks()
+    {
         return None;
     }
+
+    // On an assumption alone, a flush that is cut short counts no more than a missing one.
+    let is_assumed = comparison.settings.count("flush").is_none();
+    let removes_copies =
+        !comparison.removed_members.is_empty() && (!is_assumed || removes_quorum(comparison));
+    let restarts_without_wal = comparison.restarts_pods() && comparison.transition.loses_wal;
+    if !removes_copies && !restarts_without_wal {
+        return None;
+    }
+
+    let takes = if is_assumed { "is assumed to take" } else { "takes" };
     let [grace, flush] = [grace, flush].map(|duration| DurationStyle::Words.format(duration));
     let concern = regression(
         "flush-cut-short",
         format!("ingesters are killed after {grace}, before they have flushed their logs"),
         format!(
-            "A flush takes {flush}, and no volume brings the rest back. Raise terminationGracePeriodSeconds first."
+            "A flush {takes} {flush}, and no volume brings the rest back. Raise terminationGracePeriodSeconds first. \
+             That is itself a restart, so POST /flush to every ingester before it, and check that it worked."
         ),
     );
     let is_usual = comparison.removed_members.is_empty() && !current.is_persistent;

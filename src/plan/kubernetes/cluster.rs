@@ -85,6 +85,7 @@ impl Installation {
             wal: Fact::Stated(wal, None),
             chunks: Fact::Stated(chunks, None),
             flush_on_shutdown: Fact::Stated(options.ingester.flush_on_shutdown, None),
+            grace_secs: Fact::Stated(options.deployment.termination_grace_period.0.as_secs() as usize, None),
         }
     }
 

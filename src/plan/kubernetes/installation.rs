@@ -179,6 +179,11 @@ impl Installation {
         self.running(has_role).next().is_some()
     }
 
+    /// Whether there are workloads for this role, but none of them has a pod.
+    pub(in crate::plan) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
+        !self.has(has_role) && self.workloads.values().filter_map(Workload::main_target).any(has_role)
+    }
+
     /// Null if there is no such object.
     pub(super) fn object(&self, id: &ObjectId) -> &Node {
         self.objects.get(id).unwrap_or(Node::null())
@@ -225,10 +230,10 @@ impl Installation {
         workload.loki.as_ref()?.persistent_volume(&configured.map(str::to_owned).or_else(under_prefix)?)
     }
 
-    /// Whether new chunks go to a pod's disk.
+    /// Whether any chunks are on a pod's disk. A later period doesn't move them, and may not even have begun.
     pub(super) fn uses_filesystem(&self) -> bool {
         let periods = self.config_at("schema_config.configs").items();
-        periods.last().is_some_and(|period| period.text_at("object_store") == "filesystem")
+        periods.iter().any(|period| period.text_at("object_store") == "filesystem")
     }
 
     /// Whether the workload keeps its chunks in a folder that is deleted with the pod.

@@ -218,6 +218,33 @@ fn logs_without_a_volume_need_a_flush_that_ends_in_time() {
 }
 
 #[test]
+fn a_grace_period_that_is_shorter_than_the_assumed_flush_loses_logs() {
+    let old = edit(&base(), &[(", {name: data, mountPath: /var/loki}", ""), ("Seconds: 300", "Seconds: 1")]);
+
+    assert_plan(&request(&old, &edit(&old, &[RESTART])), PlanVerdict::Worse, "killed after 1 second");
+}
+
+#[test]
+fn a_later_period_in_a_bucket_does_not_save_the_chunks_in_a_pod() {
+    let storage = "    schema_config: {configs: [{object_store: filesystem}, {object_store: s3}]}
+    storage_config: {filesystem: {directory: /var/loki/chunks}}
+    memberlist:";
+    let on_volume = edit(&base(), &[("    memberlist:", storage)]);
+    let in_pod = edit(&on_volume, &[(", {name: data, mountPath: /var/loki}", "")]);
+    let restart = |old: &str| request(old, &edit(old, &[RESTART]));
+
+    assert_plan(&restart(&in_pod), PlanVerdict::Worse, "loses all stored logs");
+    assert_plan(&restart(&on_volume), PlanVerdict::Safe, "one at a time");
+}
+
+#[test]
+fn manifests_that_run_no_querier_are_not_said_to_survive_a_loss() {
+    let plan = request("", &edit(&base(), &[("replicas: 2", "replicas: 0")])).preliminary_plan().unwrap();
+
+    assert!(!plan.headline.contains("nothing fails"), "{}", plan.headline);
+}
+
+#[test]
 fn a_claim_that_goes_with_a_single_binary_is_named() {
     let policy =
         "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}\n  serviceName";

@@ -6,16 +6,18 @@ use super::side_effects::describe_client_retries;
 use super::table;
 use crate::base::text::{capitalize, join_sentences, plural_without_separators};
 use crate::base::time::DurationStyle;
+use crate::cluster::facts::Minio;
 use crate::plan::PlanVerdict;
 use crate::plan::comparison::ClusterComparison;
 use crate::plan::concerns::doubt::Doubt;
 use crate::plan::concerns::questions::UNREAD_SETTING_KEY;
 use crate::plan::concerns::{Concern, describe_removal_from};
 use crate::plan::context::MissingOld;
-use crate::plan::deployment::{RolloutStrategy, STORE_KEY};
+use crate::plan::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
 use crate::plan::gate::{Gate, Scope, worst_verdict};
 
 const NO_WORSE: &str = "No worse than today";
+const STOPPED: &str = "Loki doesn’t work with these settings";
 
 /// Returns the verdict, the headline and the reason.
 pub(crate) fn evaluate_plan(
@@ -27,12 +29,17 @@ pub(crate) fn evaluate_plan(
     }
     let Some(main_concern) = main_concern(concerns, &comparison.gate) else {
         let (summary, reason) = describe_safe_change(comparison);
-        let is_available = comparison.new.has_quorum() == Some(true)
+        let stoppage = comparison.new.describe_proven_stoppage();
+        let is_available = stoppage.is_none()
+            && comparison.new.has_quorum() == Some(true)
             && !comparison.transition.changes.is_empty()
             && comparison.rings_after.query_tolerance().is_some();
         let claim = if is_available { "The ring stays available" } else { NO_WORSE };
         let store_note = ineffective_store_note(comparison).unwrap_or_default();
-        let reason = join_sentences([&*reason, &store_note, &describe_client_retries(comparison)]);
+        let stoppage = stoppage.map(|what| format!("{STOPPED}. {what}")).unwrap_or_default();
+        let retries = describe_client_retries(comparison);
+        let reason =
+            join_sentences([&*stoppage, &reason, &store_note, &retries, minio_note(&comparison.new)]);
         return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
@@ -160,12 +167,22 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
     ))
 }
 
+/// Empty unless the chart's MinIO has no claim.
+fn minio_note(cluster: &DeployedCluster) -> &'static str {
+    match cluster.facts.as_ref().and_then(|facts| facts.minio.as_read()) {
+        Some(Minio::Ephemeral) => "MinIO has no volume, so a restart of its pod loses all stored logs.",
+        _ => "",
+    }
+}
+
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.
 fn describe_tolerance_gain(comparison: &ClusterComparison) -> String {
     let (current, new) = (comparison.current(), &comparison.new);
     let (before, after) =
         (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
-    if table::tolerance_rank(after, new) <= table::tolerance_rank(before, current) {
+    if table::tolerance_rank(after, new) <= table::tolerance_rank(before, current)
+        || new.describe_proven_stoppage().is_some()
+    {
         return String::new();
     }
     format!("Afterwards, you may lose {} and nothing fails.", new.describe_loss(after.unwrap_or(0)))
@@ -186,7 +203,9 @@ fn evaluate_single_file(
         return judge_concerns(main, &fatal, &comparison.gate);
     }
     let tolerances = comparison.rings_after.push_tolerance().zip(comparison.rings_after.query_tolerance());
+    let stoppage = new.describe_stoppage();
     let tolerance_text = match tolerances.map(|(pushes, queries)| pushes.min(queries)) {
+        Some(_) if stoppage.is_some() => STOPPED.to_owned(),
         _ if new.facts.as_ref().is_some_and(|facts| facts.replication_factor.as_read().is_none()) => {
             "What you may lose depends on the replication factor".to_owned()
         }
@@ -211,6 +230,11 @@ fn evaluate_single_file(
             _ => format!("{summary}."),
         }
     });
-    let reason = summaries.take(2).collect::<Vec<_>>().join(" ");
+    let mut sentences: Vec<_> = summaries.take(2).collect();
+    // A finding of the configuration is already among the fatal concerns.
+    if fatal.is_empty() {
+        sentences.extend(stoppage);
+    }
+    let reason = join_sentences(sentences.iter().map(String::as_str).chain([minio_note(new)]));
     (worst_verdict(fatal.iter().map(|concern| concern.verdict)), headline, reason)
 }

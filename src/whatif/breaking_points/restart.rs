@@ -45,7 +45,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
         }
         (Judgement::Known(LineHarm::UnflushedLost), _) => with_loss(
             "all unflushed logs are lost",
-            "The ingesters have no volumes, and don’t flush on shutdown.",
+            "No WAL outlives its pod, and the ingesters stop before they have flushed.",
         ),
         (Judgement::Depends { reason: Reason::NotInFiles, .. }, _) => {
             with_note("Logs can be lost if the ingesters have no volumes, which only Helm values show.")

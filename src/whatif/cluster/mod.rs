@@ -4,6 +4,8 @@
 mod agreement_tests;
 mod carry;
 pub(crate) mod examples;
+#[cfg(test)]
+mod hidden_harm_tests;
 pub(crate) mod open;
 pub(crate) mod page;
 pub(crate) mod reading;

@@ -6,8 +6,10 @@ use serde::Serialize;
 use super::sources::{Caveat, Sources};
 use crate::base::text::{capitalize, format_list, join_sentences, plural_without_separators as plural};
 use crate::change::judge::Prognosis;
+use crate::cluster::facts::{FindingWords, LineHarm};
 use crate::whatif::WhatIfQuery;
 
+pub(in crate::whatif) const UNREAD_CONDITION: &str = "If the unread values change nothing: ";
 const UNREAD: &str =
     "Some of this release’s values weren’t read. Do they change the ingesters, their volumes or the storage?";
 
@@ -91,7 +93,9 @@ impl WhatIfQuery {
             let prognosis_with = |value: &String| {
                 let mut other = self.clone();
                 other.set(name, value).ok()?;
-                Some((value.clone(), other.shape("").deployed().prognosis()))
+                let lines = other.model().restart_lines();
+                let prognosis = other.shape("").deployed().prognosis();
+                Some((value.clone(), prognosis.map(|prognosis| Prognosis { lines, ..prognosis })))
             };
             let prognoses: Vec<_> = candidates.iter().filter_map(prognosis_with).collect();
             let is_number = assumed.parse::<usize>().is_ok();
@@ -140,13 +144,19 @@ impl WhatIfQuery {
 
     /// What this question takes from defaults, and the caveats that apply to it.
     pub(in crate::whatif) fn describe_sources(&self) -> String {
-        let Sources { defaults, unknown, caveats } = &self.sources;
+        let Sources { defaults, unknown, caveats, .. } = &self.sources;
         let questions = self.open_questions();
         let unasked = unknown
             .iter()
             .map(|(name, _)| *name)
             .filter(|name| questions.iter().all(|it| it.setting != *name));
         let mut sentences = Vec::new();
+        // For the table, that is the answer.
+        if let Some(FindingWords { what, explanation }) = self.stopping_finding()
+            && !self.is_survival()
+        {
+            sentences.extend([what, explanation]);
+        }
         for (title, names) in [("By default", defaults.clone()), ("Assumed", unasked.collect())] {
             let values: Vec<_> =
                 names.iter().filter_map(|name| Some(describe_setting(name, self.setting(name)?.1))).collect();
@@ -156,6 +166,8 @@ impl WhatIfQuery {
             }
         }
         let caveats = caveats.iter().map(|caveat| match caveat {
+            Caveat::Minio if !self.is_survival() => "All stored logs depend on the disks of the chart’s MinIO.",
+            Caveat::EphemeralMinio if !self.is_survival() => "A restart of the chart’s MinIO loses all stored logs.",
             _ if self.setting("how").is_none() => "",
             Caveat::ManualUpdates => {
                 "With OnDelete, an upgrade restarts no ingester. Wherever they restart here, you delete them one at a time."
@@ -163,9 +175,20 @@ impl WhatIfQuery {
             Caveat::OwnStrategy => "Your update strategy may stop more pods at once than are simulated here.",
             Caveat::ClaimDeleted => "The chart can delete a volume claim together with its pod or its StatefulSet.",
             Caveat::NoWal => "The WAL is off, so no volume keeps recent lines, and Loki always flushes on shutdown.",
-Caveat::UnreadValues | Caveat::ClaimKept => "",
+            Caveat::UnreadValues | Caveat::ClaimKept | Caveat::UnreadableGrace | Caveat::Minio | Caveat::EphemeralMinio => "",
         });
         join_sentences(sentences.iter().map(String::as_str).chain(caveats))
+    }
+
+    /// What stops Loki or its requests. A link only has the finding's rule.
+    pub(in crate::whatif) fn stopping_finding(&self) -> Option<FindingWords> {
+        let rule = self.sources.stopped_by?;
+        Some(self.sources.finding.clone().unwrap_or_else(|| FindingWords {
+            what: "Loki doesn’t work with these settings.".to_owned(),
+            explanation: format!(
+                "They break the rule {rule}. Give the files to My cluster or to ringside config, which say what to change."
+            ),
+        }))
     }
 
     /// Keeps a headline from claiming more than is known. It is often shared alone.
@@ -179,8 +202,14 @@ Caveat::UnreadValues | Caveat::ClaimKept => "",
     }
 
     pub(in crate::whatif) fn caveat_condition(&self) -> &'static str {
-        if self.sources.has(Caveat::UnreadValues) {
-            "If the unread values change nothing: "
+        let needs_last_flush =
+            self.setting("volumes").is_some() && self.model().restart_lines() == LineHarm::EarlierHidden;
+        if self.sources.stopped_by.is_some() {
+            "Once Loki works: "
+        } else if self.sources.has(Caveat::UnreadValues) {
+            UNREAD_CONDITION
+        } else if self.sources.has(Caveat::UnreadableGrace) && needs_last_flush {
+            "Only if each flush ends within the grace period: "
         } else if self.sources.has(Caveat::OwnStrategy) && self.setting("how").is_some() {
             "Only if pods restart one at a time: "
         } else {

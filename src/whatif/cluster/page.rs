@@ -62,6 +62,8 @@ struct PageState {
     is_example: bool,
     /// A pasted ring. It stays out of the address, because it has the pods' names.
     ring: Value,
+    /// The words of a finding that stops Loki. They also stay out of the address.
+    finding: Value,
     /// What a link has and the question doesn't.
     ignored: String,
 }
@@ -102,6 +104,7 @@ pub(in crate::whatif) fn apply(state: &Value, edits: &[Value]) -> Result<Value, 
         arrival: text(&state["arrival"]).to_owned(),
         is_example: state["isExample"] == true,
         ring: state["ring"].clone(),
+        finding: state["finding"].clone(),
         ignored: String::new(),
     };
     let mut unreadable = None;
@@ -120,7 +123,8 @@ pub(in crate::whatif) fn apply(state: &Value, edits: &[Value]) -> Result<Value, 
         }
     }
 
-    let (query, _) = page.to_query();
+    let (mut query, _) = page.to_query();
+    query.sources.finding = serde_json::from_value(page.finding.clone()).ok();
     Ok(json!({
         "name": query.question.name,
         "settings": encode(&page.settings),
@@ -129,6 +133,7 @@ pub(in crate::whatif) fn apply(state: &Value, edits: &[Value]) -> Result<Value, 
         "arrival": page.arrival,
         "isExample": page.is_example,
         "ring": page.ring,
+        "finding": page.finding,
         "carried": join_sentences([&*page.arrival, &*page.note, &*query.describe_sources()]),
         // The table asks by itself, once it knows which facts matter.
     "ask": (!query.is_survival()).then(|| query.render_open_question().0),
@@ -297,7 +302,13 @@ impl PageState {
             Side::After => self.take_as_after(&reading)?,
         }
         self.arrival.clear();
-        self.note = reading.note;
+        self.note = match reading.finding() {
+            // The facts, and with them the rule, are only those of Now.
+            Some(finding) if side == Side::After => {
+                join_sentences([&*finding.what, &*finding.explanation, &*reading.note])
+            }
+            _ => reading.note.clone(),
+        };
         self.keep_cluster();
         Ok(())
     }
@@ -312,6 +323,8 @@ impl PageState {
         self.settings.extend(reading.fitting_streams(self.to_query().0.number_value("streams")));
         if reading.facts.is_none() {
             self.ring = reading.ring.clone().into();
+        } else {
+            self.finding = json!(reading.finding());
         }
         self.undo();
     }

@@ -7,7 +7,7 @@ use super::open::{OpenQuestion, name_setting};
 use super::settings::ClusterSettings;
 use crate::base::text::{format_list, join_sentences, plural_without_separators as plural};
 use crate::cluster::endpoints::ring::{self, RingPage};
-use crate::cluster::facts::{ClusterFacts, Fact, Reason};
+use crate::cluster::facts::{ClusterFacts, Fact, FindingWords, Reason};
 use crate::doctor::config::setup::{LayersError, read_layers};
 use crate::whatif::compare::COMPARE;
 use crate::whatif::compare::ring_state::{NOT_ACTIVE, describe_inactive};
@@ -94,7 +94,13 @@ impl ClusterReading {
         cluster.extend(self.fitting_streams(query.number_value("streams")));
         cluster.extend(stated.iter().cloned());
         let refused = query.take_cluster(&cluster).refused;
+        query.sources.finding = self.finding().cloned();
         if refused.is_empty() { Ok(()) } else { Err(ReadingError::Refused(refused)) }
+    }
+
+    /// What stops Loki or its requests.
+    pub(super) fn finding(&self) -> Option<&FindingWords> {
+        Some(&self.facts.as_ref()?.stopped_by.as_ref()?.words)
     }
 
     /// An example's streams must not exceed the user's own limit.

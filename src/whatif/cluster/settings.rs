@@ -3,7 +3,8 @@
 use super::Settings;
 use super::sources::{Caveat, FACTS, Sources};
 use crate::cluster::facts::{
-    ChartId, ChunkStore, ClaimDeletion, ClusterFacts, Durability, Fact, Mode, Reason, Update, Wal,
+    ChartId, ChunkStore, ClaimDeletion, ClusterFacts, Durability, Fact, MAX_GRACE_SECS, Minio, Mode, Reason,
+    Update, Wal,
 };
 use crate::cluster::version::Version;
 use crate::doctor::config::UNREADY_KEY_SINCE;
@@ -14,6 +15,8 @@ use crate::whatif::parameter::MAX_STREAMS;
 const FIRST_COMMUNITY_VERSION: Version = Version::new(8, 0, 0);
 /// They stand for a number of ingesters that the files don't give.
 const USUAL_COUNTS: [usize; 3] = [1, 3, 6];
+/// The rules that fire for too few ingesters. The questions see that by themselves, and also when an edit repairs it.
+const QUORUM_RULES: [&str; 3] = ["RF-REPLICAS", "ZONES-FEW", "INMEMORY"];
 
 #[derive(Default)]
 pub(crate) struct ClusterSettings {
@@ -40,6 +43,7 @@ impl ClusterSettings {
         settings.add("replication_factor", &facts.replication_factor.map(&text));
         settings.add("heartbeat_timeout", &facts.heartbeat_timeout_secs.map(&text));
         settings.add_deployment(facts);
+        settings.sources.stopped_by = facts.stopped_by.as_ref().map(|finding| finding.rule);
         settings
     }
 
@@ -62,6 +66,7 @@ impl ClusterSettings {
         self.add("stream_limit", &facts.stream_limit.map(&|limit| limit.min(MAX_STREAMS).to_string()));
         self.add("unready_pods", &facts.lists_unready_pods.map(&|is_on| switch_name(is_on).to_owned()));
         self.add_update(facts);
+        self.add_grace(facts);
 
         let mut charts: Vec<_> = facts.charts.iter().copied().map(chart_name).collect();
         charts.dedup();
@@ -71,12 +76,17 @@ impl ClusterSettings {
             Some(_) => Some(Caveat::ClaimDeleted),
             None => None,
         });
+        self.sources.caveats.extend(match facts.minio.candidates().iter().max() {
+            Some(Minio::Ephemeral) => Some(Caveat::EphemeralMinio),
+            Some(Minio::OnClaims) => Some(Caveat::Minio),
+            Some(Minio::Off) | None => None,
+        });
         if !facts.unread.is_empty() {
             self.sources.caveats.push(Caveat::UnreadValues);
         }
     }
 
-    pub(crate) fn add_durability(&mut self, Durability { wal, chunks, flush_on_shutdown }: &Durability) {
+    pub(crate) fn add_durability(&mut self, Durability { wal, chunks, flush_on_shutdown, .. }: &Durability) {
         if wal.as_read() == Some(Wal::Off) {
             self.sources.caveats.push(Caveat::NoWal);
         }
@@ -94,6 +104,20 @@ impl ClusterSettings {
         self.add("volumes", &has_volumes.map(&|is_on| switch_name(is_on).to_owned()));
         self.add("storage", &storage.map(&|storage| storage.name().to_owned()));
         self.add("flush_on_shutdown", &flushes.map(&|is_on| switch_name(is_on).to_owned()));
+    }
+
+    fn add_grace(&mut self, facts: &ClusterFacts) {
+        if facts.durability.has_unreadable_grace() {
+            self.sources.caveats.push(Caveat::UnreadableGrace);
+            return;
+        }
+
+        // Several candidates are the defaults of several modes, which each cluster then gets by itself.
+        let &[secs] = facts.durability.grace_secs.candidates() else { return };
+        let secs = (secs as u64).min(MAX_GRACE_SECS);
+        if facts.mode.candidates().iter().any(|mode| mode.default_grace_secs() != secs) {
+            self.sources.grace_secs = Some(secs);
+        }
     }
 
     fn add_update(&mut self, facts: &ClusterFacts) {
@@ -135,7 +159,7 @@ impl ClusterSettings {
     }
 
     /// The cluster runs, so a combination with which every push fails is the last choice.
-    pub(crate) fn into_settings(self) -> Settings {
+    pub(crate) fn into_settings(mut self) -> Settings {
         const MAX_COMBINATIONS: usize = 4_096;
 
         let unknown: Vec<_> =
@@ -149,8 +173,11 @@ impl ClusterSettings {
             values
         };
         let count: usize = unknown.iter().map(|(_, candidates)| candidates.len()).product();
+        let shape_of = |values: &Settings| {
+            ClusterShape::from_settings(&|name| values.get(name).map_or("", String::as_str))
+        };
         let harm_of = |values: &Settings| {
-            let shape = ClusterShape::from_settings(&|name| values.get(name).map_or("", String::as_str));
+            let shape = shape_of(values);
             (
                 shape.deployed().prognosis(),
                 !shape.has_volumes,
@@ -161,6 +188,9 @@ impl ClusterSettings {
         };
         let mut worst =
             (0..count.min(MAX_COMBINATIONS)).rev().map(combination).max_by_key(harm_of).unwrap_or_default();
+        if shape_of(&worst).deployed().spare().is_none() {
+            self.sources.stopped_by.take_if(|rule| QUORUM_RULES.contains(rule));
+        }
         worst.insert(FACTS.into(), self.sources.to_string());
         worst
     }

@@ -1,11 +1,15 @@
 //! How the settings of a question are known. It travels with them as the setting `facts`, which has only names and
-//! values of parameters, and so never any of the user's text.
+//! values of parameters, a grace period and a rule's ID, and so never any of the user's text.
 
 use std::fmt;
 
+use crate::cluster::facts::{FindingWords, MAX_GRACE_SECS};
+use crate::doctor::config::find_rule;
 use crate::whatif::{AllowedValues, Parameter, WhatifError};
 
 pub(crate) const FACTS: &str = "facts";
+const GRACE_PERIOD: &str = "grace-period";
+const STOPPED_BY: &str = "stopped-by";
 const MAX_ITEMS: usize = 32;
 const MAX_CANDIDATES: usize = 6;
 
@@ -16,6 +20,12 @@ pub(crate) struct Sources {
     /// Each with the values that are worth trying. The setting itself has the worst.
     pub(crate) unknown: Vec<(&'static str, Vec<String>)>,
     pub(super) caveats: Vec<Caveat>,
+    /// `None` for the chart's default.
+    pub(crate) grace_secs: Option<u64>,
+    /// The rule of a finding that stops Loki or its requests.
+    pub(crate) stopped_by: Option<&'static str>,
+    /// What that finding says. It doesn't travel with the rest, so it is only known while the files are at hand.
+    pub(crate) finding: Option<FindingWords>,
 }
 
 /// A fact for which no question has a setting.
@@ -27,16 +37,22 @@ pub(crate) enum Caveat {
     ClaimDeleted,
     ClaimKept,
     NoWal,
+    UnreadableGrace,
+    Minio,
+    EphemeralMinio,
 }
 
 impl Caveat {
-    const ALL: [Self; 6] = [
+    const ALL: [Self; 9] = [
         Self::UnreadValues,
         Self::ManualUpdates,
         Self::OwnStrategy,
         Self::ClaimDeleted,
         Self::ClaimKept,
         Self::NoWal,
+        Self::UnreadableGrace,
+        Self::Minio,
+        Self::EphemeralMinio,
     ];
 
     pub(super) const fn name(self) -> &'static str {
@@ -47,6 +63,9 @@ impl Caveat {
             Self::ClaimDeleted => "claim-deleted",
             Self::ClaimKept => "claim-kept",
             Self::NoWal => "no-wal",
+            Self::UnreadableGrace => "unreadable-grace",
+            Self::Minio => "minio",
+            Self::EphemeralMinio => "ephemeral-minio",
         }
     }
 }
@@ -61,11 +80,18 @@ impl Sources {
                 value: item.chars().take(40).collect(),
                 allowed: "the names of a cluster’s settings, as in a shared link".into(),
             };
-            let name = item.split(':').next().unwrap_or(item);
+            let (name, argument) = item.split_once(':').unwrap_or((item, ""));
             let mut parameters =
                 parameters.iter().filter(|it| !matches!(it.choice, AllowedValues::Text { .. }));
             match parameters.find(|parameter| parameter.name == name) {
                 _ if index >= MAX_ITEMS => return Err(invalid()),
+                None if name == GRACE_PERIOD => {
+                    let secs: u64 = argument.parse().map_err(|_| invalid())?;
+                    sources.grace_secs = Some(secs.min(MAX_GRACE_SECS));
+                }
+                None if name == STOPPED_BY => {
+                    sources.stopped_by = Some(find_rule(argument).ok_or_else(invalid)?)
+                }
                 None => sources
                     .caveats
                     .push(Caveat::ALL.into_iter().find(|it| it.name() == item).ok_or_else(invalid)?),
@@ -89,7 +115,8 @@ impl Sources {
             Caveat::ManualUpdates | Caveat::OwnStrategy => name != "how",
             Caveat::ClaimDeleted | Caveat::ClaimKept => !matches!(name, "chart" | "mode"),
             Caveat::NoWal => !matches!(name, "volumes" | "flush_on_shutdown"),
-            Caveat::UnreadValues => name != caveat.name(),
+            Caveat::Minio | Caveat::EphemeralMinio => name != "storage",
+            Caveat::UnreadValues | Caveat::UnreadableGrace => name != caveat.name(),
         });
     }
 
@@ -112,6 +139,8 @@ impl fmt::Display for Sources {
         items
             .extend(self.unknown.iter().map(|(name, candidates)| format!("{name}:{}", candidates.join(":"))));
         items.extend(self.caveats.iter().map(|caveat| caveat.name().to_owned()));
+        items.extend(self.grace_secs.map(|secs| format!("{GRACE_PERIOD}:{secs}")));
+        items.extend(self.stopped_by.map(|rule| format!("{STOPPED_BY}:{rule}")));
         f.write_str(&items.join(","))
     }
 }

@@ -1,9 +1,10 @@
 //! How the cluster is deployed, as far as the reader has said, and what that means for a route.
 
+use crate::change::judge::ClusterModel;
 use crate::change::release::{Chart, Mode};
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::{Action, Farewell};
-use crate::cluster::facts::ChunkStore;
+use crate::cluster::facts::{ChunkStore, LineHarm};
 use crate::simulator::setup::shape::{ClusterShape, Storage};
 use crate::whatif::cluster::sources::Caveat;
 use crate::whatif::parameter::{STORAGE, UNREADY_PODS};
@@ -21,6 +22,9 @@ pub(crate) const CHART: Parameter = Parameter::new(
     UNKNOWN,
 );
 
+/// The chart gives single binaries 30 s, and other ingesters this.
+pub(super) const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
+
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Deployment {
     pub(super) mode: Mode,
@@ -33,6 +37,8 @@ pub(super) struct Deployment {
     pub(super) are_services_known: bool,
     /// Whether the values have the chart delete volume claims.
     pub(super) deletes_claims: Option<bool>,
+    /// `None` for the chart's default.
+    pub(super) grace_secs: Option<u64>,
 }
 
 /// Why no steps are printed.
@@ -61,6 +67,7 @@ impl Deployment {
             storage: Storage::named(query.text_value(STORAGE.name)),
             after_storage: Storage::named(query.text_value("after_storage")),
             are_services_known: stated_services(query) != [None; 2],
+            grace_secs: query.sources.grace_secs,
             deletes_claims: if query.sources.has(Caveat::ClaimKept) {
                 Some(false)
             } else {
@@ -87,6 +94,16 @@ impl Deployment {
         let unmoved = ClusterShape { storage: now.storage, ..after };
         if self.storage.is_none() || self.after_storage.is_none() || unmoved.chunks() == after.chunks() {
             after = unmoved;
+        }
+        [now, after]
+    }
+
+    /// Now and After, each with its grace period.
+    pub(super) fn models(self, shapes: [ClusterShape; 2]) -> [ClusterModel; 2] {
+        let [now, after] =
+            shapes.map(|shape| ClusterModel::new(shape, self.mode).with_grace(self.grace_secs));
+        if needs_longer_grace(after.shape, after.mode) && !needs_longer_grace(now.shape, now.mode) {
+            return [now, after.with_grace(Some(LONGER_GRACE_SECS))];
         }
         [now, after]
     }
@@ -140,6 +157,11 @@ impl Deployment {
             None
         }
     }
+}
+
+/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
+pub(super) fn needs_longer_grace(shape: ClusterShape, mode: Mode) -> bool {
+    mode == Mode::SingleBinary && shape.restart_lines() == LineHarm::EarlierHidden
 }
 
 fn stated_services(query: &WhatIfQuery) -> [Option<bool>; 2] {

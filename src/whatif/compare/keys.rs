@@ -1,10 +1,10 @@
 //! The values of Loki's Helm chart that take one release to another.
 
+use super::deployment::{LONGER_GRACE_SECS, needs_longer_grace};
 use super::model::{Comparison, Metric};
 use crate::base::text::{format_list, join_sentences};
 use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
 use crate::change::route::ChangeRoute;
-use crate::cluster::facts::LineHarm;
 use crate::doctor::config::{RETIRED_CHARTS, RetiredChart};
 use crate::simulator::setup::shape::Strategy;
 
@@ -209,9 +209,8 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
         values.push("singleBinary.extraVolumes: [{name: data, emptyDir: {}}]".into());
         values.push("singleBinary.extraVolumeMounts: [{name: data, mountPath: /var/loki}]".into());
     }
-    // The chart gives single binaries 30 s, and other ingesters this.
-    if mode == Mode::SingleBinary && shape.restart_lines() == LineHarm::EarlierHidden {
-        values.push("singleBinary.terminationGracePeriodSeconds: 300".into());
+    if needs_longer_grace(shape, mode) {
+        values.push(format!("singleBinary.terminationGracePeriodSeconds: {LONGER_GRACE_SECS}"));
     }
     values
 }

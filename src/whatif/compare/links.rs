@@ -46,6 +46,10 @@ pub(super) fn question_behind(
         query.set(parameter.name, &value).ok()?;
     }
     query.sources = asked.sources.clone();
+    let [_, model] = comparison.models();
+    if model.grace_secs != model.mode.default_grace_secs() {
+        query.sources.grace_secs = Some(model.grace_secs);
+    }
     for (parameter, value) in query.clone().settings() {
         if value != asked.text_value(parameter.name) {
             query.sources.settle(parameter.name);

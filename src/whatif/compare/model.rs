@@ -7,6 +7,7 @@ use ringside_engine::internal::{IndexIntervals, sort};
 
 use super::deployment::{Deployment, Obstacle};
 use crate::change::driver::RecordedRun;
+use crate::change::judge::ClusterModel;
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::Action;
 use crate::change::upgrade::SampleCache;
@@ -197,9 +198,10 @@ impl Comparison {
                 rows.push(Row::of_cost(metric, [now, after].map(f64::from), 0.0));
             }
         }
-        let loses_lines = shapes.map(|shape| shape.restart_lines().is_loss());
+        let restart_lines = deployment.models(shapes).map(ClusterModel::restart_lines);
+        let loses_lines = restart_lines.map(LineHarm::is_loss);
         rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
-        let hides_lines = shapes.map(|shape| shape.restart_lines() == LineHarm::EarlierHidden);
+        let hides_lines = restart_lines.map(|lines| lines == LineHarm::EarlierHidden);
         if hides_lines.contains(&true) {
             let minutes = IndexIntervals::default().max_download_delay().as_secs_f64() / 60.0;
             let values = hides_lines.map(|hides| if hides { minutes } else { 0.0 });
@@ -214,6 +216,7 @@ impl Comparison {
             (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric)
         });
         let mut route = ChangeRoute::between(now, after, deployment.mode, deployment.assumed_chart());
+        route.grace_secs = deployment.grace_secs;
         let obstacle = deployment.find_obstacle(&route);
         if obstacle.is_some() {
             route.steps.clear();
@@ -238,9 +241,9 @@ impl Comparison {
 
     pub(super) fn with_restart_costs(mut self) -> Self {
         let mut cache = SampleCache::default();
-        let costs = self.shapes.map(|shape| {
-            shape.spare()?;
-            typical_restart(shape, self.assumptions.deployment.mode, &mut cache)
+        let costs = self.models().map(|model| {
+            model.shape.spare()?;
+            typical_restart(model, &mut cache)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {
@@ -269,6 +272,10 @@ impl Comparison {
             }
         }
         Self { runs: Some(runs), ..self.with_restart_costs() }
+    }
+
+    pub(super) fn models(&self) -> [ClusterModel; 2] {
+        self.assumptions.deployment.models(self.shapes)
     }
 
     pub(super) fn row(&self, metric: Metric) -> Option<&Row> {

@@ -18,7 +18,7 @@ use crate::simulator::setup::shape::{ClusterShape, Storage};
 use crate::simulator::share::{Permalink, RunLink};
 use crate::snapshots::assert_snapshots;
 use crate::sweep;
-use crate::whatif::cluster::reading::read_cluster;
+use crate::whatif::cluster::reading::{ClusterReading, read_cluster};
 use crate::whatif::load::streams::Tenant;
 use crate::whatif::respond;
 
@@ -35,6 +35,7 @@ const ASSUMED: Assumptions = Assumptions {
         are_services_known: false,
         is_retired: false,
         deletes_claims: None,
+        grace_secs: None,
     },
 };
 
@@ -95,13 +96,45 @@ fn the_link_of_a_route_plays_and_skips_its_waits() {
     );
 }
 
+/// Helm values for a single binary, or for several ingesters in Distributed mode.
+fn values_for(shape: ClusterShape, grace_secs: u64) -> String {
+    let ClusterShape { ingesters, has_volumes, flushes_on_shutdown, .. } = shape;
+    let (mode, component) =
+        if ingesters == 1 { ("SingleBinary", "singleBinary") } else { ("Distributed", "ingester") };
+    let store = if shape.storage == Storage::ObjectStore { "s3" } else { "filesystem" };
+    format!(
+        "# helm.sh/chart: loki-6.55.0
+deploymentMode: {mode}
+loki:
+  commonConfig: {{replication_factor: {ingesters}}}
+  storage: {{type: {store}}}
+  schemaConfig: {{configs: [{{object_store: {store}}}]}}
+  ingester: {{wal: {{flush_on_shutdown: {flushes_on_shutdown}}}}}
+{component}:
+  replicas: {ingesters}
+  terminationGracePeriodSeconds: {grace_secs}
+  persistence: {{enabled: {has_volumes}}}
+  zoneAwareReplication: {{enabled: false}}
+"
+    )
+}
+
 #[test]
 fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
     for (ingesters, storage) in
         [(3, Storage::ObjectStore), (1, Storage::ObjectStore), (1, Storage::Filesystem)]
     {
-        for (has_volumes, flushes_on_shutdown) in [(true, true), (true, false), (false, true), (false, false)]
-        {
+        for (has_volumes, flushes_on_shutdown, grace_secs) in [
+            (true, true, 1),
+            (true, true, 300),
+            (true, false, 30),
+            (false, true, 1),
+            (false, true, 30),
+            (false, true, 31),
+            (false, true, 40),
+            (false, true, 300),
+            (false, false, 300),
+        ] {
             let shape = ClusterShape {
                 has_volumes,
                 flushes_on_shutdown,
@@ -111,15 +144,38 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
             let mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
             let mut script = Upgrade::restart(Release::new(shape, mode).cluster(1)).script();
             script.cluster.settings.index.worst_case = true;
-            // The rule is for a flush that finishes.
-            script.cluster.options.deployment.termination_grace_period = GoDuration::secs(300);
+            script.cluster.options.deployment.termination_grace_period = GoDuration::secs(grace_secs);
             let harm = script.record(&mut |_| {}).unwrap().harm;
 
-            assert_eq!(harm.lost_share, f64::from(shape.restart_lines().is_loss()), "{shape:?}");
+            let values = values_for(shape, grace_secs);
+            let reading = ClusterReading::of_files(&[("values.yaml", &values)]).unwrap();
+            let mut asked = query("compare", "");
+            reading.apply(&mut asked, &[]).unwrap();
+            let rule = reading.facts.unwrap().durability.judge_restart().worst();
+            let row = *compare(&asked).row(Metric::LostLines).unwrap();
+
+            assert_eq!(harm.lost_share, f64::from(rule.is_loss()), "{values}");
+            assert_eq!(row.values, [Some(harm.lost_share); 2], "{values}");
             let only_hides = harm.lost_share == 0.0 && harm.hidden.is_some_and(|hidden| hidden.has_earlier);
-            assert_eq!(only_hides, shape.restart_lines() == LineHarm::EarlierHidden, "{shape:?}");
+            assert_eq!(only_hides, rule == LineHarm::EarlierHidden, "{values}");
+            let judged_grace = asked.model().cluster().options.deployment.termination_grace_period;
+            assert_eq!(judged_grace, GoDuration::secs(grace_secs), "{values}");
         }
     }
+}
+
+#[test]
+fn the_steps_are_simulated_with_the_grace_period_of_the_values() {
+    let shape = ClusterShape { has_volumes: false, flushes_on_shutdown: true, ..ClusterShape::new(3, 1) };
+    let mut asked = query("compare", "after_heartbeat_timeout=120");
+    ClusterReading::of_files(&[("values.yaml", &values_for(shape, 1))])
+        .unwrap()
+        .apply(&mut asked, &[])
+        .unwrap();
+
+    let options = compare(&asked).route.script().cluster.options;
+
+    assert_eq!(options.deployment.termination_grace_period, GoDuration::secs(1));
 }
 
 #[test]

@@ -12,6 +12,7 @@ use crate::draw::timeline::format_share;
 use crate::dskit::ring::push_quorum;
 use crate::simulator::setup::shape::{ClusterShape, Strategy};
 use crate::whatif::ChartUnit;
+use crate::whatif::notes::describe_short_grace;
 use crate::whatif::unit::MINUTES_PER_MONTH;
 
 /// From this factor on, a ratio says more than a difference.
@@ -167,7 +168,7 @@ impl Comparison {
             (Metric::StoredLines, ..) => "the stored logs survive a lost disk".into(),
             (Metric::UnreadyPods, Trend::Worse, _) => "a hung pod keeps getting requests".into(),
             (Metric::UnreadyPods, ..) => "a hung pod stops getting requests".into(),
-            (Metric::HiddenLines, ..) if after.restart_lines() == LineHarm::EarlierHidden => {
+            (Metric::HiddenLines, ..) if self.models()[1].restart_lines() == LineHarm::EarlierHidden => {
                 "a restart hides the recent logs".into()
             }
             (Metric::HiddenLines, ..) => "no logs stay hidden after a restart".into(),
@@ -224,6 +225,7 @@ impl Comparison {
     /// The reason for the headline, the other side of the trade, and the way there.
     fn describe_trade(&self) -> String {
         let [now, after] = self.shapes;
+        let [_, model] = self.models();
         let deciding = &self.rows[0];
         let Some(spare) = after.spare() else {
             let needed = push_quorum(after.replication_factor);
@@ -238,6 +240,9 @@ impl Comparison {
             }
             _ if now == after && self.asked[0].strategy != self.asked[1].strategy => {
                 "Without zones, ingesters always restart one at a time.".into()
+            }
+            _ if model.cuts_flush_short() => {
+                format!("Each restart {}. {}", model.restart_lines().predicate(), describe_short_grace(model))
             }
             _ if now == after && now.restart_lines().is_loss() => {
 format!("Each restart {}. Change a setting under After.", now.restart_lines().predicate())
@@ -261,7 +266,7 @@ _ if now == after => "Change a number under After.".into(),
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
-            _ if self.route.start.mode == Mode::SingleBinary && !self.assumptions.deployment.is_retired && after.restart_lines() == LineHarm::EarlierHidden => {
+            _ if self.route.start.mode == Mode::SingleBinary && !self.assumptions.deployment.is_retired && self.assumptions.deployment.grace_secs.is_none() && model.restart_lines() == LineHarm::EarlierHidden => {
                 "The table assumes that each flush finishes, but the chart kills single binaries after 30\u{202f}s: raise \
                  `terminationGracePeriodSeconds`, or the rest is lost."
                     .into()

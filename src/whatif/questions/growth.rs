@@ -61,7 +61,11 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
         ),
         None => "It has room for these streams, although each ingester’s share of it falls.".into(),
     };
-    Supplement { notes: vec![AnswerNote { title: "The stream limit", text }], picture: tenant.draw(releases) }
+    Supplement {
+        notes: vec![AnswerNote { title: "The stream limit", text }],
+        picture: tenant.draw(releases),
+        ..Supplement::default()
+    }
 }
 
 /// Compares one random ring before and after it grows. Returns the share of streams with a moved replica, the

@@ -134,6 +134,7 @@ fn supplement(query: &WhatIfQuery, model: &LoadModel) -> Supplement {
     Supplement {
         notes: remedy.map(|text| AnswerNote { title: "What helps", text }).into_iter().collect(),
         picture,
+        ..Supplement::default()
     }
 }
 

@@ -17,7 +17,7 @@ use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, sha
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::counting::{loss_cases, zone_sizes};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::describe_lost_lines;
+use crate::whatif::notes::{describe_lost_lines, loses_every_copy};
 use crate::whatif::parameter::FACTOR;
 use crate::whatif::parameter::STORAGE;
 use crate::whatif::supplement::Supplement;
@@ -190,26 +190,30 @@ fn describe_lines(query: &WhatIfQuery) -> Supplement {
     let map = &model.replica_map;
     let count = model.selected_lost_count;
     let storage = query.shape("").storage;
+    let describe = |lost, mean| Supplement {
+        rests_on_replay: loses_every_copy(map, lost),
+        ..describe_lost_lines(map, lost, mean, storage).into()
+    };
     if !model.is_generic_loss {
-        return describe_lost_lines(map, model.evaluate(count).worst_loss, None, storage).into();
+        return describe(model.evaluate(count).worst_loss, None);
     }
     // The first pods take turns among the zones.
     let lost = (1 << count) - 1;
     if !model.is_zone_aware {
         let mean = share_without_replicas(map.ingester_count, count, map.replicas_per_stream());
-        return describe_lost_lines(map, lost, Some(mean), storage).into();
+        return describe(lost, Some(mean));
     }
 
     let lost_share = |zone: &u128| f64::from((zone & lost).count_ones()) / f64::from(zone.count_ones());
     let has_copy_in_each_zone = map.replicas_per_stream() == map.zones.len();
     let mean = has_copy_in_each_zone.then(|| map.zones.iter().map(lost_share).product());
-    let mut notes = describe_lost_lines(map, lost, mean, storage);
+    let mut supplement = describe(lost, mean);
     if count > 1
-        && let Some(last) = notes.last_mut()
+        && let Some(last) = supplement.notes.last_mut()
     {
         last.text += " Both answers are for losses that are spread over the zones.";
     }
-    notes.into()
+    supplement
 }
 
 fn describe_method(query: &WhatIfQuery, has_chosen_ingesters: bool, is_exact: bool) -> String {

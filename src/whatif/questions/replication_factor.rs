@@ -124,7 +124,8 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
         AnswerNote { title: DISKS_LOST, text: lost },
     ];
     let event = Event::Death { zones: 0, pods: 1 };
-    Supplement { notes, picture: query.render_run(event, "One ingester is down", &|view| view.render_pods()) }
+    let picture = query.render_run(event, "One ingester is down", &|view| view.render_pods());
+    Supplement { notes, picture, rests_on_replay: true }
 }
 
 fn data_point(model: &DowntimeModel<'_>, stream_count: usize) -> DataPoint {

@@ -9,9 +9,9 @@ use crate::base::text::capitalize;
 use crate::base::time::DurationStyle;
 use crate::change::cluster::{Cluster, DISK_WORK, PodSet};
 use crate::change::driver::{ChangeRun, ChangeScript, RecordedRun};
+use crate::change::event::Event;
 use crate::change::harm::Harm;
 use crate::change::judge::ClusterModel;
-use crate::change::release::Mode;
 use crate::change::stage::Stage;
 use crate::change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
 use crate::cluster::facts::LineHarm;
@@ -23,7 +23,7 @@ use crate::whatif::counting::replica_sets::share_without_replicas;
 use crate::whatif::counting::zone_sizes::ZONES;
 use crate::whatif::example_runs::FIRST_STEP_AT;
 use crate::whatif::failure_sample::FailureSample;
-use crate::whatif::notes::{AnswerNote, REFUSED_LINES, describe_streams};
+use crate::whatif::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_streams};
 use crate::whatif::parameter::{
     FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, VOLUMES, ZONE_PERCENT,
 };
@@ -182,6 +182,7 @@ impl RestartPlan {
         // The run may only have had some of the pods.
         let batch = self.cluster.batches().swap_remove(0);
         let share = self
+            .model
             .shape
             .rings()
             .impact_of_losing(|name, _| batch.iter().any(|pod| pod == name))
@@ -195,14 +196,9 @@ impl RestartPlan {
     }
 }
 
-/// What this question answers for `shape`, with the defaults for all else.
-pub(crate) fn typical_restart(shape: ClusterShape, mode: Mode, cache: &mut SampleCache) -> Option<DataPoint> {
-    let plan = RestartPlan {
-        shape,
-        cluster: ClusterModel::new(shape, mode).cluster(),
-        interval_secs: None,
-        down_secs: 0,
-    };
+/// What this question answers for `model`, with the defaults for all else.
+pub(crate) fn typical_restart(model: ClusterModel, cache: &mut SampleCache) -> Option<DataPoint> {
+    let plan = RestartPlan { model, cluster: model.cluster(), interval_secs: None, down_secs: 0 };
     let runs = (1..=RESTART.runs)
         .map(|seed| Some(plan.measure(seed.into(), cache).ok()?.encode()))
         .collect::<Option<_>>()?;
@@ -243,21 +239,25 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
             query.text_value("pace"),
         );
         let Ok(recorded) = plan.record() else { continue };
-        supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.shape) });
+        supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.model) });
+        supplement.rests_on_replay |=
+            plan.model.shape.spare().is_some() && plan.model.replays_every_copy(Event::Upgrade);
         if has_volumes == asked.has_volumes {
             supplement.picture = html! {
                 (PreEscaped(recorded.lanes.to_html(&plan.describe())))
-                @if plan.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.shape.ingesters) " ingesters." } }
+                @if plan.model.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.model.shape.ingesters) " ingesters." } }
             };
         }
     }
     supplement
 }
 
-fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
-    let accepted = match harm.lines.max(shape.restart_lines()) {
+fn describe_lines(harm: &Harm, model: ClusterModel) -> String {
+    let shape = model.shape;
+    let accepted = match harm.lines.max(model.restart_lines()) {
         _ if shape.spare().is_none() => return "This cluster accepts none.".into(),
         LineHarm::AllLost => "All lines are lost, even the flushed ones, because their chunks are deleted with the pod.".into(),
+        LineHarm::UnflushedLost if model.cuts_flush_short() => format!("The unflushed lines are lost. {}", describe_short_grace(model)),
         LineHarm::UnflushedLost => format!("The unflushed lines of {} are lost.", describe_streams(harm.lost_share)),
         LineHarm::Unknown => "The simulator couldn’t follow them to the end.".into(),
         LineHarm::EarlierHidden if !shape.has_volumes => format!(
@@ -280,7 +280,7 @@ const fn replacement_secs(shape: ClusterShape) -> u64 {
 /// A rolling restart of all ingesters of a cluster.
 #[derive(Debug)]
 pub(crate) struct RestartPlan {
-    shape: ClusterShape,
+    model: ClusterModel,
     cluster: Cluster,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
     interval_secs: Option<u64>,
@@ -303,7 +303,8 @@ impl RestartPlan {
 
     fn new(query: &WhatIfQuery, shape: ClusterShape, pace: &str) -> Self {
         let shape = shape.deployed();
-        let mut cluster = ClusterModel::new(shape, query.mode(shape)).cluster();
+        let model = ClusterModel::new(shape, query.mode(shape)).with_grace(query.sources.grace_secs);
+        let mut cluster = model.cluster();
         let replay_secs = if shape.has_volumes { query.number_value("wal_replay") as u64 } else { 0 };
         let options = &mut cluster.options;
         options.ingester.wal_replay = GoDuration::secs(replay_secs);
@@ -312,7 +313,7 @@ impl RestartPlan {
             options.lifecycler.unregister_on_shutdown = unregisters;
         }
         Self {
-            shape,
+            model,
             cluster,
             interval_secs: if shape.ingesters == 1 { None } else { pace.parse().ok() },
             down_secs: replacement_secs(shape) + replay_secs,
@@ -328,7 +329,7 @@ impl RestartPlan {
     /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
     /// queries succeed but silently miss these streams.
     fn missing_stream_share(&self) -> f64 {
-        let shape = self.shape;
+        let shape = self.model.shape;
         let overlap = self.overlapping_batches();
         let missing_share = |batches: &[Vec<String>]| {
             let down = batches.concat();
@@ -350,7 +351,7 @@ impl RestartPlan {
         spec.until = GoDuration(FIRST_STEP_AT);
         let rollout = Upgrade::restart(self.cluster.clone()).script();
         let stages = self.interval_secs.map_or(rollout.stages, |interval| {
-            Stage::timed_restarts(self.cluster.batches(), interval, replacement_secs(self.shape))
+            Stage::timed_restarts(self.cluster.batches(), interval, replacement_secs(self.model.shape))
         });
         let script = ChangeScript::new(spec, stages);
         ChangeScript { patience: script.patience.max(rollout.patience), ..script }
@@ -362,7 +363,7 @@ impl RestartPlan {
         let until =
             FIRST_STEP_AT.as_secs() + self.cluster.batches().len() as u64 * batch_secs + self.down_secs + 60;
         let mut spec = self.script().opening();
-        spec.title = match self.shape.ingesters {
+        spec.title = match self.model.shape.ingesters {
             1 => "The only pod restarts".into(),
             count => format!("{count} ingesters restart"),
         };
@@ -374,9 +375,9 @@ impl RestartPlan {
 
     /// For example, `Restart one ingester every 30 s`.
     fn describe(&self) -> String {
-        let batch = match self.shape.strategy {
-            _ if self.shape.ingesters == 1 => return "Restart the only pod".into(),
-            Strategy::Rolling if self.shape.is_zone_aware => "one ingester in each zone",
+        let batch = match self.model.shape.strategy {
+            _ if self.model.shape.ingesters == 1 => return "Restart the only pod".into(),
+            Strategy::Rolling if self.model.shape.is_zone_aware => "one ingester in each zone",
             Strategy::OPERATOR_DEFAULT => "a third of a zone",
             Strategy::ZoneAfterZone { percent: 100 } => "a whole zone",
             Strategy::ZoneAfterZone { percent: percent @ 1.. } => &format!("{percent}\u{202f}% of a zone"),
@@ -416,7 +417,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     for point in &mut points {
         let plan = RestartPlan::from_query(query, &point.at);
         // The only pod refuses all streams or none, but a run samples whole seconds.
-        if plan.shape.ingesters == 1
+        if plan.model.shape.ingesters == 1
             && let Some((_, refused)) = point.metrics.iter_mut().find(|(name, _)| *name == "streams_refused")
         {
             *refused = Estimate::exact(refused.value.ceil());
@@ -427,7 +428,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
-    let lines = plan.shape.restart_lines();
+    let lines = plan.model.restart_lines();
     let missing_logs_note = match selected_point.value("streams_missing") {
         _ if lines == LineHarm::AllLost => ". All stored logs are lost".into(),
         _ if lines == LineHarm::UnflushedLost => ". All unflushed logs are lost".into(),
@@ -451,8 +452,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         _ => format!("about {}", ChartUnit::Minutes.format(rollout_minutes(selected_point))),
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
-    let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
-        _ if plan.shape.ingesters == 1 => "No other pod takes over.".into(),
+    let alternative = match (plan.interval_secs, plan.model.shape.aware_zones(), plan.model.shape.strategy) {
+        _ if plan.model.shape.ingesters == 1 => "No other pod takes over.".into(),
         (Some(_), ..) => describe_safe_interval(&points, samples),
         (None, 0, _) => {
             format!("With 3 zones, Kubernetes restarts one in each at once, and {}.", outcome_of(2))
@@ -463,7 +464,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         (None, ..) => format!("Without the rollout operator and OnDelete, {}.", outcome_of(0)),
     };
     let other_failure = other_failure.map(|failure| format!("{failure}, and ")).unwrap_or_default();
-    let subject = match plan.shape.ingesters {
+    let subject = match plan.model.shape.ingesters {
         1 => "the restart takes".into(),
         count => format!("all {count} ingesters take"),
     };

@@ -258,6 +258,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     Supplement {
         notes,
         picture: query.render_run(event, "The ring’s store is down", &|view| view.render_pods()),
+        ..Supplement::default()
     }
 }
 

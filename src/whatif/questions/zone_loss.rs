@@ -13,7 +13,7 @@ use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::whatif::counting::zone_sizes;
 use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::{AnswerNote, describe_lost_lines};
+use crate::whatif::notes::{AnswerNote, describe_lost_lines, loses_every_copy};
 use crate::whatif::parameter::FACTOR;
 use crate::whatif::parameter::STORAGE;
 use crate::whatif::supplement::Supplement;
@@ -134,6 +134,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
         "In Loki’s Helm chart, all three can run in one cloud zone, unless each has a `nodeSelector`.".into();
     notes.push(AnswerNote { title: "Zones are only names", text });
     let mut supplement = Supplement::from(notes);
+    supplement.rests_on_replay = loses_every_copy(&map, to_bit_set(&lost));
     if query.text_value(ZONE_SIZES.name).is_empty() {
         let event = Event::Death { zones: 1, pods: extra_pods };
         supplement.picture = query.render_run(event, "A zone goes down", &|view| view.render_pods());

@@ -10,21 +10,23 @@ use super::words::{NO_OBJECT_STORE, NO_REMEDY, explain};
 use crate::base::text::{capitalize, plural_without_separators as plural};
 use crate::change::judge::{ClusterModel, JudgedEvent};
 use crate::change::outcome::{LineOutcome, Outcome};
+use crate::cluster::facts::FindingWords;
 use crate::simulator::pods::ingester_cards;
 use crate::simulator::setup::shape::Storage;
 use crate::whatif::cluster::open::describe_setting;
 use crate::whatif::cluster::page::comparison_query;
 use crate::whatif::cluster::sources::Caveat;
-use crate::whatif::notes::text;
+use crate::whatif::notes::{REPLAY_PAGE, render_replay_exception, text};
 use crate::whatif::run_view::cards::MAX_CARDS;
 use crate::whatif::run_view::{Column, RunView, render_now_and_after};
-use crate::whatif::{WhatIfQuery, WhatifError};
+use crate::whatif::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 
 /// Without `rows`, it lays out the empty table. Then it adds a row, and after the last one the best change, with `share`.
 /// `html` has the new content of elements, by ID.
 pub(in crate::whatif) fn take_step(
     query: &WhatIfQuery,
     rows: Option<Vec<Vec<Option<Outcome>>>>,
+    finding: Option<FindingWords>,
 ) -> Result<Value, WhatifError> {
     let mut table = Table::new(query);
     let model = table.given().model;
@@ -36,7 +38,10 @@ pub(in crate::whatif) fn take_step(
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
             }
-            set("limits", html! { (table.describe_limits()) });
+            set(
+                "limits",
+                html! { (table.describe_limits()) @if table.rests_on_replay() { (render_replay_exception()) } },
+            );
             set("remedy", render_waiting_remedy(&table));
         }
         Some(rows) if rows.len() < ROW_COUNT && !table.is_broken() => {
@@ -51,6 +56,8 @@ pub(in crate::whatif) fn take_step(
         }
     }
 
+    // Only the page gets the finding's words, because what is shared has none of the reader's text.
+    table.variants[0].query.sources.finding = finding;
     let [headline, detail] = if table.is_complete() || table.is_broken() {
         table.verdict()
     } else {
@@ -69,7 +76,8 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     let report = SurvivalReport::finish(table);
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
-    share["markdown"] = format!("{}\n[Open this table in Ringside]({link})\n", report.to_markdown()).into();
+    let markdown = report.to_markdown_with(&format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
+    share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -162,7 +170,9 @@ fn render_waiting_remedy(table: &Table) -> Markup {
     let factor = table.given().model.shape.replica_count();
     html! {
         div {
-            @if table.is_broken() {
+            @if table.is_stopped() {
+                p { "This cluster doesn’t work even without a fault, so it gets no table. Fix the values, and paste them again." }
+            } @else if table.is_broken() {
                 button type="button" class="primary" name="replication_factor" value=(factor) { "Try factor " (factor) }
             } @else {
                 p { "The change that helps most" }

@@ -3,16 +3,23 @@
 use serde_json::{Value, json};
 
 use super::remedy::Recommendation;
-use super::table::Table;
+use super::table::{Outcomes, ROW_COUNT, Table};
 use super::words::{Cell, NO_REMEDY};
 use crate::base::text::{capitalize, join_sentences};
+use crate::change::outcome::{self, LineOutcome, RequestLevel, RequestOutcome};
 use crate::sim::SimulationError;
 use crate::whatif::cluster::open::{OpenQuestion, Outcome, ask, describe_setting};
 use crate::whatif::cluster::strip::describe_facts;
-use crate::whatif::notes::markdown_table;
+use crate::whatif::notes::{REPLAY_FILE, describe_replay_exception, markdown_table};
 use crate::whatif::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::whatif::run_view::Column;
 use crate::whatif::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
+
+/// Such a cluster fails until it is repaired, for which an hour stands.
+const FAILING: RequestOutcome = RequestOutcome { level: RequestLevel::Fail, failing_seconds: 3_600 };
+/// What scripts get for each event if the cluster doesn't work without it. Without rows, they would find no failure.
+const BROKEN: outcome::Outcome =
+    outcome::Outcome { lines: LineOutcome::Unknown, pushes: FAILING, queries: FAILING };
 
 pub struct SurvivalReport {
     pub(super) table: Table,
@@ -34,8 +41,28 @@ impl Table {
         Some(OpenQuestion { setting, text: ask(setting), outcomes: outcomes.collect() })
     }
 
+    fn worst_outcomes(&self) -> Outcomes {
+        if self.is_broken() { [Some(BROKEN); ROW_COUNT] } else { self.outcomes(self.worst_variant()) }
+    }
+
+    /// What the table assumes. `replay_address` leads to the manual.
+    fn describe_method(&self, replay_address: &str) -> String {
+        let model = self.given().model;
+        let times = format!(
+            "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail.",
+            model.flush_time.0.as_secs(),
+            model.replay_time.0.as_secs()
+        );
+        let exception =
+            if self.rests_on_replay() { describe_replay_exception(replay_address) } else { String::new() };
+        join_sentences([&*times, &*self.describe_limits(), &*exception])
+    }
+
     /// The event, and then its three cells.
     fn row_texts(&self, row: usize) -> [String; 4] {
+        if self.is_broken() {
+            return [self.title(row), "Fail".into(), "Fail".into(), "Unknown".into()];
+        }
         let [pushes, queries, lines] = Column::ALL.map(|column| match &self.cells(row, column)[..] {
             [] => "Doesn’t apply".to_owned(),
             cells => cells.iter().map(Cell::to_text).collect::<Vec<_>>().join("; "),
@@ -76,27 +103,21 @@ impl SurvivalReport {
             Ok(_) => table.verdict(),
             Err(error) => ["This cluster can’t be simulated.".into(), error.to_string()],
         };
-        let points =
-            table.outcomes(table.worst_variant()).into_iter().enumerate().filter_map(|(row, outcome)| {
-                let outcome = outcome?;
+        let points = table.worst_outcomes().into_iter().enumerate().filter_map(|(row, outcome)| {
+            let outcome = outcome?;
+            let may_lose_lines = outcome.loses_lines() || table.is_broken();
 
-                let metrics = vec![
-                    ("pushes_fail_for", Estimate::exact(outcome.pushes.failing_seconds as f64)),
-                    ("queries_fail_for", Estimate::exact(outcome.queries.failing_seconds as f64)),
-                    ("loses_lines", Estimate::exact(outcome.loses_lines().into())),
-                ];
-                Some(DataPoint { at: table.title(row), metrics })
-            });
-        let model = table.given().model;
-        let times = format!(
-            "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail.",
-            model.flush_time.0.as_secs(),
-            model.replay_time.0.as_secs()
-        );
+            let metrics = vec![
+                ("pushes_fail_for", Estimate::exact(outcome.pushes.failing_seconds as f64)),
+                ("queries_fail_for", Estimate::exact(outcome.queries.failing_seconds as f64)),
+                ("loses_lines", Estimate::exact(may_lose_lines.into())),
+            ];
+            Some(DataPoint { at: table.title(row), metrics })
+        });
         WhatIfAnswer {
             headline,
             detail,
-            method: join_sentences([&*times, &*table.describe_limits()]),
+            method: table.describe_method(REPLAY_FILE),
             axis: "event",
             axis_words: "event",
             points: points.collect(),
@@ -109,7 +130,12 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        let WhatIfAnswer { headline, detail, method, .. } = self.to_answer();
+        self.to_markdown_with(REPLAY_FILE)
+    }
+
+    pub(super) fn to_markdown_with(&self, replay_address: &str) -> String {
+        let WhatIfAnswer { headline, detail, .. } = self.to_answer();
+        let method = self.table.describe_method(replay_address);
         let mut text = format!("**{headline}** {detail}\n\n{}\n", describe_facts(&self.table.given().query));
         if !self.table.is_complete() {
             return text;
@@ -135,7 +161,9 @@ impl SurvivalReport {
             let [event, pushes, queries, lines] = self.table.row_texts(row);
             json!({ "event": event, "pushes": pushes, "queries": queries, "lines": lines, "outcome": outcomes.iter().max() })
         };
-        answer["table"] = self.table.rows.iter().enumerate().map(row).collect();
+        let broken_rows = vec![vec![Some(BROKEN)]; ROW_COUNT];
+        let rows = if self.table.is_broken() { &broken_rows } else { &self.table.rows };
+        answer["table"] = rows.iter().enumerate().map(row).collect();
         answer["best_change"] = match &self.recommendation {
             Ok(Some(best)) => json!({
                 "title": best.title(),

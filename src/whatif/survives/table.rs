@@ -116,7 +116,19 @@ impl Table {
 
     /// Whether requests fail without any fault.
     pub(super) fn is_broken(&self) -> bool {
-        self.given().model.shape.spare().is_none()
+        self.is_stopped() || self.given().model.shape.spare().is_none()
+    }
+
+    /// Whether a finding stops Loki or its requests.
+    pub(super) fn is_stopped(&self) -> bool {
+        self.given().query.sources.stopped_by.is_some()
+    }
+
+    /// Whether some cell may call lines safe because every copy is replayed from a WAL.
+    pub(super) fn rests_on_replay(&self) -> bool {
+        let events = self.given().model.events();
+        let replays = |variant: &Variant| events.iter().any(|event| variant.model.replays_every_copy(*event));
+        !self.is_broken() && self.variants.iter().any(replays)
     }
 
     pub(super) fn is_complete(&self) -> bool {

@@ -13,9 +13,10 @@ use crate::simulator::share::RunLink;
 use crate::sweep;
 use crate::whatif::cluster::examples::EXAMPLES;
 use crate::whatif::compare::comparison_route;
+use crate::whatif::notes::{REPLAY_FILE, REPLAY_PAGE};
 use crate::whatif::run_view::cards::render_linked_cards;
 use crate::whatif::run_view::{Column, RunView};
-use crate::whatif::{WhatIfQuery, respond};
+use crate::whatif::{SITE_PLACEHOLDER, WhatIfQuery, respond};
 
 const ONE_POD: &str = "mode=single-binary&ingesters=1&replication_factor=1";
 
@@ -206,7 +207,8 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
         assert_eq!(step["rows"].as_array().map(Vec::len), count);
     }
 
-    assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&REPORTS[0].to_markdown()));
+    let expected = REPORTS[0].to_markdown().replace(REPLAY_FILE, &format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
+    assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&expected));
 }
 
 #[test]

@@ -4,11 +4,12 @@ use super::table::{Outcomes, Table, Variant};
 use crate::base::text::{format_list, is_or_are, join_sentences, plural_without_separators as plural};
 use crate::change::judge::ClusterModel;
 use crate::change::outcome::{LineOutcome, Outcome};
-use crate::cluster::facts::Mode;
+use crate::cluster::facts::{FindingWords, LineHarm, Mode};
 use crate::simulator::setup::shape::Storage;
-use crate::whatif::cluster::open::describe_setting;
+use crate::whatif::cluster::open::{UNREAD_CONDITION, describe_setting};
 use crate::whatif::cluster::sources::Caveat;
 use crate::whatif::compare::ring_state::NOT_ACTIVE;
+use crate::whatif::notes::describe_short_grace;
 
 /// In the order in which they decide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,7 +52,7 @@ impl Verdict {
             Self::UpgradeLosesAll => "Each upgrade loses all stored logs.".into(),
             Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs.".into(),
             Self::CrashLosesUnflushed => "A crash loses your recent logs.".into(),
-            Self::DiskLosesAll => "Your logs survive a restart, but not a lost disk.".into(),
+            Self::DiskLosesAll => "Your stored logs survive a restart, but not a lost disk.".into(),
             Self::DiskLosesUnflushed => "A lost disk takes recent logs with it.".into(),
             Self::LinesUnknown => "Queries may lack some of your logs.".into(),
             Self::CrashFailsRequests => "One crash is enough to make requests fail.".into(),
@@ -94,7 +95,7 @@ impl Verdict {
             _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
                 "Some events below cost log lines."
             }
-            _ => "No event here loses a log line, as long as clients retry.",
+            _ => "Other pods have copies of recent logs, and clients retry refused pushes.",
         }
     }
 }
@@ -105,6 +106,10 @@ impl Table {
         let worst = self.worst_variant();
         let model = self.variants[worst].model;
         let query = &self.variants[worst].query;
+        if let Some(FindingWords { what, explanation }) = query.stopping_finding() {
+            let condition = if query.sources.has(Caveat::UnreadValues) { UNREAD_CONDITION } else { "" };
+            return [format!("{condition}{what}"), explanation];
+        }
         if self.is_broken() {
             let shape = model.shape;
             let (count, noun) =
@@ -133,6 +138,8 @@ impl Table {
         }
         let reason = if verdict == Verdict::DiskLosesAll && query.sources.has(Caveat::ClaimDeleted) {
             "One disk has the only copy, and the chart can delete it. Set enableStatefulSetAutoDeletePVC to false."
+        } else if verdict == Verdict::UpgradeLosesUnflushed && model.cuts_flush_short() {
+            &describe_short_grace(model)
         } else {
             verdict.reason(model, self.outcomes(worst))
         };
@@ -145,7 +152,27 @@ impl Table {
                 is_or_are(count)
             );
         }
-        [condition + &verdict.headline(model), join_sentences([&*warning, reason])]
+
+        // No event reaches MinIO's own pod, so only the headline can name that risk.
+        let headline = verdict.headline(model);
+        let [headline, reason] = if query.sources.has(Caveat::EphemeralMinio) {
+            [
+                "A restart of MinIO loses all stored logs.".to_owned(),
+                format!(
+                    "The chart’s MinIO has no volume, which the table leaves out. Apart from that: {headline} {reason}"
+                ),
+            ]
+        } else if query.sources.has(Caveat::Minio) {
+            [
+                format!("{headline} All stored logs depend on MinIO’s disks."),
+                format!(
+                    "{reason} The chart’s MinIO is one pod by default, and the table leaves out its loss."
+                ),
+            ]
+        } else {
+            [headline, reason.to_owned()]
+        };
+        [condition + &headline, join_sentences([&*warning, &*reason])]
     }
 
     /// What the table rests on, besides the times to flush and to replay.
@@ -156,6 +183,9 @@ impl Table {
             let values: Vec<_> =
                 self.untried.iter().map(|name| describe_setting(name, query.text_value(name))).collect();
             sentences.push(format!("Assumed, without trying every alternative: {}.", format_list(&values)));
+        }
+        if model.shape.restart_lines() == LineHarm::EarlierHidden {
+            sentences.push(format!("A pod has {}\u{202f}s to stop.", model.grace_secs));
         }
         if model.shape.ingesters > 1 {
             sentences.push("Each ingester has a node of its own.".to_owned());

@@ -228,6 +228,9 @@ pub(super) fn explain(&JudgedEvent { event, model, outcome, .. }: &JudgedEvent) 
         LineOutcome::AllLost => {
             "All stored logs go with the disk: flushing doesn’t help, because the chunks are also there."
         }
+        LineOutcome::UnflushedLost if event == Event::Upgrade && model.cuts_flush_short() => {
+            "The grace period ends before the flush does, so each pod is killed with unflushed lines."
+        }
         LineOutcome::UnflushedLost => "Unflushed lines, up to 2.5 hours old, are lost with their last copy.",
         LineOutcome::Dropped => REFUSED_LINES,
         LineOutcome::Unknown if model.needs_shared_disk() => {

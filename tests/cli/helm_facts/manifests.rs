@@ -20,7 +20,8 @@ pub(super) fn read(manifests: &str, has_operator: bool) -> Result<Facts, String>
     workload.validate()?;
 
     let config = workload.config(&objects)?;
-    let period = list(&config["schema_config"]["configs"]).last().ok_or("there is no schema")?;
+    let periods = list(&config["schema_config"]["configs"]);
+    let period = periods.last().ok_or("there is no schema")?;
     let setting = |flag: &str, keys: &[&str], default: &str| {
         workload.flag(flag).or_else(|| look_up(&config, keys, default))
     };
@@ -42,10 +43,14 @@ pub(super) fn read(manifests: &str, has_operator: bool) -> Result<Facts, String>
     };
 
     let chunks = || {
-        if period["object_store"].as_str()? != "filesystem" {
-            return Some("object-store");
-        }
         let keys = ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
+        if period["object_store"].as_str()? != "filesystem" {
+            // A restart also deletes the chunks of an earlier period.
+            let uses_folder = periods.iter().any(|period| period["object_store"] == "filesystem");
+            let folder = look_up(&config, &keys, "").unwrap_or_default();
+            let is_in_pod = uses_folder && !folder.is_empty() && !workload.is_persistent(&folder);
+            return Some(if is_in_pod { "ephemeral" } else { "object-store" });
+        }
         Some(if workload.is_persistent(&look_up(&config, &keys, "")?) { "volume" } else { "ephemeral" })
     };
 

@@ -153,14 +153,15 @@ impl Reader<'_> {
             replication_factor: to_fact(self.replication_factor(), &[1, 2, 3]),
             durability: self.durability(),
             has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
+            minio: self.minio(),
             claim_deletion: to_fact(self.claim_deletion(), &deletions),
             update: to_fact::<Update>(self.update(), &[]),
-            grace_secs: to_fact(self.grace_secs(), &[]),
             heartbeat_timeout_secs: to_fact(self.parsed_setting(&TIMEOUT_KEYS, parse_secs, 60), &[]),
             stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
             layers: self.file.layering.files.clone(),
             unread: Vec::new(),
+            stopped_by: None,
         }
     }
 

@@ -1,7 +1,7 @@
 //! Reads where the WAL and the chunks really are: in which folder, and on which volume.
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
-use crate::cluster::facts::{ChunkStore, ClaimDeletion, Durability, Fact, Mode, Reason, Wal};
+use crate::cluster::facts::{ChunkStore, ClaimDeletion, Durability, Fact, Minio, Mode, Reason, Wal};
 use crate::cluster::version::Version;
 use crate::doctor::config::helm::OBJECT_STORES;
 use crate::doctor::config::release::paths::segments;
@@ -10,6 +10,8 @@ use crate::doctor::config::value::parse_bool;
 
 pub(crate) const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
 const FILESYSTEM: &str = "filesystem";
+const CHUNK_FOLDER_KEYS: [&str; 2] =
+    ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
 
 /// From this chart version on, either of the two keys for persistence turns it on.
 const EITHER_SWITCH_SINCE: Version = Version::new(13, 0, 0);
@@ -32,6 +34,28 @@ impl Reader<'_> {
             wal: to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]),
             chunks: self.chunks(),
             flush_on_shutdown: to_fact(self.flush_on_shutdown(), &[true, false]),
+            grace_secs: to_fact(self.grace_secs(), &[]),
+        }
+    }
+
+    pub(super) fn minio(self) -> Fact<Minio> {
+        let has_subchart = match self.deployer {
+            Deployer::Chart(_) => true,
+            Deployer::Retired(chart, _) => chart.mode == Mode::SimpleScalable,
+            Deployer::Other => false,
+        };
+        if !has_subchart || self.chunks().candidates().iter().all(|store| *store != ChunkStore::ObjectStore) {
+            return Fact::Default(Minio::Off);
+        }
+
+        let has_claims = self.switch("minio.persistence.enabled", true);
+        let disks =
+            has_claims.map(|is_on| is_on.with(if is_on.value { Minio::OnClaims } else { Minio::Ephemeral }));
+        let disks = to_fact(disks, &[Minio::OnClaims, Minio::Ephemeral]);
+        match self.switch("minio.enabled", false) {
+            Ok(Located { value: true, .. }) => disks,
+            Ok(_) => Fact::Default(Minio::Off),
+            Err(reason) => Fact::Unknown(reason, [&[Minio::Off], disks.candidates()].concat()),
         }
     }
 
@@ -78,7 +102,8 @@ impl Reader<'_> {
             })
         });
         let on_disk = to_fact(on_disk, &[ChunkStore::OnVolume, ChunkStore::Ephemeral]);
-        match self.uses_filesystem() {
+        let periods = self.schema_periods().unwrap_or_default();
+        match self.uses_filesystem(periods.last().copied()) {
             // Beside an object store, the test schema gets no folder. The image is read-only, so no chunk is on an emptyDir.
             Ok(Located { value: true, .. })
                 if self.uses_test_schema() == Ok(true)
@@ -91,9 +116,44 @@ impl Reader<'_> {
                 )
             }
             Ok(Located { value: true, .. }) => on_disk,
+            Ok(_) if let Some(at_risk) = self.earlier_chunks_at_risk(&periods, &on_disk) => at_risk,
             Ok(store) => to_fact(Ok(store.with(ChunkStore::ObjectStore)), &[]),
             Err(reason) => Fact::Unknown(reason, [&[ChunkStore::ObjectStore], on_disk.candidates()].concat()),
         }
+    }
+
+    /// A later period doesn't move the chunks of an earlier one, and may not even have begun. `None` unless a restart
+    /// can delete those.
+    fn earlier_chunks_at_risk(
+        self,
+        periods: &[NodeId],
+        on_disk: &Fact<ChunkStore>,
+    ) -> Option<Fact<ChunkStore>> {
+        if !on_disk.candidates().contains(&ChunkStore::Ephemeral) || self.lacks_chunk_folder() {
+            return None;
+        }
+
+        let mut doubt = None;
+        for period in periods.iter().rev().skip(1) {
+            match (self.uses_filesystem(Some(*period)), on_disk.reason()) {
+                (Ok(Located { value: false, .. }), _) => {}
+                (Ok(_), None) => return Some(on_disk.clone()),
+                (Ok(_), Some(reason)) => doubt = Some(reason.clone()),
+                (Err(reason), _) => doubt = Some(reason),
+            }
+        }
+        Some(Fact::Unknown(doubt?, vec![ChunkStore::ObjectStore, ChunkStore::Ephemeral]))
+    }
+
+    /// Beside an object store, the chart gives Loki no folder, so no chunk is on a disk unless the values name one.
+    fn lacks_chunk_folder(self) -> bool {
+        self.deployer != Deployer::Other
+            && self.has_object_store() == Ok(true)
+            && matches!(
+                self.switch("loki.storage.use_thanos_objstore", false),
+                Ok(Located { value: false, .. })
+            )
+            && CHUNK_FOLDER_KEYS.iter().all(|key| matches!(self.setting(key), Ok(None)))
     }
 
     fn schema_periods(self) -> Result<Vec<NodeId>, Reason> {
@@ -123,9 +183,9 @@ impl Reader<'_> {
     }
 
     /// The schema decides that, and not the chart's type of storage.
-    fn uses_filesystem(self) -> Read<bool> {
+    fn uses_filesystem(self, period: Option<NodeId>) -> Read<bool> {
         let periods = self.schema_periods()?;
-        let store = periods.last().and_then(|period| self.file.tree.node_at(*period, "object_store"));
+        let store = period.and_then(|period| self.file.tree.node_at(period, "object_store"));
         let store = match (store.and_then(|node| node.literal()), self.deployer) {
             (Some(value), _) => Located { value, line: store.map(|node| node.line) },
             _ if self.uses_test_schema()? => {
@@ -164,13 +224,10 @@ impl Reader<'_> {
     }
 
     fn chunk_folder(self) -> Read<String> {
-        const KEYS: [&str; 2] =
-            ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
-
         if self.switch("loki.storage.use_thanos_objstore", false)?.value {
             return Err(unreadable("loki.storage.use_thanos_objstore"));
         }
-        for key in KEYS {
+        for key in CHUNK_FOLDER_KEYS {
             if let Some(folder) = self.setting(key)? {
                 return Ok(folder);
             }

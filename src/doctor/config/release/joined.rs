@@ -2,7 +2,6 @@
 
 use super::documents::SourceFile;
 use crate::doctor::config::examine::{Certainty, Examined, examine_with};
-use crate::doctor::config::source::file::ConfigFile;
 use crate::doctor::config::source::startup::Startup;
 use crate::doctor::config::{ConfigError, ConfigFinding, ConfigReport, ValueOrigin};
 
@@ -29,10 +28,6 @@ impl JoinedFiles {
             line_count += text.matches('\n').count() + 1;
         }
         joined
-    }
-
-    pub(crate) fn parse(&self) -> Result<ConfigFile<'_>, ConfigError> {
-        ConfigFile::read(&self.text, &self.startup)
     }
 
     /// The index of the file with this line, and the line's number there.

@@ -2,7 +2,7 @@
 
 use super::build_finding;
 use crate::base::text::{format_list, is_or_are, plural_without_separators};
-use crate::cluster::facts::{ClusterFacts, Judgement, LineHarm};
+use crate::cluster::facts::{ASSUMED_FLUSH_SECS, ClusterFacts, Judgement, LineHarm, Minio};
 use crate::doctor::config::source::file::ConfigFile;
 use crate::doctor::config::{ConfigFinding, Severity};
 use crate::doctor::finding::templates::TemplateArgs;
@@ -10,6 +10,9 @@ use crate::dskit::ring::push_quorum;
 
 pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFinding> {
     let mut findings = Vec::from_iter(check_restart(file, facts));
+    if facts.minio.as_read() == Some(Minio::Ephemeral) {
+        findings.push(build_finding("RESTART-LOSS/minio", facts.minio.line(), &[]));
+    }
     findings.extend(check_retired_quorum(file, facts));
     let names: Vec<_> = file.layering.unread.iter().map(|unread| &unread.name).collect();
     if let Some(first) = file.layering.unread.first() {
@@ -49,7 +52,13 @@ fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFi
                 &[("best", &best.predicate()), ("worst", &worst.predicate()), ("reason", reason)];
             return Some(build_finding("RESTART-LOSS/unknown", line, args));
         }
+        LineHarm::AllLost if facts.has_old_chunks_on_disk => {
+            ("RESTART-LOSS/period", durability.chunks.line().or(line))
+        }
         LineHarm::AllLost => ("RESTART-LOSS/chunks", durability.chunks.line().or(line)),
+        _ if durability.may_cut_flush_short() => {
+            ("RESTART-LOSS/grace", durability.grace_secs.line().or(line))
+        }
         _ => ("RESTART-LOSS", line),
     };
     let flush_key = match file.retired_chart {
@@ -59,7 +68,15 @@ fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFi
     let pods = if facts.ingesters.as_read() == Some(1) { "the pod" } else { "the ingesters" };
     let condition =
         if matches!(judgement, Judgement::AsRead(_)) { ", unless the unread values prevent it" } else { "" };
-    Some(build_finding(rule, line, &[("flush", &flush_key), ("pods", &pods), ("unless", &condition)]))
+    let grace_secs = durability.grace_secs.candidates().iter().min().copied().unwrap_or_default();
+    let args: &TemplateArgs<'_> = &[
+        ("flush", &flush_key),
+        ("pods", &pods),
+        ("unless", &condition),
+        ("grace", &grace_secs),
+        ("assumed", &ASSUMED_FLUSH_SECS),
+    ];
+    Some(build_finding(rule, line, args))
 }
 
 /// The rule for the current chart needs its topology.

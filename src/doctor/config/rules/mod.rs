@@ -17,6 +17,7 @@ pub(super) mod misplaced;
 mod modes;
 pub(super) mod peers;
 mod replication_factor;
+pub(super) mod stopping;
 mod stores;
 mod table;
 pub(super) mod text;
