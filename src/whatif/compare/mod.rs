@@ -31,7 +31,7 @@ pub use steps::StepData;
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::notes::text;
+use super::notes::{REPLAY_FILE, REPLAY_PAGE, text};
 use super::parameter::{
     DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STORAGE,
     STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
@@ -39,6 +39,7 @@ use super::parameter::{
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 use crate::change::release::{Mode, Release};
 use crate::change::route::ChangeRoute;
+use crate::whatif::SITE_PLACEHOLDER;
 use crate::whatif::supplement::Supplement;
 
 const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
@@ -166,6 +167,7 @@ pub(super) fn to_web_json(
     let answer = to_answer(&comparison);
     let releases = comparison.shapes.map(|shape| Release::new(shape, Mode::Distributed));
     let share = answer.share_snippets(query);
+    let markdown = views::markdown(&comparison, &format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
     json!({
         "html": {
             "headline": text(&answer.headline).0,
@@ -176,7 +178,7 @@ pub(super) fn to_web_json(
             "route": views::route(&comparison).0,
         },
         "headline": answer.headline,
-        "markdown": format!("{}\n[Open this comparison in Ringside]({})\n", views::markdown(&comparison), share.link),
+        "markdown": format!("{markdown}\n[Open this comparison in Ringside]({})\n", share.link),
         "link": answer.link,
         "share": share,
     })
@@ -184,7 +186,7 @@ pub(super) fn to_web_json(
 
 /// `None` unless the query is a comparison.
 pub fn comparison_as_markdown(query: &WhatIfQuery) -> Option<String> {
-    query.is_comparison().then(|| views::markdown(&compare(query).simulated(&mut |_| {})))
+    query.is_comparison().then(|| views::markdown(&compare(query).simulated(&mut |_| {}), REPLAY_FILE))
 }
 
 /// `None` unless the query is a comparison.

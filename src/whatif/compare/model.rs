@@ -7,6 +7,7 @@ use ringside_engine::internal::{IndexIntervals, sort};
 
 use super::deployment::{Deployment, Obstacle};
 use crate::change::driver::RecordedRun;
+use crate::change::event::Event;
 use crate::change::judge::ClusterModel;
 use crate::change::route::ChangeRoute;
 use crate::change::route::step::Action;
@@ -237,6 +238,12 @@ impl Comparison {
             condition: String::new(),
             runs: None,
         }
+    }
+
+    /// Whether a restart of either cluster only keeps its recent lines because every copy is replayed.
+    pub(super) fn rests_on_replay(&self) -> bool {
+        let model = |shape| ClusterModel::new(shape, self.route.start.mode).with_grace(self.route.grace_secs);
+        self.shapes.into_iter().any(|shape| model(shape).replays_every_copy(Event::Upgrade))
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {

@@ -329,7 +329,7 @@ fn a_flush_to_an_empty_dir_does_not_count_as_safe() {
 #[test]
 fn what_is_assumed_stands_above_the_first_step() {
     let comparison = compare(&query("compare", "after_ingesters=4"));
-    for text in [views::markdown(&comparison), views::route(&comparison).0] {
+    for text in [views::markdown(&comparison, ""), views::route(&comparison).0] {
         let (above, _) = text.split_once("Make room").unwrap();
 
         assert!(
@@ -593,4 +593,19 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
 fn an_excerpt_may_have_lost_its_first_indent() {
     let read = read_cluster("deploymentMode: Distributed\n  ingester:\n    replicas: 9\n").unwrap();
     assert_eq!(read["settings"]["ingesters"], 9);
+}
+
+#[test]
+fn a_comparison_names_the_replays_exception_once_unless_both_clusters_flush_on_shutdown() {
+    for (settings, count) in [
+        ("ingesters=3&after_ingesters=3", 1),
+        ("ingesters=3&after_ingesters=4", 1),
+        ("ingesters=3&after_ingesters=4&flush_on_shutdown=on&after_flush_on_shutdown=on", 0),
+    ] {
+        let comparison = compare(&query("compare", settings));
+
+        for text in [views::markdown(&comparison, REPLAY_FILE), views::route(&comparison).0] {
+            assert_eq!(text.matches("#what-a-wal-replay-can-miss").count(), count, "{settings}: {text}");
+        }
+    }
 }

@@ -59,7 +59,9 @@ impl Verdict {
                 if comparison.inactive.is_some() { "Once the ring is repaired" } else { "With these steps" };
             (
                 "Get there safely",
-                format!("{opening}, no request fails, no log line is lost, and none from before is hidden."),
+                format!(
+                    "{opening}, no request fails, the simulation loses no log line, and none from before is hidden."
+                ),
             )
         } else if route.start.shape.spare().is_none() {
             (unknown.heading, describe_harm("Requests fail already. On the way", &run.harm, route))

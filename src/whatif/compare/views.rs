@@ -14,8 +14,12 @@ use crate::change::route::ChangeRoute;
 use crate::draw::rollout::RolloutLanes;
 use crate::simulator::setup::shape::switch_name;
 use crate::simulator::share::{Permalink, RunLink};
-use crate::whatif::notes::{SKIPPED_WAITS, markdown_table, text};
+use crate::whatif::notes::{
+    SKIPPED_WAITS, describe_replay_exception, markdown_table, render_replay_exception, text,
+};
 use crate::whatif::{ChartUnit, WhatIfQuery};
+
+const REPLAYED: &str = "With volumes, recent lines outlast a restart because each ingester replays its WAL.";
 
 pub(super) fn rows(comparison: &Comparison, query: &WhatIfQuery) -> Markup {
     html! {
@@ -41,9 +45,13 @@ fn trend_class(row: &Row) -> &'static str {
 }
 
 pub(super) fn route(comparison: &Comparison) -> Markup {
-    if comparison.route.steps.is_empty() {
-        return html! {};
+    html! {
+        @if !comparison.route.steps.is_empty() { (render_steps(comparison)) }
+        @if comparison.rests_on_replay() { p class="note" { (REPLAYED) (render_replay_exception()) } }
     }
+}
+
+fn render_steps(comparison: &Comparison) -> Markup {
     let runs = comparison.runs.as_ref();
     let in_steps = runs.and_then(|runs| runs.in_steps.as_ref());
     let at_once = runs.and_then(|runs| runs.at_once.as_ref());
@@ -120,7 +128,8 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
     Some(Permalink::without_instant(&RunLink::new(spec).to_long_query_string()?))
 }
 
-pub(super) fn markdown(comparison: &Comparison) -> String {
+/// `replay_address` is where the manual explains what a WAL replay can miss.
+pub(super) fn markdown(comparison: &Comparison, replay_address: &str) -> String {
     let setting = |label: &str, [now, after]: [String; 2]| [label.to_owned(), now, after, String::new()];
     let shapes = comparison.shapes;
     let mut table = vec![
@@ -155,6 +164,9 @@ pub(super) fn markdown(comparison: &Comparison) -> String {
         plural(assumed.streams_per_push, "stream"),
         plural(assumed.down_minutes, "minute"),
     );
+    if comparison.rests_on_replay() {
+        text += &format!("\n{REPLAYED} {}\n", describe_replay_exception(replay_address));
+    }
     text.push('\n');
     text.extend(size::describe(comparison).map(|note| format!("- **{}** {}\n", note.title, note.text)));
     if comparison.route.steps.is_empty() {

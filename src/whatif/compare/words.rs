@@ -163,7 +163,7 @@ impl Comparison {
         match (row.metric, row.trend, after.spare().unwrap_or(0)) {
             (_, Trend::Same, _) => "little changes".into(),
             (Metric::LostLines, Trend::Worse, _) => "every restart loses the recent logs".into(),
-            (Metric::LostLines, ..) => "a restart no longer loses logs".into(),
+            (Metric::LostLines, ..) => "the recent logs outlast a restart".into(),
             (Metric::StoredLines, Trend::Worse, _) => "a lost disk takes the stored logs with it".into(),
             (Metric::StoredLines, ..) => "the stored logs survive a lost disk".into(),
             (Metric::UnreadyPods, Trend::Worse, _) => "a hung pod keeps getting requests".into(),
