@@ -38,9 +38,14 @@ fn colour_changes_nothing_else_and_a_pipe_gets_none() {
     let (decode, config, plan) =
         (format!("decode {LOG}"), format!("config {CONFIG}"), format!("plan {CONFIG}"));
     for arguments in ["check KILLED", "ring HEALTHY", &decode, &config, &plan, "plan --help"] {
-        let coloured = stdout_of(&mut ringside(&format!("{arguments} --color always")));
-        assert!(coloured.contains(ESCAPE), "{arguments}");
-        assert_eq!(without_colour(&coloured), stdout_of(&mut ringside(arguments)));
+        let [coloured, plain] = [" --color always", ""].map(|option| {
+            let output = ringside(&format!("{arguments}{option}")).output().unwrap();
+            [output.stdout, output.stderr].map(|text| String::from_utf8(text).unwrap())
+        });
+        assert!(coloured[0].contains(ESCAPE), "{arguments}");
+        assert_eq!(coloured.map(|text| without_colour(&text)), plain);
+        // In a pipe, `config` repeats the advice for its diffs there.
+        assert_eq!(plain[1].is_empty(), arguments != config, "{}", plain[1]);
     }
 }
 
