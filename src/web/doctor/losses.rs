@@ -14,7 +14,7 @@ use crate::draw::palette::Role;
 use crate::draw::ring::Outlook;
 use crate::draw::table::natural_cmp;
 use crate::simulator::setup::from_ring::{FromRingError, RealIngester};
-use crate::whatif::breaking_points::{LossModel, Outcome, RealCluster, RealSettings, Victim};
+use crate::whatif::breaking_points::{KnownSettings, LossModel, Outcome, RealCluster, RealSettings, Victim};
 
 /// `None` unless the displayed ring decides whether pushes and queries work.
 type Observed = Option<Result<Arc<RealCluster>, FromRingError>>;
@@ -134,7 +134,13 @@ fn observe(session: ClusterSession, diagnosis: DiagnosisMemo) -> Memo<Observed> 
     let settings = Memo::new(move |_| {
         let configs = session.configs.get();
         let reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
-        let mut settings = RealSettings::new(&assumptions.get()?, &reports, session.facts.read().as_ref())?;
+        let assumptions = assumptions.get()?;
+        let known = KnownSettings {
+            replication_factor: assumptions.is_factor_known,
+            zone_awareness: assumptions.is_awareness_known,
+        };
+        let mut settings =
+            RealSettings::new(&assumptions.ring, known, &reports, session.facts.read().as_ref())?;
         settings.is_awareness_known |= session.confirmed.get().zone_awareness;
         Some(settings)
     });

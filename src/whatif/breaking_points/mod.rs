@@ -16,7 +16,7 @@ pub(crate) use effects::Effect;
 pub(super) use line::describe_pushes;
 pub(crate) use line::{Fault, Line, Outlook};
 pub(crate) use pod_loss::{LossModel, Outcome, Victim};
-pub(crate) use settings::RealSettings;
+pub(crate) use settings::{KnownSettings, RealSettings};
 
 use crate::base::text::capitalize;
 

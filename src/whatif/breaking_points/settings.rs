@@ -6,9 +6,10 @@ use crate::base::query;
 use crate::change::cluster::with_assumed_times;
 use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
 use crate::doctor::config::target::RingUser;
-use crate::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, ValueOrigin, build_scenario};
-use crate::doctor::rings::RingAssumptions;
-use crate::doctor::rings::facts::background::KafkaUse;
+use crate::doctor::config::{
+    ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin, build_scenario,
+};
+use crate::dskit::ring::RingConfig;
 use crate::sim::{GoDuration, MemberlistOptions, Options, StoreKind};
 use crate::simulator::setup::shape::Strategy;
 use crate::whatif::cluster::settings::ClusterSettings;
@@ -40,10 +41,18 @@ pub(super) enum SettingsSource {
     Rejected,
 }
 
+/// Which settings of a ring were read somewhere. The others are defaults.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct KnownSettings {
+    pub(crate) replication_factor: bool,
+    pub(crate) zone_awareness: bool,
+}
+
 impl RealSettings {
     /// `None` if requests go through Kafka, because the ingesters' ring doesn't decide what fails then.
     pub(crate) fn new(
-        assumptions: &RingAssumptions,
+        ring: &RingConfig,
+        known: KnownSettings,
         configs: &[&ConfigReport],
         facts: Option<&ClusterFacts>,
     ) -> Option<Self> {
@@ -57,7 +66,6 @@ impl RealSettings {
         });
         // Every process shows the ingester's settings, but only ingesters have the flags that override them.
         let config = candidates.min_by_key(|config| !config.may_run(RingUser::Ingester));
-        let ring = &assumptions.ring;
         let configured = config.map_or_else(|| Some(Options::default()), |config| read_options(config));
         let configured = configured.map(|mut options| {
             options.lifecycler.heartbeat_timeout = GoDuration(ring.heartbeat_timeout);
@@ -102,8 +110,8 @@ impl RealSettings {
                 deployment.into_settings().iter().map(|(name, value)| (&**name, &**value)),
             ),
             source,
-            is_factor_known: assumptions.is_factor_known,
-            is_awareness_known: assumptions.is_awareness_known
+            is_factor_known: known.replication_factor,
+            is_awareness_known: known.zone_awareness
                 && (ring.zone_awareness_enabled
                     || configs.is_empty()
                     || configs

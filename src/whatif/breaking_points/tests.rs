@@ -7,8 +7,9 @@ use std::time::Duration;
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
+use crate::cluster::facts::ClusterFacts;
 use crate::doctor::config::setup::read_layers;
-use crate::doctor::config::{build_scenario, examine};
+use crate::doctor::config::{ConfigReport, build_scenario, examine};
 use crate::doctor::rings::RingAssumptions;
 use crate::draw::snapshot::ProcessState;
 use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
@@ -86,11 +87,17 @@ pub(in crate::whatif) fn restart_line(ingesters: usize, zones: usize, settings: 
 fn settings(config: &str) -> Option<RealSettings> {
     let report = (!config.is_empty()).then(|| examine(config).unwrap());
     let facts = read_layers(&[("values.yaml", config)]).ok();
-    RealSettings::new(
-        &RingAssumptions::from_evidence(report.iter(), &[]),
-        &Vec::from_iter(&report),
-        facts.as_ref(),
-    )
+    read_settings(&Vec::from_iter(&report), facts.as_ref())
+}
+
+/// Reads the settings as My cluster does.
+pub(crate) fn read_settings(configs: &[&ConfigReport], facts: Option<&ClusterFacts>) -> Option<RealSettings> {
+    let assumptions = RingAssumptions::from_evidence(configs.iter().copied(), &[]);
+    let known = KnownSettings {
+        replication_factor: assumptions.is_factor_known,
+        zone_awareness: assumptions.is_awareness_known,
+    };
+    RealSettings::new(&assumptions.ring, known, configs, facts)
 }
 
 /// Whether pushes and whether queries fail in the simulator, from its start until shortly after it opens.
@@ -373,11 +380,12 @@ fn only_an_ingester_shows_whether_ingesters_unregister() {
             let lifecycler = format!("ingester:\n lifecycler:\n  unregister_on_shutdown: {unregisters}");
             examine(&format!("target: {target}\n{ONE_COPY}\n{lifecycler}")).unwrap()
         });
-    let assumptions = RingAssumptions::default();
-    assert!(!RealSettings::new(&assumptions, &[&distributor], None).unwrap().is_unregister_known);
+    let ring = RingConfig::default();
+    let known = KnownSettings::default();
+    assert!(!RealSettings::new(&ring, known, &[&distributor], None).unwrap().is_unregister_known);
 
     for configs in [[&distributor, &ingester], [&ingester, &distributor]] {
-        let settings = RealSettings::new(&assumptions, &configs, None).unwrap();
+        let settings = RealSettings::new(&ring, known, &configs, None).unwrap();
         assert!(settings.is_unregister_known && !settings.options.lifecycler.unregister_on_shutdown);
     }
 }

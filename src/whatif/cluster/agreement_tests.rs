@@ -10,8 +10,7 @@ use crate::doctor::rings::RingAssumptions;
 use crate::plan::PlanRequest;
 use crate::simulator::share::RunLink;
 use crate::whatif::WhatIfQuery;
-use crate::whatif::breaking_points::RealSettings;
-use crate::whatif::breaking_points::tests::restart_line;
+use crate::whatif::breaking_points::tests::{read_settings, restart_line};
 use crate::whatif::survives::tests::upgrade_row;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -204,7 +203,7 @@ fn the_card_in_my_cluster_agrees() {
         let Setup { reports, facts } = case.setup();
         let configs: Vec<_> = reports.iter().map(|report| &report.examined).collect();
         let assumptions = RingAssumptions::from_evidence(configs.iter().copied(), &[]);
-        let settings = RealSettings::new(&assumptions, &configs, facts.as_ref()).unwrap();
+        let settings = read_settings(&configs, facts.as_ref()).unwrap();
 
         assert_eq!(assumptions.ring.replication_factor, case.factor, "{case:?}");
         case.assert_said(&restart_line(case.ingesters, case.zones, settings));

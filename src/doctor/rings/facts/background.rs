@@ -15,7 +15,7 @@ use crate::cluster::platform::{PlatformCli, neutralize_commands};
 use crate::cluster::pod_list::{self, ListedPod};
 use crate::cluster::services::PodSelection;
 use crate::cluster::traffic::{RequestCounts, TrafficSample};
-use crate::doctor::config::{ConfigReport, ConfigValue};
+use crate::doctor::config::{ConfigReport, ConfigValue, KafkaUse};
 use crate::doctor::input::excerpt::Excerpt;
 use crate::doctor::input::file::is_named_like_log;
 
@@ -190,37 +190,5 @@ impl PodCensus {
         }
         ordinals_by_set.retain(|_, ordinals| ordinals.last() == Some(&(ordinals.len() - 1)));
         ordinals_by_set.into_iter().map(|(set, ordinals)| (set, ordinals.len())).collect()
-    }
-}
-
-/// Which requests use Kafka, and which use the ring of the ingesters. During a migration, pushes use both.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct KafkaUse {
-    pub(crate) do_pushes_use_kafka: bool,
-    pub(crate) do_pushes_use_ring: bool,
-    pub(crate) do_queries_use_partitions: bool,
-}
-
-impl KafkaUse {
-    /// `None` if no config sets any of the keys, because it may be a fragment, or that of another component.
-    pub(crate) fn from_configs(configs: &[&ConfigReport]) -> Option<Self> {
-        let explicit_value = |key: &str| {
-            configs.iter().find_map(|config| config.get(key).filter(|it| it.is_explicit())?.value.as_bool())
-        };
-        let keys = [
-            "distributor.kafka_writes_enabled",
-            "distributor.ingester_writes_enabled",
-            "querier.query_partition_ingesters",
-        ];
-        // A flag or a template may set a key to a value that no config shows.
-        let is_known = |key: &&str| {
-            configs.iter().filter_map(|config| config.value(key)).any(|value| *value != ConfigValue::Unknown)
-        };
-        let [kafka, ring, partitions] = keys.map(explicit_value);
-        (kafka.or(ring).or(partitions).is_some() && keys.iter().all(is_known)).then(|| Self {
-            do_pushes_use_kafka: kafka.unwrap_or(false),
-            do_pushes_use_ring: ring.unwrap_or(true),
-            do_queries_use_partitions: partitions.unwrap_or(false),
-        })
     }
 }
