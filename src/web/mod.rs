@@ -16,6 +16,7 @@ mod fetch;
 pub mod figure;
 mod handover;
 mod label_editor;
+mod observe;
 mod page;
 mod pointer;
 mod runner;

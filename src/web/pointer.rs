@@ -1,34 +1,15 @@
 //! Passes the browser's pointer events on a canvas to the gestures of [`crate::draw::pointer`].
 
-use std::cell::Cell;
-
-use leptos::html::Canvas;
-use leptos::prelude::NodeRef;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, PointerEvent, WheelEvent};
 
 use super::browser;
 use super::surface::{capture_pointer, pointer_position};
-use crate::draw::pointer::{GestureHandler, Pointer, PointerState, Wheel, Zooming};
+use crate::draw::pointer::{GestureHandler, Pointer, PointerState, Wheel};
 
 /// The events that [`dispatch`] needs.
 pub(super) const EVENTS: [&str; 7] =
     ["pointerdown", "pointermove", "pointerup", "pointercancel", "pointerleave", "touchstart", "click"];
-
-/// Sends all gestures on a view's canvas to `handler`.
-pub(super) fn attach(canvas: NodeRef<Canvas>, handler: impl GestureHandler + Copy + 'static) {
-    canvas.on_load(move |canvas| {
-        let state = Cell::new(PointerState::default());
-        browser::listen(&canvas, &EVENTS, move |event| {
-            state.set(dispatch(event, state.get(), &mut { handler }))
-        });
-        // A listener for the wheel delays scrolling.
-        if handler.zooming() != Zooming::Never {
-            browser::listen(&canvas, &["wheel"], move |event| on_wheel(event.unchecked_ref(), handler));
-            browser::listen(&canvas, &["dblclick"], move |_| { handler }.reset_zoom());
-        }
-    });
-}
 
 /// Returns the state after the event.
 pub(super) fn dispatch(
@@ -59,7 +40,7 @@ pub(super) fn dispatch(
     state
 }
 
-fn on_wheel(event: &WheelEvent, mut handler: impl GestureHandler) {
+pub(super) fn on_wheel(event: &WheelEvent, mut handler: impl GestureHandler) {
     let pixels_per_unit = match event.delta_mode() {
         WheelEvent::DOM_DELTA_LINE => 16.0,
         WheelEvent::DOM_DELTA_PAGE => 400.0,

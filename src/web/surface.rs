@@ -1,8 +1,7 @@
 //! A 2D canvas with its context, colours and pixel ratio, and a scene that is reused between frames.
 
-use leptos::prelude::*;
 use wasm_bindgen::prelude::*;
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, MouseEvent, PointerEvent, ResizeObserver};
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, MouseEvent, PointerEvent};
 
 use super::{browser, canvas2d};
 use crate::draw::geometry::{Point, Size};
@@ -90,22 +89,6 @@ pub(super) fn pointer_position(event: &MouseEvent) -> Point {
 pub(super) fn capture_pointer(event: &PointerEvent) {
     if let Some(element) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) {
         let _ = element.set_pointer_capture(event.pointer_id());
-    }
-}
-
-/// Calls `on_resize` once at first and then whenever the element is resized, until the reactive owner is
-/// cleaned up.
-pub(super) fn watch_size(element: &web_sys::Element, on_resize: impl FnMut() + 'static) {
-    let on_resize = Closure::<dyn FnMut()>::new(on_resize);
-    if let Ok(observer) = ResizeObserver::new(on_resize.as_ref().unchecked_ref()) {
-        observer.observe(element);
-        // The closure must live as long as its observer.
-        let stored = StoredValue::new_local(Some((observer, on_resize)));
-        on_cleanup(move || {
-            if let Some(Some((observer, _))) = stored.try_update_value(Option::take) {
-                observer.disconnect();
-            }
-        });
     }
 }
 

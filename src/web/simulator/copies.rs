@@ -13,7 +13,7 @@ use crate::draw::scene::Scene;
 use crate::draw::svg::{SvgColours, render_svg};
 use crate::simulator::story::DEFAULT_STREAM;
 use crate::simulator::view::traced_stream::parse_typed_labels;
-use crate::web::{browser, surface};
+use crate::web::{browser, observe};
 
 /// During playback, the picture changes at most this often, unless the status of the log lines does.
 const REFRESH_MILLIS: f64 = 1_000.0;
@@ -38,7 +38,7 @@ pub(super) fn CopiesView() -> impl IntoView {
                 element.client_height().into()
             },
         };
-        surface::watch_size(&observed, move || room.set(measure()));
+        observe::watch_size(&observed, move || room.set(measure()));
     });
     let painted = Memo::new(move |_| {
         let picture = picture.read();

@@ -12,7 +12,7 @@ use crate::draw::scene::Scene;
 use crate::draw::svg::{SvgColours, render_svg};
 use crate::simulator::messages::{MessageReplay, MessageStory};
 use crate::simulator::run::log_store::StoredLogLine;
-use crate::web::{browser, surface};
+use crate::web::{browser, observe};
 
 /// The time that the replay may take of an animation frame.
 const FRAME_BUDGET_MILLIS: f64 = 6.0;
@@ -40,7 +40,7 @@ pub(super) fn MessagesPanel() -> impl IntoView {
     box_ref.on_load(move |element| {
         browser::focus(BACK_ID);
         let observed = element.clone();
-        surface::watch_size(&observed, move || size.set((element.client_width(), element.client_height())));
+        observe::watch_size(&observed, move || size.set((element.client_width(), element.client_height())));
     });
     let svg = Memo::new(move |_| {
         let (width, height) = size.get();

@@ -13,7 +13,7 @@ use crate::loki::Labels;
 use crate::simulator::actions::menu::MenuTarget;
 use crate::simulator::pods::PodsWatcher;
 use crate::simulator::view::traced_stream::parse_typed_labels;
-use crate::web::{browser, surface};
+use crate::web::{browser, observe};
 
 /// During playback, the picture rests this many times as long as it took to make, within `REST_MILLIS`.
 const REST_RATIO: f64 = 100.0;
@@ -27,7 +27,7 @@ pub(super) fn PodsView() -> impl IntoView {
     let box_ref = NodeRef::<Div>::new();
     let width = RwSignal::new(None::<f64>);
     box_ref.on_load(move |element| {
-        surface::watch_size(&element.clone(), move || width.set(Some(element.client_width().into())));
+        observe::watch_size(&element.clone(), move || width.set(Some(element.client_width().into())));
     });
     let rendered = Memo::new(move |_| {
         let mut scene = Scene::default();

@@ -11,7 +11,7 @@ use crate::draw::timeline::{TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction};
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
-use crate::web::pointer;
+use crate::web::observe;
 
 /// The maximum distance in pixels at which the pointer hits a milestone.
 const HIT_TOLERANCE: f64 = 3.0;
@@ -120,7 +120,7 @@ pub(crate) fn Timeline() -> impl IntoView {
         state.diagram.paint(&state.history, &state.snapshot, window, &interaction, size, scene);
         false
     });
-    pointer::attach(node, TimelineInput { state, cursor: session.cursor });
+    observe::attach_pointer(node, TimelineInput { state, cursor: session.cursor });
     Effect::new(move || {
         let Some((start, end)) = session.recorded_range() else { return };
         let (at, selected) = (session.cursor.get().unwrap_or(end), session.selected_source_id.get());

@@ -13,7 +13,7 @@ use crate::draw::scene::Scene;
 use crate::web::doctor::losses::Losses;
 use crate::web::doctor::session::ClusterSession;
 use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
-use crate::web::{browser, pointer};
+use crate::web::{browser, observe};
 
 const ANIMATION_MILLIS: f64 = 220.0;
 
@@ -157,7 +157,7 @@ pub(crate) fn RingFigure() -> impl IntoView {
     let viewport = RwSignal::new_local(Viewport::default());
     let node = canvas_for(viewport, move |viewport, size, scene| viewport.paint(session, size, scene));
     let canvas = RingCanvas { viewport, session };
-    pointer::attach(node, canvas);
+    observe::attach_pointer(node, canvas);
     let losses = expect_context::<Losses>();
     Effect::new(move || {
         let ring = losses.model.get().map(|model| Arc::clone(&model.ring));

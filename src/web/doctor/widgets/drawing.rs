@@ -6,8 +6,9 @@ use leptos::prelude::*;
 
 use crate::draw::geometry::Size;
 use crate::draw::scene::Scene;
+use crate::web::observe;
 use crate::web::page::PageContext;
-use crate::web::surface::{Surface, watch_size};
+use crate::web::surface::Surface;
 
 /// Returns the `node_ref` for a `<canvas>` that shows `content`. `paint` returns whether the content is animating
 /// and needs another frame.
@@ -40,7 +41,7 @@ pub(crate) fn canvas_for<T: 'static>(
     };
     node.on_load(move |canvas| {
         surface.set_value(Surface::new(canvas.clone()));
-        watch_size(&canvas, repaint);
+        observe::watch_size(&canvas, repaint);
     });
     Effect::new(move || {
         page.is_dark.track();

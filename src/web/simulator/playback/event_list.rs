@@ -6,8 +6,8 @@ use wasm_bindgen::JsCast;
 
 use crate::base::time::Instant;
 use crate::simulator::narration::event_text::events_around;
+use crate::web::observe;
 use crate::web::simulator::session::SimulatorSession;
-use crate::web::surface;
 use crate::web::text::render_prose;
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -41,7 +41,7 @@ pub(crate) fn EventList() -> impl IntoView {
     });
     let last_past = Memo::new(move |_| rows.with(|rows| Some(rows.iter().rfind(|row| row.is_past)?.index)));
     let list_ref = NodeRef::<Ol>::new();
-    list_ref.on_load(move |list| surface::watch_size(&list, move || _ = scroll_to_now(list_ref)));
+    list_ref.on_load(move |list| observe::watch_size(&list, move || _ = scroll_to_now(list_ref)));
     Effect::new(move || {
         rows.track();
         request_animation_frame(move || _ = scroll_to_now(list_ref));

@@ -19,9 +19,9 @@ use stream_field::StreamField;
 use super::menu::{ContextMenu, OpenMenu};
 use super::session::pane::PaneKind;
 use super::session::{SimulatorSession, pane};
+use crate::web::observe;
 use crate::web::page::PageContext;
-use crate::web::pointer;
-use crate::web::surface::{Surface, watch_size};
+use crate::web::surface::Surface;
 
 /// The cluster diagram and, if there is one, the compared run's diagram beside it.
 #[component]
@@ -83,7 +83,7 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
         let Some(surface) = Surface::new(canvas.clone()) else { return };
         session.with(|state| state.panes.push(pane::Pane::new(pane_id, kind, is_compared, surface)));
         session.mark_changed();
-        watch_size(&canvas, move || session.request_frame());
+        observe::watch_size(&canvas, move || session.request_frame());
     });
     on_cleanup(move || {
         session.with(|state| state.panes.retain(|pane| pane.id != pane_id));
@@ -95,7 +95,7 @@ fn PaneCanvas(kind: PaneKind, is_compared: bool) -> impl IntoView {
     });
     let is_embedded = expect_context::<PageContext>().is_embedded;
     let input = PaneInput { session, pane_id, kind, is_compared, is_embedded, canvas_ref, menu };
-    pointer::attach(canvas_ref, input);
+    observe::attach_pointer(canvas_ref, input);
     let aria_label = move || {
         session
             .with_tracked(|state| text_alternative::summarize_diagram(kind, state.pane_content(is_compared)))

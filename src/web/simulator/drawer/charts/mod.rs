@@ -14,7 +14,7 @@ use crate::draw::palette;
 use crate::simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
 use crate::simulator::{Branch, Series};
 use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::{browser, surface};
+use crate::web::{browser, observe, surface};
 
 /// The width and height of an exported chart in CSS pixels, and its pixel ratio.
 const EXPORT_SIZE: (f64, f64, f64) = (960.0, 480.0, 2.0);
@@ -270,7 +270,7 @@ fn resize_canvas(canvas: &HtmlCanvasElement, pixel_ratio: f64) -> Option<f64> {
 
 /// Updates the signals when the canvas scrolls in or out of view, or changes size.
 fn observe_canvas(canvas: &HtmlCanvasElement, is_visible: RwSignal<bool>, resize_count: RwSignal<u32>) {
-    surface::watch_size(canvas, move || resize_count.update(|count| *count += 1));
+    observe::watch_size(canvas, move || resize_count.update(|count| *count += 1));
     let callback = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
         let latest_entry = entries.pop().dyn_into::<IntersectionObserverEntry>();
         if let Ok(entry) = latest_entry {
