@@ -550,23 +550,6 @@ fn untrusted_text_is_escaped_in_markdown_and_links_have_no_secrets() {
 }
 
 #[test]
-fn worker_request_returns_the_plan_as_json() {
-    let new = apply_edits(SCALABLE_VALUES, &[("replicas: 3", "replicas: 2")]);
-    let plan = serde_json::json!({ "old": SCALABLE_VALUES, "new": new });
-    let request = serde_json::json!({ "plan": plan, "first": true, "address": "https://ringside.example/" });
-    let response: serde_json::Value =
-        serde_json::from_str(&crate::whatif::respond(&request.to_string())).unwrap();
-    let keys: Vec<_> =
-        response["rows"].as_array().unwrap().iter().map(|row| row["key"].as_str().unwrap()).collect();
-    let expected_keys =
-        ["lose_pushes", "lose_queries", "lose_zone", "rollout", "failing", "moved", "load", "noticed"];
-    assert_eq!(keys, expected_keys);
-    assert_eq!((&response["verdict"], &response["error"]), (&"worse".into(), &serde_json::Value::Null));
-    let error_response = crate::whatif::respond(r#"{"plan": {"old": "a", "new": ""}}"#);
-    assert!(error_response.contains("error"), "{error_response}");
-}
-
-#[test]
 fn worker_applies_the_fix_and_keeps_comments() {
     let old = zoned_values(&[THREE_REPLICAS, ("  enabled: false", "  enabled: false # Why")])
         + "# helm.sh/chart: loki-18.11.0\n";

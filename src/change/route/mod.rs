@@ -5,7 +5,7 @@ mod planner;
 pub(crate) mod rounds;
 pub(crate) mod step;
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 
 use std::time::Duration;
 

@@ -8,7 +8,7 @@ pub(crate) mod answer;
 pub(crate) mod pod;
 pub(crate) mod round;
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;

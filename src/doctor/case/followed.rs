@@ -58,9 +58,14 @@ pub(crate) fn add_followed(
 }
 
 #[cfg(test)]
+#[allow(dead_code, reason = "these tests need only a part of it")]
+#[path = "../../cluster/follow/tests/rig.rs"]
+mod rig;
+
+#[cfg(test)]
 mod tests {
+    use super::rig::{Fault, Rig};
     use super::*;
-    use crate::cluster::follow::tests::{Fault, Rig};
     use crate::doctor::case::ClusterInputs;
     use crate::doctor::rings::{ClusterDiagnosis, Verdict};
 

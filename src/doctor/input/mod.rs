@@ -4,5 +4,7 @@ pub mod archive;
 pub(crate) mod excerpt;
 pub mod file;
 pub mod kind;
+#[cfg(test)]
+mod release_tests;
 pub(crate) mod sections;
 pub mod unsupported;

@@ -25,7 +25,7 @@ pub(crate) const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
 /// Scenarios in which only some streams fail, each with one of its failing streams.
-const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
+pub(crate) const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
 /// The labels of the stream to trace in a scenario.
 pub fn stream_to_trace(scenario_name: &str) -> &'static str {
@@ -94,8 +94,6 @@ pub(crate) fn opening_time_of(scenario: &RunSpec) -> Instant {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::{Figure, FigureOptions};
-    use crate::loki::service::Availability;
     use crate::sim::Simulation;
     use crate::sim::experiment::catalog;
     use crate::simulator::run::health_history::HealthProbe;
@@ -165,23 +163,6 @@ mod tests {
             simulation.run_until(opening_time(&scenario));
             let health = HealthProbe::default().measure(&simulation);
             assert!(health.all_requests_work() && health.missing == 0, "{}: {health:?}", scenario.name);
-        }
-    }
-
-    #[test]
-    fn a_scenario_with_failing_streams_traces_a_failing_stream() {
-        for (name, stream) in FAILING_STREAMS {
-            let options = FigureOptions::from_attributes(|key| match key {
-                "scenario" => Some((*name).to_owned()),
-                "t" => Some("1m".to_owned()),
-                _ => None,
-            });
-            let mut figure = Figure::new(options.unwrap()).unwrap();
-            figure.finish_pending_work();
-            assert!(
-                figure.request_statuses().all(|status| status.push.service == Availability::Fails),
-                "{name}: {stream}"
-            );
         }
     }
 }

@@ -3,6 +3,7 @@
 mod random_walk;
 mod requests;
 mod version_2;
+mod walks;
 
 use std::sync::Arc;
 use std::time::Duration;

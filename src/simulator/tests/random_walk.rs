@@ -2,25 +2,22 @@
 //! (diagrams, status badges, inspector, menus, summaries). Like the UI, a walk keeps its diagrams and
 //! selections between steps.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use ringside_engine::internal::RunSpec;
 
 use super::finish_in_slices;
+use super::walks::{MAX_SEEK_SECS, SIZE, run_walks};
 use crate::base::prng::Prng;
 use crate::base::time::{Instant, WallTime};
-use crate::cluster::endpoints::ring;
 use crate::draw::beliefs::{self, BeliefMatrix};
-use crate::draw::geometry::{Point, Size};
+use crate::draw::geometry::Point;
 use crate::draw::scene::Scene;
 use crate::draw::snapshot::Snapshot;
 use crate::draw::timeline::{self, TimeWindow, TimelineDiagram};
 use crate::draw::{Hover, Interaction, summarize_nodes};
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::figure::{Figure, FigureOptions, FigureProbe};
+use crate::dskit::ring::Ring;
 use crate::loki::Labels;
-use crate::sim::experiment::catalog;
 use crate::sim::{Command, Pod, Scenario};
 use crate::simulator::actions::menu::{
     MenuTarget, common_disabled_reason, menu_for, menu_with_changes, primary_actions,
@@ -30,9 +27,7 @@ use crate::simulator::actions::remedy::offers::offers;
 use crate::simulator::narration::caption;
 use crate::simulator::narration::chips::usual_push_share;
 use crate::simulator::narration::ending::for_finished_run;
-use crate::simulator::setup::from_ring::scenario_from_ring;
 use crate::simulator::setup::settings;
-use crate::simulator::share::Permalink;
 use crate::simulator::share::outage_picture::paint_lanes;
 use crate::simulator::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::simulator::view::inspect;
@@ -40,42 +35,6 @@ use crate::simulator::view::islands::find_islands;
 use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
 use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
-use crate::sweep;
-
-const SIZE: Size = Size { width: 720.0, height: 480.0 };
-/// The latest time that a walk seeks to.
-const MAX_SEEK_SECS: usize = 130;
-
-/// Runs one random walk from the start of every scenario, or as many as the `RINGSIDE_WALKS` environment
-/// variable says. A failure lists the actions taken.
-fn run_walks(run_walk: impl Fn(Scenario, &mut Prng, &mut Vec<String>)) {
-    let walk_count = std::env::var("RINGSIDE_WALKS").map_or(1, |walk_count| walk_count.parse().unwrap());
-    // Skip large clusters: a walk with a thousand ingesters would take longer than all the others together.
-    let is_small = |scenario: &Scenario| scenario.options.groups.iter().all(|group| group.count <= 100);
-    for scenario in sweep::one_in(6, catalog::all().filter(is_small).chain(dead_ring_scenarios())) {
-        for seed in 0..walk_count {
-            let mut actions = vec![format!("open {}", scenario.title)];
-            let mut prng = Prng::stream(seed, &scenario.name, 0);
-            let result =
-                catch_unwind(AssertUnwindSafe(|| run_walk(scenario.clone(), &mut prng, &mut actions)));
-            assert!(result.is_ok(), "the walk with seed {seed} fails after: {}", actions.join("; "));
-        }
-    }
-}
-
-/// Scenarios like those that the web UI builds from a real ring whose ingesters are all dead.
-fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
-    [("ingester", 3), ("write", 4), ("loki", 3), ("ingester", 12)].into_iter().map(|(name, count)| {
-        let shard_json = |index: u32| {
-            let tokens: Vec<_> = (0..8).map(|token| token * 500_000_000 + index * 7_000_001).collect();
-            format!(r#"{{"id":"{name}-{index}","state":"ACTIVE","timestamp":10,"tokens":{tokens:?}}}"#)
-        };
-        let shards = (0..count).map(shard_json).collect::<Vec<_>>().join(",");
-        let ring_response = ring::parse(&format!(r#"{{"shards":[{shards}],"now":1000}}"#)).unwrap();
-        let ring = Ring::new(&ring_response.desc, RingConfig::default());
-        scenario_from_ring(&ring, WallTime::from_unix_secs(1000)).unwrap().scenario
-    })
-}
 
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {
@@ -361,49 +320,6 @@ fn the_ui_renders_after_any_sequence_of_actions() {
             let description = ui.random_action(prng);
             actions.push(description);
             ui.render();
-        }
-    });
-}
-
-#[test]
-fn a_figure_always_renders_and_has_a_caption() {
-    run_walks(|scenario, prng, actions| {
-        let options = FigureOptions::from_permalink(Permalink::new(scenario), |_| None).unwrap();
-        let mut figure = Figure::new(options).unwrap();
-        let mut scene = Scene::default();
-        for _ in 0..12 {
-            let names: Vec<_> =
-                figure.ring_view().ingesters.iter().map(|ingester| ingester.name.to_string()).collect();
-            let target = names.get(prng.index(names.len().max(1))).cloned().unwrap_or_default();
-            let choice = prng.index(10);
-            actions.push(format!("{choice} with {target}"));
-            match choice {
-                0..=2 => names.iter().for_each(|name| figure.kill_or_start(name).unwrap_or_default()),
-                3 => figure.seek(Instant::START),
-                4 | 5 => figure.seek(super::at_second(prng.index(MAX_SEEK_SECS) as u64)),
-                6 => figure.toggle_partition().unwrap_or_default(),
-                7 => figure.follow_heartbeat(&target),
-                8 => figure.toggle_freeze(&target).unwrap_or_default(),
-                _ => figure.restart().unwrap(),
-            }
-            figure.look.node = Some(prng.index(9) as u32);
-            figure.finish_pending_work();
-            figure.set_playing(true);
-            figure.advance_frame(Duration::from_millis(100), || true);
-            let _ = figure.hit_test(SIZE.center(), 300.0);
-            figure.paint(SIZE, &mut scene);
-            assert!(!figure.narration().is_empty());
-            for probe_name in ["pushes", "queries", "rings", "copies", "key"] {
-                let probe: FigureProbe = probe_name.parse().unwrap();
-                figure.evaluate(&probe);
-            }
-            let _ = (
-                figure.text_alternative(),
-                figure.badges(),
-                figure.line_badge(),
-                figure.pod_to_kill(),
-                figure.selected_pod_name().cloned(),
-            );
         }
     });
 }

@@ -1,3 +1,6 @@
+#[path = "../../change/route/tests/shapes.rs"]
+mod shapes;
+
 use std::collections::BTreeMap;
 
 use serde_json::json;
@@ -9,7 +12,6 @@ use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::change::release::{Chart, Release};
 use crate::change::route::step::{Action, Farewell, Purpose, Step};
-use crate::change::route::tests::random_shape;
 use crate::change::upgrade::Upgrade;
 use crate::cluster::facts::LineHarm;
 use crate::plan::PlanRequest;
@@ -21,6 +23,7 @@ use crate::sweep;
 use crate::whatif::cluster::reading::{ClusterReading, read_cluster};
 use crate::whatif::load::streams::Tenant;
 use crate::whatif::respond;
+use shapes::random_shape;
 
 const ASSUMED: Assumptions = Assumptions {
     bytes_per_second: 10e6,

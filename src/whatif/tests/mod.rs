@@ -1,6 +1,7 @@
 //! Tests of the what-if questions: their numbers, texts, charts and simulator links.
 
 mod links;
+mod plan;
 mod snapshots;
 mod spread;
 mod zones;

@@ -9,7 +9,6 @@ mod hostile;
 mod invariants;
 mod lookalikes;
 mod reference;
-mod releases;
 mod setups;
 mod shipped;
 mod simulated;

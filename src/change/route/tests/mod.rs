@@ -1,27 +1,16 @@
+mod shapes;
+
 use ringside_engine::internal::{RunSpec, ring_config};
+use shapes::random_shape;
 
 use super::*;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
 use crate::change::stage::StageEnd;
 use crate::dskit::lifecycle::RingKind;
-use crate::simulator::setup::shape::Strategy;
 use crate::sweep;
 
 const SIX: ClusterShape = ClusterShape::new(6, 1);
-
-pub(crate) fn random_shape(prng: &mut Prng, max_ingesters: usize) -> ClusterShape {
-    let ingesters = 1 + prng.index(max_ingesters);
-    let zones = [1, 1, 1, 2, 3, 3][prng.index(6)];
-    let factor = [1, 2, 3, 3, 3, 3, 4, 5][prng.index(8)];
-    ClusterShape {
-        heartbeat_timeout_secs: [10, 30, 60, 60, 60, 60, 60, 60, 120, 300][prng.index(10)],
-        strategy: Strategy::ALL[prng.index(3)],
-        has_volumes: prng.index(3) > 0,
-        flushes_on_shutdown: prng.index(3) == 0,
-        ..ClusterShape::replicated(ingesters, zones, factor)
-    }
-}
 
 /// Routes between working clusters, each with its goal.
 fn random_routes(max_ingesters: usize) -> impl Iterator<Item = (ChangeRoute, ClusterShape)> {

@@ -1,7 +1,11 @@
 //! Tests of `Figure`: its controls, badges, narration and links.
 
+mod random_walk;
+mod snippets;
+
 use super::*;
 use crate::simulator::share::Permalink;
+use crate::simulator::story::FAILING_STREAMS;
 
 fn open_figure(attributes: &str) -> Figure {
     let attribute = |key: &str| {
@@ -236,4 +240,21 @@ fn a_figure_keeps_a_run_of_version_2_through_a_restart_and_into_its_link() {
     let reopened = RunLink::from_query_string(&figure.permalink_query().unwrap()).unwrap().unwrap();
     assert_eq!(reopened.scenario, link.scenario);
     assert!(FigureOptions::from_attributes(attribute).unwrap_err().to_string().contains("version 2"));
+}
+
+#[test]
+fn a_scenario_with_failing_streams_traces_a_failing_stream() {
+    for (name, stream) in FAILING_STREAMS {
+        let options = FigureOptions::from_attributes(|key| match key {
+            "scenario" => Some((*name).to_owned()),
+            "t" => Some("1m".to_owned()),
+            _ => None,
+        });
+        let mut figure = Figure::new(options.unwrap()).unwrap();
+        figure.finish_pending_work();
+        assert!(
+            figure.request_statuses().all(|status| status.push.service == Availability::Fails),
+            "{name}: {stream}"
+        );
+    }
 }

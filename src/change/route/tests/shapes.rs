@@ -1,0 +1,17 @@
+//! Random clusters. The tests of What if also compile this file.
+
+use crate::base::prng::Prng;
+use crate::simulator::setup::shape::{ClusterShape, Strategy};
+
+pub(super) fn random_shape(prng: &mut Prng, max_ingesters: usize) -> ClusterShape {
+    let ingesters = 1 + prng.index(max_ingesters);
+    let zones = [1, 1, 1, 2, 3, 3][prng.index(6)];
+    let factor = [1, 2, 3, 3, 3, 3, 4, 5][prng.index(8)];
+    ClusterShape {
+        heartbeat_timeout_secs: [10, 30, 60, 60, 60, 60, 60, 60, 120, 300][prng.index(10)],
+        strategy: Strategy::ALL[prng.index(3)],
+        has_volumes: prng.index(3) > 0,
+        flushes_on_shutdown: prng.index(3) == 0,
+        ..ClusterShape::replicated(ingesters, zones, factor)
+    }
+}
