@@ -30,7 +30,7 @@ pub use crate::figure::block::{
 pub use crate::figure::explainer::drawing::Drawing;
 pub use crate::figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
 pub use crate::figure::spec::FigureSpec;
-pub use crate::figure::still::paint_still;
+pub use crate::figure::still::{add_footer, paint_still};
 pub use crate::figure::views::{View, find_view};
 pub use crate::plan::context::{MissingOld, PlanContext};
 pub use crate::plan::kubernetes::launch::{Launch, read_launches};

@@ -25,20 +25,14 @@ pub(crate) struct Prognosis {
     pub(crate) lacks_spare: bool,
 }
 
-impl ClusterShape {
+impl Prognosis {
     /// `None` if requests fail without any fault.
-    pub(crate) fn prognosis(self) -> Option<Prognosis> {
-        Some(Prognosis {
-            lines: self.restart_lines(),
-            restart_fails_requests: self.restart_breaks_quorum(),
-            lacks_spare: self.spare()? == 0,
+    pub(crate) fn of(shape: ClusterShape) -> Option<Self> {
+        Some(Self {
+            lines: shape.restart_lines(),
+            restart_fails_requests: shape.restart_breaks_quorum(),
+            lacks_spare: shape.spare()? == 0,
         })
-    }
-
-    /// Whether a restart takes down more than the cluster can spare.
-    pub(crate) fn restart_breaks_quorum(self) -> bool {
-        let down = if self.strategy == Strategy::Rolling { self.zones } else { 1 };
-        self.spare() < Some(down)
     }
 }
 

@@ -47,6 +47,11 @@ pub(crate) enum Awareness {
 }
 
 impl Chart {
+    /// The default for the Services that take pushes. Only the chart that has it on has a key for it.
+    pub(crate) fn lists_unready_pods(self) -> bool {
+        self == Self::Community
+    }
+
     /// The key, in the ingesters' section, for their StatefulSet's update strategy. `None` if the chart has none.
     pub(crate) const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
         match (self, mode) {
@@ -57,11 +62,9 @@ impl Chart {
     }
 }
 
-impl ClusterShape {
-    /// As the chart lays it out in Distributed mode.
-    pub(crate) fn cluster(self) -> Cluster {
-        Release::new(self, Mode::Distributed).cluster(1)
-    }
+/// As the chart lays it out in Distributed mode.
+pub(crate) fn distributed_cluster(shape: ClusterShape) -> Cluster {
+    Release::new(shape, Mode::Distributed).cluster(1)
 }
 
 impl Release {

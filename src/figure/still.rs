@@ -30,44 +30,42 @@ pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Pictur
     let mut picture = Picture { size: view.paint(figure, size, &mut scene), scene, title: caption.clone() };
     if let Some(description) = view.describe() {
         picture.title = description;
-        picture.add_paragraph(&caption, Role::InkSoft, false);
+        add_paragraph(picture, &caption, Role::InkSoft, false);
     }
     Ok(picture)
 }
 
-impl Picture {
-    /// Adds below the picture what a page shows beside it: the verdicts, and the author's caption.
-    pub fn add_footer(&mut self, figure: &Figure, caption: &str) {
-        self.size.height += MARGIN / 2.0;
-        for badge in figure.badges().into_iter().chain(figure.line_badge()) {
-            let role = match badge.service {
-                Availability::Works => Role::Good,
-                Availability::NoSpare => Role::Warn,
-                Availability::Fails => Role::Bad,
-            };
-            self.add_paragraph(&badge.text, role, true);
-        }
-        self.add_paragraph(&figure.caption_with_assumptions(caption), Role::Ink, false);
-        self.size.height += MARGIN;
+/// Adds below the picture what a page shows beside it: the verdicts, and the author's caption.
+pub fn add_footer(picture: &mut Picture, figure: &Figure, caption: &str) {
+    picture.size.height += MARGIN / 2.0;
+    for badge in figure.badges().into_iter().chain(figure.line_badge()) {
+        let role = match badge.service {
+            Availability::Works => Role::Good,
+            Availability::NoSpare => Role::Warn,
+            Availability::Fails => Role::Bad,
+        };
+        add_paragraph(picture, &badge.text, role, true);
     }
+    add_paragraph(picture, &figure.caption_with_assumptions(caption), Role::Ink, false);
+    picture.size.height += MARGIN;
+}
 
-    fn add_paragraph(&mut self, text: &str, role: Role, is_bold: bool) {
-        let max_width = self.size.width - 2.0 * MARGIN;
-        let mut lines: Vec<String> = Vec::new();
-        for word in text.split_ascii_whitespace() {
-            match lines.last_mut() {
-                Some(line) if text_width(&format!("{line} {word}"), FONT_SIZE, is_bold) <= max_width => {
-                    line.extend([" ", word])
-                }
-                _ => lines.push(word.to_owned()),
+fn add_paragraph(picture: &mut Picture, text: &str, role: Role, is_bold: bool) {
+    let max_width = picture.size.width - 2.0 * MARGIN;
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_ascii_whitespace() {
+        match lines.last_mut() {
+            Some(line) if text_width(&format!("{line} {word}"), FONT_SIZE, is_bold) <= max_width => {
+                line.extend([" ", word])
             }
+            _ => lines.push(word.to_owned()),
         }
-        for line in lines {
-            let at = Point::new(self.size.width / 2.0, self.size.height + LINE_HEIGHT / 2.0);
-            let label = self.scene.add_text(at, role, Anchor::Middle, &line);
-            label.size = FONT_SIZE;
-            label.strong = is_bold;
-            self.size.height += LINE_HEIGHT;
-        }
+    }
+    for line in lines {
+        let at = Point::new(picture.size.width / 2.0, picture.size.height + LINE_HEIGHT / 2.0);
+        let label = picture.scene.add_text(at, role, Anchor::Middle, &line);
+        label.size = FONT_SIZE;
+        label.strong = is_bold;
+        picture.size.height += LINE_HEIGHT;
     }
 }

@@ -1,5 +1,6 @@
 //! The `figure` command: renders a simulated cluster at a given time as SVG.
 
+use ringside::internal::add_footer;
 use std::path::Path;
 use std::time::Duration;
 
@@ -122,7 +123,7 @@ impl FigureCommand {
             _ => InputError::scenario(error),
         })?;
         if block.is_some() {
-            picture.add_footer(&figure, &from_block("caption").unwrap_or_default());
+            add_footer(&mut picture, &figure, &from_block("caption").unwrap_or_default());
         }
         let theme = if self.dark { Some("dark".into()) } else { from_block("theme") };
         let svg = if theme.is_none() && !self.inline && block.is_some() {

@@ -1,5 +1,6 @@
 //! A scale-down and the rollout of zones, each with a lane for every pod.
 
+use crate::change::release::distributed_cluster;
 use std::time::Duration;
 
 use super::SettingsError;
@@ -23,7 +24,7 @@ const A_WHILE: StageEnd = StageEnd::Elapsed(Duration::from_secs(100));
 
 fn read_cluster(query: &Query, shape: ClusterShape) -> Result<Cluster, SettingsError> {
     let has_volumes = query.choice("volumes", &[("on", true), ("off", false)])?;
-    let mut cluster = ClusterShape { has_volumes, ..shape }.cluster();
+    let mut cluster = distributed_cluster(ClusterShape { has_volumes, ..shape });
     cluster.settings.index.worst_case = true;
     if has_volumes && let Some(seconds) = query.number("replay", 0..=300)? {
         cluster.options.ingester.wal_replay = GoDuration::secs(seconds);

@@ -128,6 +128,12 @@ impl ClusterShape {
         Some(for_pushes.min(for_queries))
     }
 
+    /// Whether a restart takes down more than the cluster can spare.
+    pub(crate) fn restart_breaks_quorum(self) -> bool {
+        let down = if self.strategy == Strategy::Rolling { self.zones } else { 1 };
+        self.spare() < Some(down)
+    }
+
     /// For how many seconds an ingester can hang before it may be marked UNHEALTHY, if that is less than two
     /// heartbeats.
     pub(crate) fn short_pause_secs(self) -> Option<u64> {

@@ -94,7 +94,7 @@ impl WhatIfQuery {
                 let mut other = self.clone();
                 other.set(name, value).ok()?;
                 let lines = other.model().restart_lines();
-                let prognosis = other.shape("").deployed().prognosis();
+                let prognosis = Prognosis::of(other.shape("").deployed());
                 Some((value.clone(), prognosis.map(|prognosis| Prognosis { lines, ..prognosis })))
             };
             let prognoses: Vec<_> = candidates.iter().filter_map(prognosis_with).collect();

@@ -2,6 +2,7 @@
 
 use super::Settings;
 use super::sources::{Caveat, FACTS, Sources};
+use crate::change::judge::Prognosis;
 use crate::cluster::facts::{
     ChartId, ChunkStore, ClaimDeletion, ClusterFacts, Durability, Fact, MAX_GRACE_SECS, Minio, Mode, Reason,
     Update, Wal,
@@ -179,7 +180,7 @@ impl ClusterSettings {
         let harm_of = |values: &Settings| {
             let shape = shape_of(values);
             (
-                shape.deployed().prognosis(),
+                Prognosis::of(shape.deployed()),
                 !shape.has_volumes,
                 !shape.flushes_on_shutdown,
                 shape.storage,

@@ -171,10 +171,3 @@ fn stated_services(query: &WhatIfQuery) -> [Option<bool>; 2] {
         _ => None,
     })
 }
-
-impl Chart {
-    /// The default for the Services that take pushes. Only the chart that has it on has a key for it.
-    pub(super) fn lists_unready_pods(self) -> bool {
-        self == Self::Community
-    }
-}

@@ -1,6 +1,7 @@
 //! The numbers of two clusters, and which difference between them should decide. Each number comes from the
 //! code that the other questions and `plan` use for it.
 
+use crate::whatif::counting::random_ring::rings_of;
 use std::time::Duration;
 
 use ringside_engine::internal::{IndexIntervals, sort};
@@ -98,15 +99,13 @@ pub(super) struct Runs {
     pub(super) at_once: Option<(ChangeRoute, RecordedRun)>,
 }
 
-impl ClusterShape {
-    fn with_model<T>(self, down_minutes: usize, measure: impl Fn(&DowntimeModel<'_>) -> T) -> T {
-        measure(&DowntimeModel {
-            ingester_count: self.ingesters,
-            zone_sizes: &even_zone_sizes(self.ingesters, self.aware_zones()),
-            replication_factor: self.replication_factor,
-            down_probability: down_minutes as f64 / MINUTES_PER_MONTH,
-        })
-    }
+fn with_model<T>(shape: ClusterShape, down_minutes: usize, measure: impl Fn(&DowntimeModel<'_>) -> T) -> T {
+    measure(&DowntimeModel {
+        ingester_count: shape.ingesters,
+        zone_sizes: &even_zone_sizes(shape.ingesters, shape.aware_zones()),
+        replication_factor: shape.replication_factor,
+        down_probability: down_minutes as f64 / MINUTES_PER_MONTH,
+    })
 }
 
 impl Trend {
@@ -142,9 +141,9 @@ impl Comparison {
     pub(super) fn new(asked: [ClusterShape; 2], assumptions: Assumptions) -> Self {
         let shapes @ [now, after] = asked.map(ClusterShape::deployed);
         let deployment = assumptions.deployment;
-        let load = after.rings().typical_load_change(&now.rings());
+        let load = rings_of(after).typical_load_change(&rings_of(now));
         let failures = |metric, rate: &dyn Fn(&DowntimeModel<'_>) -> f64| {
-            let rates = shapes.map(|shape| shape.with_model(assumptions.down_minutes, rate));
+            let rates = shapes.map(|shape| with_model(shape, assumptions.down_minutes, rate));
             Row::of_cost(metric, rates.map(|rate| rate * MINUTES_PER_MONTH), 1.0 / 60.0)
         };
         let is_restart_different = ClusterShape {

@@ -40,25 +40,21 @@ pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
     tokens.iter().map(&mut replica_set_for).collect()
 }
 
-impl ClusterShape {
-    pub(crate) fn rings(self) -> Rings {
-        Release::new(self, Mode::Distributed).rings()
-    }
+pub(crate) fn rings_of(shape: ClusterShape) -> Rings {
+    rings_of_release(Release::new(shape, Mode::Distributed))
 }
 
-impl Release {
-    /// With random tokens, as distributors see it.
-    pub(crate) fn rings(self) -> Rings {
-        let mut members = Vec::new();
-        for set in self.ingester_sets() {
-            let zone = set.group.zones.first().map_or("zone-default", String::as_str);
-            members.extend(set.pod_names().into_iter().map(|name| RingMember::new(name, zone.to_owned())));
-        }
-        let config = RingConfig {
-            replication_factor: self.write_factor,
-            zone_awareness_enabled: self.write_ring().is_zone_aware,
-            ..RingConfig::default()
-        };
-        Rings::new(&members, config, LifecyclerOptions::default().num_tokens)
+/// With random tokens, as distributors see it.
+pub(crate) fn rings_of_release(release: Release) -> Rings {
+    let mut members = Vec::new();
+    for set in release.ingester_sets() {
+        let zone = set.group.zones.first().map_or("zone-default", String::as_str);
+        members.extend(set.pod_names().into_iter().map(|name| RingMember::new(name, zone.to_owned())));
     }
+    let config = RingConfig {
+        replication_factor: release.write_factor,
+        zone_awareness_enabled: release.write_ring().is_zone_aware,
+        ..RingConfig::default()
+    };
+    Rings::new(&members, config, LifecyclerOptions::default().num_tokens)
 }

@@ -3,6 +3,7 @@
 //! Models loki pkg/ingester/limiter.go. Each ingester allows its share of the tenant's limit, and counts a stream that
 //! has moved away until that is flushed as idle.
 
+use crate::whatif::counting::random_ring::rings_of_release;
 use std::collections::BTreeMap;
 
 use maud::Markup;
@@ -88,7 +89,7 @@ impl StreamCounter {
 
     /// Sends all streams to the ring of `release`.
     fn enter(&mut self, release: Release) {
-        for (name, keys) in release.rings().sample_keys(self.key_count) {
+        for (name, keys) in rings_of_release(release).sample_keys(self.key_count) {
             let pod = self
                 .pods
                 .entry(name)

@@ -1,6 +1,7 @@
 //! The `add-ingesters` question: what share of new logs goes to the added ingesters. Every run generates a
 //! new random ring.
 
+use crate::whatif::counting::random_ring::rings_of;
 use ringside_engine::internal::LoadChange;
 use serde_json::json;
 
@@ -71,7 +72,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
 /// Compares one random ring before and after it grows. Returns the share of streams with a moved replica, the
 /// share of replicas that move, and the busiest ingester's share of streams before and after.
 pub(crate) fn sample(shapes: &[ClusterShape; 2], seed: u64, run_index: u32) -> Vec<f64> {
-    let [before, after] = shapes.map(|shape| shape.rings());
+    let [before, after] = shapes.map(rings_of);
     // The default seed gives the rings of the other pages.
     let draw = seed.wrapping_sub(1).wrapping_mul(1_000_003).wrapping_add(u64::from(run_index));
     let LoadChange { busiest, moved_streams, moved_copies } = after.load_change(&before, draw);

@@ -1,6 +1,7 @@
 //! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
 //! generates a new random ring.
 
+use crate::change::release::distributed_cluster;
 use ringside_engine::internal::sort;
 
 use crate::base::text::{format_count, plural};
@@ -115,7 +116,7 @@ fn supplement(query: &WhatIfQuery, model: &LoadModel) -> Supplement {
     let zones = model.shape.zones;
     let rate = query.bytes_per_second();
     let mut bars = Vec::new();
-    for (zone, set) in model.shape.cluster().ingester_sets().enumerate() {
+    for (zone, set) in distributed_cluster(model.shape).ingester_sets().enumerate() {
         let pods = set.pod_names().into_iter().zip(shares.iter().skip(zone).step_by(zones));
         bars.extend(pods.map(|(pod, share)| LoadBar { pod, zone, load: share * rate, stale: 0.0 }));
     }

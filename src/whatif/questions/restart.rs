@@ -1,5 +1,6 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
+use crate::whatif::counting::random_ring::rings_of;
 use maud::{PreEscaped, html};
 use ringside_engine::internal::{IndexIntervals, RunSpec};
 
@@ -181,10 +182,7 @@ impl RestartPlan {
 
         // The run may only have had some of the pods.
         let batch = self.cluster.batches().swap_remove(0);
-        let share = self
-            .model
-            .shape
-            .rings()
+        let share = rings_of(self.model.shape)
             .impact_of_losing(|name, _| batch.iter().any(|pod| pod == name))
             .unwritable_share;
         for period in

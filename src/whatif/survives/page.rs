@@ -1,5 +1,7 @@
 //! The table on its page. Each request does one step, so that rows fill in as they finish.
 
+use super::words::describe_event;
+use super::words::pod_noun;
 use maud::{Markup, PreEscaped, html};
 use serde_json::{Map, Value, json};
 
@@ -62,7 +64,7 @@ pub(in crate::whatif) fn take_step(
         table.verdict()
     } else {
         [
-            format!("Simulating {}…", plural(model.shape.ingesters, model.pod_noun())),
+            format!("Simulating {}…", plural(model.shape.ingesters, pod_noun(model))),
             format!("Done: {} of {ROW_COUNT} events.", table.rows.len()),
         ]
     };
@@ -99,7 +101,7 @@ fn render_emblems(model: ClusterModel) -> Markup {
     let (step, caption) = if shape.is_zone_aware {
         (sample.shape.set_size(), plural(shape.zones, "zone"))
     } else {
-        (1, plural(shape.ingesters, model.pod_noun()))
+        (1, plural(shape.ingesters, pod_noun(model)))
     };
     let (icon, store) = if shape.storage == Storage::ObjectStore {
         ("M17 19c0-4 14-4 14 0s-14 4-14 0v10c0 4 14 4 14 0V19M17 24c0 4 14 4 14 0", "object store")
@@ -194,7 +196,7 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
             a class="button primary" href={ "compare.html?" (best.comparison) "#deployment" } { "Compare, and see the steps" }
         }
         figure {
-            figcaption { (column.title()) ", if " (best.now.describe_event(after.event)) }
+            figcaption { (column.title()) ", if " (describe_event(best.now, after.event)) }
             @if column == Column::Lines && now.outcome.loses_lines() {
                 (render_lines_by_age([now.outcome.lines, after.outcome.lines]))
             } @else {

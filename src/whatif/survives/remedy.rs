@@ -1,5 +1,7 @@
 //! Finds the change that helps most, by judging the same events again for each candidate.
 
+use super::table::judge_if_possible;
+use super::table::table_events;
 use super::table::{Outcomes, Table, Variant};
 use crate::base::query;
 use crate::change::event::Event;
@@ -92,7 +94,7 @@ impl Table {
         let worst = self.worst_variant();
         let Variant { query, model: now, .. } = &self.variants[worst];
         let before = self.outcomes(worst);
-        let events = self.given().model.events();
+        let events = table_events(self.given().model);
         let mut candidates = Vec::new();
         for remedy in Remedy::ALL {
             let settings = remedy.settings(*now);
@@ -101,7 +103,7 @@ impl Table {
             }
             let after = Variant::new(query.with(&settings), None).model;
             let runs: Vec<_> =
-                events.iter().map(|event| after.judge_if_possible(*event)).collect::<Result<_, _>>()?;
+                events.iter().map(|event| judge_if_possible(after, *event)).collect::<Result<_, _>>()?;
             let outcomes: Outcomes = std::array::from_fn(|row| Some(runs[row].as_ref()?.outcome));
             let gains = find_worse_cells(&events, &before, &outcomes);
             let setbacks = find_worse_cells(&events, &outcomes, &before);

@@ -30,30 +30,31 @@ pub(super) struct Variant {
     pub(super) setting: Option<&'static str>,
 }
 
-impl ClusterModel {
-    pub(super) fn events(self) -> [Event; ROW_COUNT] {
-        let worse_loss = match self.shape {
-            shape if shape.ingesters == 1 => Event::NodeOutage,
-            shape if shape.is_zone_aware => Event::ZoneOutage,
-            _ => Event::Crash { pods: 2 },
-        };
-        [
-            Event::Upgrade,
-            Event::Crash { pods: 1 },
-            Event::NodeLoss,
-            worse_loss,
-            Event::FullDisk,
-            Event::Hang { secs: 120 },
-            Event::ObjectStoreOutage,
-        ]
-    }
+pub(super) fn table_events(model: ClusterModel) -> [Event; ROW_COUNT] {
+    let worse_loss = match model.shape {
+        shape if shape.ingesters == 1 => Event::NodeOutage,
+        shape if shape.is_zone_aware => Event::ZoneOutage,
+        _ => Event::Crash { pods: 2 },
+    };
+    [
+        Event::Upgrade,
+        Event::Crash { pods: 1 },
+        Event::NodeLoss,
+        worse_loss,
+        Event::FullDisk,
+        Event::Hang { secs: 120 },
+        Event::ObjectStoreOutage,
+    ]
+}
 
-    pub(super) fn judge_if_possible(self, event: Event) -> Result<Option<JudgedEvent>, SimulationError> {
-        match event {
-            Event::ObjectStoreOutage if self.shape.storage != Storage::ObjectStore => Ok(None),
-            Event::ZoneOutage if !self.shape.is_zone_aware => Ok(None),
-            _ => self.judge(event).map(Some),
-        }
+pub(super) fn judge_if_possible(
+    model: ClusterModel,
+    event: Event,
+) -> Result<Option<JudgedEvent>, SimulationError> {
+    match event {
+        Event::ObjectStoreOutage if model.shape.storage != Storage::ObjectStore => Ok(None),
+        Event::ZoneOutage if !model.shape.is_zone_aware => Ok(None),
+        _ => model.judge(event).map(Some),
     }
 }
 
@@ -126,7 +127,7 @@ impl Table {
 
     /// Whether some cell may call lines safe because every copy is replayed from a WAL.
     pub(super) fn rests_on_replay(&self) -> bool {
-        let events = self.given().model.events();
+        let events = table_events(self.given().model);
         let replays = |variant: &Variant| events.iter().any(|event| variant.model.replays_every_copy(*event));
         !self.is_broken() && self.variants.iter().any(replays)
     }
@@ -137,9 +138,9 @@ impl Table {
 
     /// Returns the run with the worst outcome.
     pub(super) fn add_row(&mut self) -> Result<Option<JudgedEvent>, SimulationError> {
-        let event = self.given().model.events()[self.rows.len()];
+        let event = table_events(self.given().model)[self.rows.len()];
         let runs: Vec<_> =
-            self.variants.iter().map(|it| it.model.judge_if_possible(event)).collect::<Result<_, _>>()?;
+            self.variants.iter().map(|it| judge_if_possible(it.model, event)).collect::<Result<_, _>>()?;
         self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());
         Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome))
     }

@@ -1,3 +1,5 @@
+use super::table::judge_if_possible;
+use super::table::table_events;
 use std::sync::LazyLock;
 
 use serde_json::{Value, json};
@@ -214,7 +216,8 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
 #[test]
 fn the_link_of_each_row_plays_its_run() {
     let model = query(EXAMPLES[0].settings).model();
-    for judged in model.events().into_iter().filter_map(|event| model.judge_if_possible(event).unwrap()) {
+    for judged in table_events(model).into_iter().filter_map(|event| judge_if_possible(model, event).unwrap())
+    {
         let spec = RunLink::from_query_string(&RunView::new(&judged, "").link).unwrap().unwrap().scenario;
         let mut simulation = spec.start().unwrap();
         simulation.run_until(Instant::START + spec.until.0);

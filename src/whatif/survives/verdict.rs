@@ -1,6 +1,7 @@
 //! The headline above the table: the worst that an everyday event does.
 
 use super::table::{Outcomes, Table, Variant};
+use super::words::pod_noun;
 use crate::base::text::{format_list, is_or_are, join_sentences, plural_without_separators as plural};
 use crate::change::judge::ClusterModel;
 use crate::change::outcome::{LineOutcome, Outcome};
@@ -46,7 +47,7 @@ impl Verdict {
     }
 
     fn headline(self, model: ClusterModel) -> String {
-        let noun = model.pod_noun();
+        let noun = pod_noun(model);
         let spare = if model.shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
         match self {
             Self::UpgradeLosesAll => "Each upgrade loses all stored logs.".into(),
@@ -113,7 +114,7 @@ impl Table {
         if self.is_broken() {
             let shape = model.shape;
             let (count, noun) =
-                if shape.is_zone_aware { (shape.zones, "zone") } else { (shape.ingesters, model.pod_noun()) };
+                if shape.is_zone_aware { (shape.zones, "zone") } else { (shape.ingesters, pod_noun(model)) };
             return [
                 format!(
                     "{}Every push fails: {} {} too few for factor {}.",

@@ -1,5 +1,6 @@
 //! The words for events, cells and changes.
 
+use super::table::table_events;
 use std::time::Duration;
 
 use super::remedy::{Recommendation, Remedy};
@@ -113,12 +114,12 @@ impl Cell {
 impl Table {
     pub(super) fn title(&self, row: usize) -> String {
         let model = self.given().model;
-        capitalize(&model.describe_event(model.events()[row]))
+        capitalize(&describe_event(model, table_events(model)[row]))
     }
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
-        let event = self.given().model.events()[row];
+        let event = table_events(self.given().model)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
         let harm = |(_, outcome): &(_, Outcome)| match column {
@@ -156,39 +157,37 @@ impl Table {
     }
 }
 
-impl ClusterModel {
-    /// What the reader calls a pod with an ingester.
-    pub(super) const fn pod_noun(self) -> &'static str {
-        match self.mode {
-            Mode::Distributed => "ingester",
-            Mode::SimpleScalable => "write pod",
-            Mode::SingleBinary => "pod",
-        }
+/// What the reader calls a pod with an ingester.
+pub(super) const fn pod_noun(model: ClusterModel) -> &'static str {
+    match model.mode {
+        Mode::Distributed => "ingester",
+        Mode::SimpleScalable => "write pod",
+        Mode::SingleBinary => "pod",
     }
+}
 
-    /// What follows "if".
-    pub(super) fn describe_event(self, event: Event) -> String {
-        let noun = self.pod_noun();
-        let is_alone = self.shape.ingesters == 1;
-        let article = match self.mode {
-            _ if is_alone => "the",
-            Mode::Distributed => "an",
-            _ => "a",
-        };
-        match event {
-            Event::Upgrade => "you run helm upgrade".into(),
-            Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
-            Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
-            Event::NodeLoss if is_alone => "its node and disk are lost".into(),
-            Event::NodeLoss => "a node and its disk are lost".into(),
-            Event::NodeOutage => "its node is down for an hour".into(),
-            Event::ZoneOutage => "a zone is down".into(),
-            Event::FullDisk if is_alone => "the disk fills".into(),
-            Event::FullDisk => "one disk fills".into(),
-            Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
-            Event::ObjectStoreOutage => "the object store is down".into(),
-            Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
-        }
+/// What follows "if".
+pub(super) fn describe_event(model: ClusterModel, event: Event) -> String {
+    let noun = pod_noun(model);
+    let is_alone = model.shape.ingesters == 1;
+    let article = match model.mode {
+        _ if is_alone => "the",
+        Mode::Distributed => "an",
+        _ => "a",
+    };
+    match event {
+        Event::Upgrade => "you run helm upgrade".into(),
+        Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
+        Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
+        Event::NodeLoss if is_alone => "its node and disk are lost".into(),
+        Event::NodeLoss => "a node and its disk are lost".into(),
+        Event::NodeOutage => "its node is down for an hour".into(),
+        Event::ZoneOutage => "a zone is down".into(),
+        Event::FullDisk if is_alone => "the disk fills".into(),
+        Event::FullDisk => "one disk fills".into(),
+        Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
+        Event::ObjectStoreOutage => "the object store is down".into(),
+        Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
     }
 }
 
@@ -262,7 +261,7 @@ pub(super) fn explain(&JudgedEvent { event, model, outcome, .. }: &JudgedEvent) 
 
 impl Recommendation {
     pub(super) fn title(&self) -> String {
-        let noun = self.now.pod_noun();
+        let noun = pod_noun(self.now);
         match self.remedy {
             Remedy::Volumes if self.now.shape.ingesters == 1 => format!("Give the {noun} a volume"),
             Remedy::Volumes => format!("Give the {noun}s volumes"),
@@ -309,7 +308,7 @@ impl Recommendation {
         let sentences = self.setbacks.chunk_by(|a, b| a.row == b.row).filter_map(|cells| {
             let run = self.runs[cells[0].row].as_ref()?;
             let effects: Vec<_> = cells.iter().map(|cell| describe_harm(cell.column, run.outcome)).collect();
-            Some(format!("if {}, {}", self.now.describe_event(run.event), format_list(&effects)))
+            Some(format!("if {}, {}", describe_event(self.now, run.event), format_list(&effects)))
         });
         match &sentences.collect::<Vec<_>>()[..] {
             [] => String::new(),

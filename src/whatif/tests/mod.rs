@@ -6,6 +6,7 @@ mod snapshots;
 mod spread;
 mod zones;
 
+use crate::change::release::distributed_cluster;
 use std::time::Duration;
 
 use ringside_engine::internal::{LineAccount, LineState};
@@ -192,7 +193,7 @@ fn as_many_streams_are_hidden_after_a_forget_as_in_the_simulator() {
     for (zones, factor, lost) in
         [(1, 3, &[0, 1][..]), (1, 3, &[0, 1, 2]), (1, 2, &[0]), (3, 3, &[0, 2]), (3, 3, &[0, 1])]
     {
-        let cluster = ClusterShape::replicated(6, zones, factor).cluster();
+        let cluster = distributed_cluster(ClusterShape::replicated(6, zones, factor));
         let mut simulation = cluster.to_spec().start().unwrap();
         let names = cluster.ingester_names();
         let desc = simulation.pods[0].process.as_ref().unwrap().ring_desc(RingKind::Ingester).unwrap();
